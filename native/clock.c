@@ -1,5 +1,6 @@
-// Skews the wall clock of a client's processes (ADR 49). Programs read the time through a few functions of the vDSO, a library that the
-// kernel maps into every process, also into static ones. While a fault lasts, each of them begins with a jump to code of ours.
+// Skews the wall clock of a client's processes (ADR 49), or moves it ahead for good (ADR 154). Programs read the time through a few
+// functions of the vDSO, a library that the kernel maps into every process, also into static ones. While the clock has an offset, each of
+// them begins with a jump to code of ours.
 // A program that makes the system call itself stops there (filter.c), and the tracer adds the offset to the result.
 #define WITH_CLOCK_STUB
 #include "native.h"
@@ -29,7 +30,9 @@ static struct function {
 static const char *original;
 /** The offset of the stub: at the end of the last page, behind all that is loaded. */
 static uint64_t stub_at;
-static int64_t offset_us;
+/** How far the time of the chain is ahead, and the offset of the client, which also has the skew of a fault. */
+static int64_t ahead_us, offset_us;
+/** When the skew ends. */
 static double until;
 /** Not all processes have `offset_us` yet. */
 static bool is_pending;
@@ -64,8 +67,14 @@ static uint64_t word_at(const char *bytes) {
   return word;
 }
 
-/** Returns the offset that the fault gives this process. An exempt process is among the tracees if it has a seccomp filter of ours. */
-static int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
+static bool has_offset(void) { return offset_us != 0 || ahead_us != 0; }
+
+/** Returns the offset of this process. An exempt process is among the tracees if it is a command, or has a seccomp filter of ours. */
+static int64_t clock_offset_us(pid_t process) {
+  if (!has_offset() || process == node) return 0;
+  if (!is_exempt(process)) return offset_us;
+  return is_command(process) ? ahead_us : 0;
+}
 
 /** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. `is_new`: it has just called exec. */
 static uint64_t find_vdso(pid_t thread, bool is_new) {
@@ -80,7 +89,7 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
   // A 32-bit program has another vDSO. A process that was killed meanwhile has none, and does not count.
   unsigned long unused;
   if (ptrace(PTRACE_GETEVENTMSG, thread, 0, &unused) < 0) return 0;
-  has_missed_any |= clock_offset_us(thread) != 0;
+  has_missed_any |= clock_offset_us(thread) != 0 && !is_exempt(thread);
   return 0;
 }
 
@@ -100,10 +109,10 @@ static void patch(pid_t thread, uint64_t vdso) {
     if (!write_word(thread, vdso + stub_at + at, word_at((at < sizeof offsets ? (const char *)&offsets : stub) + at))) return;
   EACH_FUNCTION {
     uint64_t word = word_at(original + function->at);
-    if (offset_us != 0) word = with_jump(word, stub_at + (function->replacement - stub) - function->at);
+    if (has_offset()) word = with_jump(word, stub_at + (function->replacement - stub) - function->at);
     if (!write_word(thread, vdso + function->at, word)) return;
   }
-  has_skewed_any |= own_offset_us != 0;
+  has_skewed_any |= own_offset_us != 0 && !is_exempt(thread);
 }
 
 /** Whether a thread of the process would continue in the middle of a jump. */
@@ -130,7 +139,7 @@ static bool patch_all(void) {
 }
 
 void clock_on_exec(pid_t process) {
-  if (offset_us == 0) return;
+  if (!has_offset()) return;
   uint64_t vdso = find_vdso(process, true);
   if (vdso) patch(process, vdso);
 }
@@ -149,6 +158,7 @@ bool clock_changes_result(const struct tracee *tracee) {
 }
 
 void clock_on_entry(struct tracee *tracee, int64_t instruction) {
+  if (offset_us != 0 && is_of_client(tracee)) deadline_on_entry(tracee, offset_us);
   // Very old programs call a page of the kernel (vsyscall). Such a call has no exit at which its result could be changed.
   if (instruction >= 0 || !clock_changes_result(tracee)) return;
   has_missed_any = true;
@@ -182,16 +192,33 @@ static void set_offset(int64_t wanted_us) {
   failed_write[0] = '\0';
 }
 
+/** Returns NULL when the tracer can change clocks, or the reason why not. */
+static const char *attach(void) {
+  if (!find_functions()) return "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
+  return trace_for(FOR_CLOCK, true);
+}
+
+/** "ahead OFFSET_MS" moves the time of the chain, which the client and the commands have. It never ends, and a skew counts from it. */
+const char *ahead_request(const char *arguments) {
+  double ahead_ms;
+  if (sscanf(arguments, "%lf", &ahead_ms) != 1 || ahead_ms <= 0) return "invalid request";
+  const char *reason = has_offset() ? NULL : attach();
+  if (reason) return reason;
+  trace_commands();
+  int64_t skew_us = offset_us - ahead_us;
+  ahead_us = ahead_ms * 1e3;
+  set_offset(ahead_us + skew_us);
+  clock_step();
+  return failed_write[0] ? failed_write : NULL;
+}
+
 /** "clock OFFSET_MS UNTIL". An offset of 0 ends the fault. If a write fails, all processes keep the offset that they had. */
 const char *clock_request(const char *arguments) {
   double offset_ms, ends_at;
   if (sscanf(arguments, "%lf %lf", &offset_ms, &ends_at) != 2) return "invalid request";
-  int64_t wanted = offset_ms * 1e3;
-  if (wanted != 0 && offset_us == 0) {
-    if (!find_functions()) return "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
-    const char *reason = trace_for(FOR_CLOCK, true);
-    if (reason) return reason;
-  }
+  int64_t wanted = ahead_us + (int64_t)(offset_ms * 1e3);
+  const char *reason = wanted != 0 && !has_offset() ? attach() : NULL;
+  if (reason) return reason;
   int64_t former_us = offset_us;
   double former_until = until;
   if (wanted != former_us) set_offset(wanted);
@@ -199,8 +226,8 @@ const char *clock_request(const char *arguments) {
   // Before the answer, so that the fault is in force by then. Only a thread that is in the way makes its process wait for a retry.
   clock_step();
   if (wanted == former_us || !failed_write[0]) return NULL;
-  const char *reason = problem("%s", failed_write);
-  if (wanted == 0) return reason;
+  reason = problem("%s", failed_write);
+  if (wanted == ahead_us) return reason;
   set_offset(former_us);
   until = former_until;
   return reason;
@@ -214,10 +241,10 @@ const char *skewed_request(const char *arguments) {
 }
 
 double clock_step(void) {
-  if (offset_us != 0 && now_ms() >= until) set_offset(0);
+  if (offset_us != ahead_us && now_ms() >= until) set_offset(ahead_us);
   if (is_pending) {
     is_pending = !patch_all();
-    if (!is_pending && offset_us == 0) trace_for(FOR_CLOCK, false);
+    if (!is_pending && !has_offset()) trace_for(FOR_CLOCK, false);
   }
-  return is_pending ? now_ms() + RETRY_MS : offset_us != 0 ? until : INFINITY;
+  return is_pending ? now_ms() + RETRY_MS : offset_us != ahead_us ? until : INFINITY;
 }

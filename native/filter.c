@@ -1,5 +1,5 @@
 // Makes a running process install a seccomp filter, after which only the calls that may change or sync a file (ADR 65), or that read
-// a wall clock (ADR 49), stop for the tracer. No filter can be removed, and without a tracer those calls would fail, so the tracer then
+// or wait for a wall clock (ADR 49), stop for the tracer. No filter can be removed, and without a tracer those calls would fail, so the tracer then
 // stays attached.
 //
 // The tracer replaces a call of one thread with one of the three that install the filter, and afterwards lets the thread repeat its own.
@@ -24,7 +24,7 @@ bool is_filter_wanted;
 static bool stops_files, stops_clocks;
 
 /** When a call stops. All but the first depend on its `argument`. */
-enum condition { ALWAYS, IF_BITS, IF_VALUE, IF_FILE };
+enum condition { ALWAYS, IF_BITS, IF_VALUE, IF_FILE, IF_FUTEX_DEADLINE };
 static const struct stopped_call {
   int number;
   enum condition condition;
@@ -85,6 +85,8 @@ static const struct stopped_call {
     {SYS_clock_gettime, IF_VALUE, 0, CLOCK_TAI},
     {.number = SYS_gettimeofday},
     {.number = SYS_time},
+    {SYS_clock_nanosleep, IF_BITS, 1, TIMER_ABSTIME},
+    {SYS_futex, IF_FUTEX_DEADLINE, 1, FUTEX_WALL_CLOCK},
 };
 #define CALL_COUNT (sizeof calls / sizeof *calls)
 
@@ -101,6 +103,12 @@ static struct sock_filter *add_decision(struct sock_filter *next, const struct s
   if (call->condition != ALWAYS) *next++ = LOAD_ARGUMENT(call->argument);
   if (call->condition == IF_BITS) *next++ = IF_ANY_BIT(call->value, 0, 1);
   if (call->condition == IF_VALUE) *next++ = IF_EQUAL(call->value, 0, 1);
+  if (call->condition == IF_FUTEX_DEADLINE) {
+    // The C library names the wall clock also in a wait without a deadline, which is frequent.
+    *next++ = IF_ANY_BIT(call->value, 0, 3);
+    *next++ = LOAD_ARGUMENT(3);
+    *next++ = IF_EQUAL(0, 1, 0);
+  }
   if (call->condition == IF_FILE) {
     for (; files; files &= files - 1) *next++ = IF_EQUAL(__builtin_ctzl(files), __builtin_popcountl(files), 0);
     *next++ = IF_ANY_BIT(~(LOW_DESCRIPTORS - 1), 0, 1);
@@ -124,7 +132,8 @@ static bool write_filter(const struct tracee *tracee, uint64_t address) {
   *next++ = LOAD_CALL;
   for (const struct stopped_call *call = calls; call < calls + CALL_COUNT; call++) {
     bool is_for_sandbox = call->number == SYS_prctl || call->number == SYS_seccomp;
-    if (!is_for_sandbox && !(is_clock_call(call->number) ? stops_clocks : stops_files)) continue;
+    bool is_for_clocks = is_clock_call(call->number) || is_wait_call(call->number);
+    if (!is_for_sandbox && !(is_for_clocks ? stops_clocks : stops_files)) continue;
     struct sock_filter *test = next;
     next = add_decision(test + 1, call, tracee->files);
     *test = IF_EQUAL(call->number, 0, next - test - 1);

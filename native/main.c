@@ -154,6 +154,7 @@ static const struct part {
     {"open", open_request, NULL},
     {"data", data_request, NULL},
     {"clock", clock_request, clock_step},
+    {"ahead", ahead_request, NULL},
     {"skewed", skewed_request, NULL},
     {"disk", disk_request, disk_step},
     {"failpoint", failpoint_request, failpoint_step},

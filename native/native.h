@@ -96,6 +96,7 @@ bool clock_changes_result(const struct tracee *tracee);
 void clock_on_entry(struct tracee *tracee, int64_t instruction);
 void clock_on_exit(const struct tracee *tracee, int64_t result);
 const char *clock_request(const char *arguments);
+const char *ahead_request(const char *arguments);
 const char *skewed_request(const char *arguments);
 double clock_step(void);
 /** Called when a tracee has begun another program, before its first instruction. */
@@ -140,7 +141,7 @@ enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_FILTER = 8,
 enum role {
   /** It only starts programs, or has not called exec yet. It never has the filter of filter.c. */
   STARTER,
-  /** It has TRELLIS_NATIVE_EXEMPT in its environment, but has inherited a filter and so needs the tracer. */
+  /** It has TRELLIS_NATIVE_EXEMPT in its environment, but has inherited a filter or follows a jump of the time, and so needs the tracer. */
   EXEMPT,
   /** The tracer has not tried yet to give it the filter. */
   NEW_TARGET,
@@ -183,6 +184,11 @@ struct tracee {
     uint64_t from;
     bool is_exact;
   } synced;
+  /** The deadline that its call has at this address, as the program wrote it. The address is 0 while it is unchanged. */
+  struct {
+    uint64_t address;
+    struct timespec own;
+  } deadline;
   /** It installs the filter for its process. During a call of ours, `registers` are those of its own. */
   struct {
     enum setup_step step;
@@ -208,8 +214,10 @@ bool is_still_stopped(const struct tracee *tracee);
 bool is_first_stopped(const struct tracee *tracee);
 /** Whether it has TRELLIS_NATIVE_EXEMPT in its environment. */
 bool is_exempt(pid_t process);
-/** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_EXEMPT in their environment. */
-void each_process(void (*visit)(pid_t process));
+/** Whether that variable is `command`. Such a process is spared by faults, but has the time of the chain. */
+bool is_command(pid_t process);
+/** Traces the commands that run, and from now on all that start. The tracer must be attached. */
+void trace_commands(void);
 /** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */
 const char *trace_for(enum trace_user user, bool is_needed);
 /** Traces a new child of the tracer if that is attached. Returns false and sets errno when it cannot. */
@@ -220,6 +228,16 @@ bool trace_stop_all(void);
 void trace_interrupt_client(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);
+
+// deadlines.c
+
+/** FUTEX_CLOCK_REALTIME of the kernel's headers. */
+#define FUTEX_WALL_CLOCK 256
+/** Whether the call may wait until a time of the wall clock. */
+bool is_wait_call(long number);
+/** Gives such a call the true time of its deadline, if the tracee's clock is off by this offset. */
+void deadline_on_entry(struct tracee *tracee, int64_t offset_us);
+void deadline_on_exit(struct tracee *tracee);
 
 // filter.c
 

@@ -16,6 +16,7 @@
 struct tracee tracees[MAX_TRACEES];
 int tracee_count;
 static unsigned users;
+static bool are_commands_traced;
 static const char *attach_problem;
 
 /** Without the filter, the tracer finds the calls of interest only by stopping at all. */
@@ -43,11 +44,16 @@ bool is_first_stopped(const struct tracee *tracee) {
   return tracee->is_stopped;
 }
 
-bool is_exempt(pid_t process) {
+static bool has_in_environment(pid_t process, const char *text) {
   static char environment[1 << 18];
-  static const char mark[] = "TRELLIS_NATIVE_EXEMPT=";
-  return memmem(environment, read_text(environment, sizeof environment, "/proc/%d/environ", process), mark, sizeof mark - 1);
+  return memmem(environment, read_text(environment, sizeof environment, "/proc/%d/environ", process), text, strlen(text));
 }
+
+bool is_exempt(pid_t process) { return has_in_environment(process, "TRELLIS_NATIVE_EXEMPT="); }
+
+bool is_command(pid_t process) { return has_in_environment(process, "TRELLIS_NATIVE_EXEMPT=command"); }
+
+static bool is_left_alone(pid_t process) { return is_exempt(process) && !(are_commands_traced && is_command(process)); }
 
 static void each_thread(pid_t process, void (*visit)(pid_t thread, pid_t process)) {
   char path[32];
@@ -67,10 +73,11 @@ static void add_children(pid_t thread, pid_t process) {
   read_text(children, sizeof children, "/proc/%d/task/%d/children", process, thread);
   // A space follows each number. Without it the list was cut there, and the number is that of another process.
   for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && *rest == ' ' && process_count < MAX_TRACEES;)
-    if (child != node && child != tracer && !is_exempt(child)) processes[process_count++] = child;
+    if (child != node && child != tracer && !is_left_alone(child)) processes[process_count++] = child;
 }
 
-void each_process(void (*visit)(pid_t process)) {
+/** Calls `visit` for the node and each of its descendants, except those that the tracer leaves alone. */
+static void each_process(void (*visit)(pid_t process)) {
   tracer = getpid();
   processes[0] = node;
   process_count = node != tracer;
@@ -146,17 +153,29 @@ bool trace_child(pid_t child) {
   return true;
 }
 
-static void seize_all(pid_t process) { each_thread(process, seize); }
+static void seize_process(pid_t process) {
+  each_thread(process, seize);
+  if (are_commands_traced && is_command(process)) trace_set_role(process, EXEMPT, 0);
+}
+
+static void seize_all(void) {
+  // A thread may start another before it is seized.
+  for (int known = -1; known != tracee_count;) {
+    known = tracee_count;
+    each_process(seize_process);
+  }
+}
+
+void trace_commands(void) {
+  are_commands_traced = true;
+  seize_all();
+}
 
 const char *trace_for(enum trace_user user, bool is_needed) {
   unsigned before = users;
   users = is_needed ? users | user : users & ~user;
   attach_problem = NULL;
-  // A thread may start another before it is seized.
-  for (int known = -1; users && !before && known != tracee_count;) {
-    known = tracee_count;
-    each_process(seize_all);
-  }
+  if (users && !before) seize_all();
   if (attach_problem) users = before;
   if (!users) filter_serve_none();
   if (users & user & (FOR_FILES | FOR_CLOCK)) filter_serve(user);
@@ -196,6 +215,7 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
   if (tracee->setup.is_in_call) filter_on_exit(tracee, result);
   else if (may_open_file(tracee)) filter_add_file(tracee, result);
   else clock_on_exit(tracee, result);
+  deadline_on_exit(tracee);
   if (tracee->error) set_result(tracee->thread, -tracee->error);
   unsynced_after_call(tracee, result);
   failpoint_on_exit(tracee);
@@ -226,7 +246,7 @@ static void on_exec(struct tracee *tracee) {
   if ((pid_t)former != process) forget(find(former));
   unsynced_after_program(process, true);
   // Without a tracer, the calls that a filter stops would fail.
-  if (is_spared && !may_have_filter) {
+  if (is_spared && !may_have_filter && is_left_alone(process)) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
   } else clock_on_exec(process);
@@ -286,7 +306,7 @@ static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) set_call_number(tracee->thread, SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
-  bool needs_exit = tracee->error || tracee->synced.inode || tracee->setup.is_in_call ||
+  bool needs_exit = tracee->error || tracee->synced.inode || tracee->setup.is_in_call || tracee->deadline.address ||
                     tracee->is_changing_folder || tracee->deleted_outside || tracee->failpoints || clock_changes_result(tracee) ||
                     (users & FOR_FILTER && may_open_file(tracee));
   bool sees_next = needs_exit || stops_at_every_call(tracee);
