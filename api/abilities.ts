@@ -24,6 +24,7 @@ export const abilityTexts = {
   powerLoss: 'drop the writes that a node did not sync',
   disk: 'slow down or fail the disk of a node',
   clock: 'change the clock of a node',
+  timeJump: 'move all clocks ahead for good',
   cpu: 'limit the CPU time of a node',
   failpoint: 'hold a node at a failpoint',
 

@@ -101,7 +101,7 @@ export const bridgeStateSchema = z.object({
   transfers: z.array(transferSchema).max(2 * MAX_TRANSFERS),
   /** Absent where they cannot be compared. */
   totals: z.object({ locked: amount, issued: amount }).optional(),
-  /** The light clients that have expired: on which testnet, and for how long they trusted their last header. */
+  /** The light clients that have expired: on which testnet, and from when to when, in the chain's time, they trusted their last header. */
   expired: z
     .array(z.object({ id: text, testnet, from: z.number(), to: z.number() }))
     .max(2)
@@ -147,6 +147,8 @@ export interface TransferLimit {
 }
 
 export interface RouteEnds {
+  /** How far the time of the chains is ahead of the true time. */
+  readonly aheadMs: number
   readonly source: ChainVariables
   readonly destination: ChainVariables
   /** The longer block interval of the two chains. */

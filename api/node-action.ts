@@ -1,6 +1,8 @@
 // The actions on the process of a node. The runner, the supervisors, the agents and the simulator all use these words.
+
 import type { FileLoss, LostData } from './host-faults.ts'
 import type { ReleaseName } from './releases.ts'
+import type { TimeJumps } from './time-jumps.ts'
 
 export type NodeAction =
   /** Ends the process immediately (SIGKILL), and keeps the node down. For a node that is down, it only changes the end. */
@@ -19,6 +21,8 @@ export type NodeAction =
   | 'restore'
   /** Moves the end of another build to `until`, and does nothing to a node that runs its own. */
   | 'extend-build'
+  /** Stores `jumps` of the time for a node in any state. Its clocks follow them at their moments, and after each start. */
+  | 'store-jumps'
 
 /** Tells whether the action only ends what another one has begun. */
 export const undoesAction = (action: NodeAction): boolean =>
@@ -51,6 +55,7 @@ export interface ActionOptions {
   readonly how?: 'pod' | undefined
   /** The time that a halt waits before it kills, if not that of a node. */
   readonly graceMs?: number | undefined
+  readonly jumps?: TimeJumps
   /** True when a person wants the action, and no experiment. */
   readonly byHand?: boolean | undefined
 }

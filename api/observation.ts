@@ -1,8 +1,10 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
 // supervisor, the operator, the chaos runner and the dashboard read them.
+
 import type { ChainParameters } from './access.ts'
 import type { Alarm, AssertionEvent } from './alarm.ts'
 import type { ProcessExit } from './node-exit.ts'
+import type { TimeJump } from './time-jumps.ts'
 
 /** The most ports of a client, and so of `closedPorts`. */
 export const MAX_CLIENT_PORTS = 64
@@ -22,7 +24,7 @@ export interface BlockRef {
 }
 
 export interface HeadRef extends BlockRef {
-  /** Producer's clock, milliseconds since the epoch. */
+  /** Producer's clock without the jumps of the time, milliseconds since the epoch. */
   readonly timestamp: number
   /** Validator public key, hex. */
   readonly producer: string
@@ -44,7 +46,7 @@ export interface NodeStatus {
   readonly pid: number
   /** Milliseconds since the epoch, the node's clock. */
   readonly startedAt: number
-  /** The time that the chain uses; a clock fault skews it. */
+  /** The node's clock without the jumps of the time; a clock fault skews it. */
   readonly now: number
   readonly genesis: string
   readonly head: HeadRef
@@ -86,6 +88,17 @@ export interface NodeStatus {
   readonly nat?: NatCounters
   /** Only from a node with a client, while a clock fault is in force. */
   readonly timestamps?: TimestampCounts
+  /** The jumps of the testnet's time that the node knows of. This and `jumped` are absent without any. */
+  readonly timeJumps?: readonly TimeJump[]
+  readonly jumped?: JumpEvidence
+}
+
+/** What shows that a node has followed the jumps of the time. */
+export interface JumpEvidence {
+  /** How far the clocks of all its processes are known to be ahead. */
+  readonly aheadMs: number
+  /** The chain's time at which its head was made, as that block states it; absent where blocks do not. */
+  readonly headTime?: number | undefined
 }
 
 /** The timestamps of a client that showed the offset of its clock faults, and those that showed the true time, since that offset began. */

@@ -13,6 +13,7 @@ import {
   type NodeStatus,
   type PeerStatus,
 } from './observation.ts'
+import { timeJumpsSchema } from './time-jumps.ts'
 
 export const MAX_STATUS_BLOCKS = 1_024
 /** Topics of a mesh that are kept. */
@@ -42,6 +43,12 @@ export const consensusRoundSchema = z.object({
   missing: z.array(text).max(MAX_VALIDATORS).optional(),
 })
 export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
+
+/** The range of dates bounds the time of a block. */
+export const jumpEvidenceSchema = z.object({
+  aheadMs: count,
+  headTime: z.number().min(0).max(8.64e15).optional().catch(undefined),
+})
 
 export const nodeStatusSchema = z.object({
   name: text,
@@ -83,6 +90,8 @@ export const nodeStatusSchema = z.object({
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
   nat: z.object({ admitted: count, refused: count }).optional(),
   timestamps: timestampCountsSchema.optional(),
+  timeJumps: timeJumpsSchema.optional(),
+  jumped: jumpEvidenceSchema.optional(),
 })
 
 const compiledStatusSchema = compileLazily(nodeStatusSchema)

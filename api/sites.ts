@@ -124,6 +124,7 @@ export const siteTable: Readonly<Record<Ability, Readonly<Record<Site, SiteCell>
   powerLoss: { ...fromInside, ...started(given('tracer', 'watch')) },
   disk: byTracer,
   clock: { ...byTracer, builtIn: yes },
+  timeJump: { ...byTracer, builtIn: yes },
   cpu: { ...fromInside, builtIn: given('Linux'), process: given('Linux') },
   failpoint: {
     ...ofClients,

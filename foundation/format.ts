@@ -35,7 +35,8 @@ export function age(ms: number): string {
   const hours = Math.floor(minutes / 60)
   if (seconds < 120) return `${seconds}s`
   if (minutes < 120) return `${minutes}m`
-  return hours < 48 ? `${hours}h${minutes % 60}m` : `${Math.floor(hours / 24)}d${hours % 24}h`
+  const text = hours < 48 ? `${hours}h${minutes % 60}m` : `${Math.floor(hours / 24)}d${hours % 24}h`
+  return text.replace(/(?<=[dh])0[hm]$/, '')
 }
 
 /** Returns the time in UTC with milliseconds, as in logs: `12:00:41.539`. */

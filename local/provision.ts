@@ -136,7 +136,8 @@ export async function provision(
       if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
       if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
       if (from) {
-        const { nodes, block } = from.manifest
+        const { nodes, block, timeJumps } = from.manifest
+        chosen.timeJumps = timeJumps
         chosen.restored = {
           path: from.path,
           block,
@@ -284,6 +285,7 @@ function recordOf(
     createdAt: now,
     // Each `up` starts the ttl again.
     ...(ttl !== undefined && { endsAt: now + milliseconds(ttl) }),
+    timeJumps: kept?.timeJumps,
     genesisTime: genesis.time,
     chain: chainTermsOf(expanded),
     phase: 'starting',

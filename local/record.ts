@@ -10,6 +10,7 @@ import { exitSchema } from '../api/node-exit.ts'
 import { releaseName } from '../api/releases.ts'
 import { isService } from '../api/roles.ts'
 import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../api/several-testnets.ts'
+import { timeJumpsSchema } from '../api/time-jumps.ts'
 import { interruptionSchema } from '../chaos/journal/record.ts'
 import { STOP_GRACE_MS } from '../runtime/supervisor/restart-policy.ts'
 import { LocalError } from './errors.ts'
@@ -154,6 +155,8 @@ const record = z.object({
         .optional(),
     })
     .optional(),
+  /** The jumps of its time, which every node must have before it starts; absent without any. */
+  timeJumps: timeJumpsSchema.optional(),
   genesisTime: z.number(),
   chain: z.object({
     blockIntervalMs: z.number(),

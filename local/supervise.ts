@@ -86,6 +86,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
       supervisor.setIdentities(testnet, expanded.nodes)
       await site.identified?.(expanded)
     }
+    await supervisor.bringJumps()
     ended.throwIfAborted()
     supervisor.start()
     control = await serveControl(folder, {

@@ -98,7 +98,8 @@ export class SupervisedNode {
    * folder cannot be changed as requested.
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
-    if (this.#record.joins) throw new Error(`${this.#record.name} has not joined yet: it ${this.#record.reason}`)
+    if (this.#record.joins && action !== 'store-jumps')
+      throw new Error(`${this.#record.name} has not joined yet: it ${this.#record.reason}`)
     const noteEnd = options.byHand && action === 'restart' ? this.#noteManualRestart(options.wipe) : undefined
     try {
       return await this.#process.act(action, options)

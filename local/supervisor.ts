@@ -3,6 +3,7 @@
 import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
 import { crashesOf } from '../api/node-exit.ts'
 import { followsChain } from '../api/roles.ts'
+import { mergeJumps, type TimeJumps } from '../api/time-jumps.ts'
 import { AttachedNode } from './attached/node.ts'
 import { LocalError } from './errors.ts'
 import { identityOf } from './process-identity.ts'
@@ -126,7 +127,19 @@ export class Supervisor {
     if (node === undefined)
       throw new LocalError('not-found', `${this.#base.name} has no node ${name}`, 'see `trellis nodes`')
     if (this.#stopping) throw new LocalError('interrupted', `${this.#base.name} is being taken down`, 'start it again')
+    if (action === 'store-jumps') this.#recordJumps(options.jumps)
     return await node.act(action, options)
+  }
+
+  /** Gives all nodes the earlier jumps of the time, which a new or restored one lacks. Call it before `start`. */
+  async bringJumps(): Promise<void> {
+    const { timeJumps: jumps } = this.#base
+    if (jumps) await Promise.all(this.#nodes.values().map(node => node.act('store-jumps', { jumps })))
+  }
+
+  #recordJumps(jumps: TimeJumps): void {
+    this.#base = { ...this.#base, timeJumps: mergeJumps(this.#base.timeJumps, jumps) }
+    this.#changed()
   }
 
   /** Ends all nodes; `force` does not wait for a clean end. Resolves when all processes have ended. */

@@ -1,6 +1,7 @@
 // Everything that happens to the chain: import, votes, the pool and production. It knows no peers, and reports to the
 // network through `ChainListener`.
 
+import { trueTimeOf } from '../api/time-jumps.ts'
 import { type SigningKey, signingKey } from '../foundation/ed25519.ts'
 import { steadyNow } from '../runtime/clock.ts'
 import { toHex } from './chain/hex.ts'
@@ -100,7 +101,8 @@ export class Ledger {
           if (from === 'self')
             this.#publish('block', encodeBlockForImport(block)).catch(error => context.failed('own block', error))
           const transactions = payloads?.transactionIds(block.transactions) ?? block.transactions
-          observer.block(record, transactions.length, from, receivedAt)
+          const timestamp = trueTimeOf(context.jumps(), record.timestamp)
+          observer.block({ ...record, timestamp }, transactions.length, from, receivedAt)
           this.#listener?.blockImported(record.hash)
           this.votes.blockImported(record.hash).catch(error => context.failed('early votes', error))
         },
@@ -301,6 +303,10 @@ export class Ledger {
   /** A fault has moved the chain's clock, or the heights that may be produced: the producer computes its wait again. */
   clockMoved(): void {
     this.#producer?.headMoved()
+  }
+
+  clockJumped(): void {
+    this.#producer?.clockJumped()
   }
 
   #headMoved(change: Reorg, reverted: readonly SignedTransaction[], applied: readonly SignedTransaction[]): void {

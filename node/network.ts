@@ -1,5 +1,6 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
 
+import { aheadMsAt } from '../api/time-jumps.ts'
 import { expectedPeers } from '../api/wipe.ts'
 import { steadyNow } from '../runtime/clock.ts'
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
@@ -155,7 +156,7 @@ export class Network implements StackEvents, ChainListener {
         chain,
         verify: jobs => verifier.verify(jobs),
         expectedPeers: expectedPeers(config.network, config.genesis),
-        startedAt: context.now(),
+        startedAt: context.now() + aheadMsAt(context.jumps(), context.now()),
         now: steadyNow,
       })
     if (config.sync === 'snapshot' && chain.head.height === 0) this.#holdForSnapshot()

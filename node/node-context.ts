@@ -1,5 +1,7 @@
 // What every part of one node shares.
+
 import type { NodeConfig } from '../api/node-config.ts'
+import type { TimeJump } from '../api/time-jumps.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import type { Metrics } from '../runtime/observe/metrics.ts'
 import type { Observer } from '../runtime/observe/observer.ts'
@@ -14,8 +16,10 @@ export interface NodeContext {
   readonly execution?: ExecutionPort | undefined
   /** Wall clock, milliseconds since the epoch: for dates only; waits and decays use steadyNow. */
   readonly now: () => number
-  /** The clock that the chain reads, which a fault may skew (ChainClock). */
+  /** The clock that the chain reads, which a fault may skew or move ahead. */
   readonly clock: () => number
+  /** Returns the jumps of that clock. */
+  readonly jumps: () => readonly TimeJump[]
   /** False while a fault forbids a block of this height. */
   readonly mayProduce: (height: number) => boolean
   /** Logs a defect in one piece of work, or an error of the disk. */

@@ -11,7 +11,7 @@ import { pause } from '../foundation/pause.ts'
 import { chainTime, steadyNow } from '../runtime/clock.ts'
 import type { FaultHost } from '../runtime/host/host.ts'
 import { HostLeases } from '../runtime/host/leases.ts'
-import { exemptFromFaults } from '../runtime/host/native.ts'
+import { asChainCommand } from '../runtime/host/native.ts'
 import { processHost } from '../runtime/host/process-host.ts'
 import { startAdminServer } from '../runtime/http/admin.ts'
 import { execRoute } from '../runtime/http/exec-route.ts'
@@ -91,6 +91,7 @@ export class Node {
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
+  readonly #faultHost: FaultHost
   readonly #hostFaults: HostLeases
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
@@ -121,6 +122,7 @@ export class Node {
     const observer = new Observer({ log, metrics, now: Date.now })
     let faults: readonly HostFault[] = []
     const faultHost = execution?.faultHost ?? processHost({ node: thisProcess, config })
+    this.#faultHost = faultHost
     this.#hostFaults = new HostLeases(faultHost, {
       onChange: (id, change, inForce) => {
         faults = inForce
@@ -139,7 +141,8 @@ export class Node {
       log,
       metrics,
       now: Date.now,
-      clock: () => chainTime(faults, Date.now()),
+      clock: () => chainTime(faults, Date.now(), faultHost.time.jumps),
+      jumps: () => faultHost.time.jumps,
       mayProduce: height => mayProduce(faults, height),
       observer,
       execution: execution?.port,
@@ -156,6 +159,7 @@ export class Node {
 
   /** Throws StoreError, ConfigError, GenesisError or the system's error for an address; the process then ends. */
   async start(): Promise<void> {
+    await this.#followJumps()
     await this.#hostFaults.start()
     const { log, now } = this.#context
     const parts = await this.#assemble()
@@ -182,6 +186,15 @@ export class Node {
     // The disk may have failed during the start.
     this.#storeFailed()
     if (!this.#storeFailure) log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
+  }
+
+  async #followJumps(): Promise<void> {
+    const { time } = this.#faultHost
+    time.onJump = () => {
+      this.#parts?.ledger.clockJumped()
+      this.#parts?.partition.clockJumped()
+    }
+    await time.start()
   }
 
   get links(): LinkRows {
@@ -215,6 +228,7 @@ export class Node {
     this.#stopped.abort()
     clearInterval(this.#maintenance)
     this.#hostFaults.stop()
+    this.#faultHost.time.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     await this.#recovering
@@ -310,6 +324,7 @@ export class Node {
       ready: () => this.#ready,
       storeFailure: () => this.#storeFailure?.message,
       now: clock,
+      time: this.#faultHost.time,
     }
     const view =
       ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
@@ -324,9 +339,9 @@ export class Node {
   }
 
   #measure(): void {
-    const { config, metrics, observer, now } = this.#context
+    const { config, metrics, observer, now, jumps } = this.#context
     const { clockOffset } = observer
-    metrics.onScrape(() => measure(metrics, { ...this.#parts!, links: this.#links, clockOffset, now }))
+    metrics.onScrape(() => measure(metrics, { ...this.#parts!, links: this.#links, clockOffset, now, jumps }))
     if (config.network.stack === 'gossipsub')
       metrics.get('trellis_node_mesh_low').set(config.role === 'light' ? 0 : config.network.gossipsub.dLow)
     metrics
@@ -371,7 +386,7 @@ export class Node {
     }))
     const routes = this.#wiring.adminRoutes ?? this.#execution?.adminRoutes ?? Router()
     const spawn = (words: readonly string[], env: NodeJS.ProcessEnv) =>
-      spawnChild(words, { cwd: config.dataDir, env: { ...exemptFromFaults, ...env } })
+      spawnChild(words, { cwd: config.dataDir, env: { ...asChainCommand, ...env } })
     // With an execution client, commands run in the folder of that.
     if (config.adminToken !== undefined && !this.#execution) routes.use(execRoute({ spawn }))
     // First, because it may refuse its configuration, and no port should listen then.

@@ -25,6 +25,7 @@ import { loseData } from './disk.ts'
 import type { HostCommand, HostResult } from './packet.ts'
 import { receivedChecksum, resetSockets } from './sockets.ts'
 import { writeFile } from './stubs/files.ts'
+import { storeSimulatedJumps } from './time-jumps.ts'
 import { type WitnessedChain, witness } from './witness.ts'
 
 /** The time until a process runs its first line. */
@@ -59,6 +60,10 @@ export class NodeHost {
 
   /** Call it in the host's kernel. Resolves to the value of the `result` packet. */
   async execute({ kind, ...options }: HostCommand): Promise<HostResult> {
+    if (kind === 'store-jumps') {
+      storeSimulatedJumps(options.jumps, this.#process)
+      return noProcess
+    }
     if (kind !== 'checksum') return await this.#hold.act(kind, options)
     this.#witness('last')
     return { pid: null, checksum: receivedChecksum() }

@@ -70,7 +70,15 @@ test.each<[Chain, string[]]>([
   ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
   [
     'forgetful',
-    [...onClients, ...stopAll, 'crash-after-signing', 'reorg-of-six', 'cut-while-syncing', 'slow-best-miner'],
+    [
+      ...onClients,
+      ...stopAll,
+      'crash-after-signing',
+      'reorg-of-six',
+      'cut-while-syncing',
+      'slow-best-miner',
+      'days-pass',
+    ],
   ],
 ])(
   'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',

@@ -36,6 +36,7 @@ export const harmlessFields = [
   'faults[].select.process',
   'faults[].select.testnet',
   'faults[].link.to',
+  'faults[].timeJump.by',
   'faults[].timeJump.to',
   'faults[].partition.groups',
   'faults[].twins.with',

@@ -1,4 +1,5 @@
-// A fault on another testnet of the run, as this one sees it: it has its times, and does nothing here. No file can name this kind.
+// A fault on another testnet of the run, as this one sees it: it has its times, and does nothing here unless it hits all testnets.
+// No file can name this kind.
 
 import { z } from 'zod'
 import { usualWaitMs } from '../model/run-length.ts'
@@ -22,11 +23,13 @@ export const elsewhereFault = (type: FaultType): FaultType<z.ZodType, ElsewhereA
   schema: z.never(),
   resolve: fields => fields as never,
   traits({ does, awaits }) {
-    const { ends, extraMs: own = 0 } = type.traits(does)
+    const traits = type.traits(does)
+    const { ends, extraMs: own = 0 } = traits
     const extraMs: FaultTraits['extraMs'] = (pace, faultsMs) =>
       (typeof own === 'number' ? own : own(pace, faultsMs)) + (awaits ? (awaits.withinMs ?? usualWaitMs(pace)) : 0)
-    return { tests: [], extraMs, ...(ends && { ends }) }
+    return type.inOtherTestnets ? { ...traits, extraMs } : { tests: [], extraMs, ...(ends && { ends }) }
   },
   act: async () => {},
   effect: (_, { compiled }) => ({ holds: true, text: `it hit ${compiled.fault.elsewhere}`, lines: [], figures: {} }),
+  ...type.inOtherTestnets,
 })

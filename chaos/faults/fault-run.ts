@@ -3,10 +3,11 @@
 import type { UserCommand } from '../../api/commands.ts'
 import type { Maintenance } from '../../api/maintenance.ts'
 import type { ProcessAct } from '../../api/node-action.ts'
+import type { TimeJump } from '../../api/time-jumps.ts'
 import type { Halt } from '../history/halts.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { FaultEvidence, StartEvidence } from '../journal/entries.ts'
-import type { FaultStart, FaultWindow } from '../journal/record.ts'
+import type { FaultStart, FaultWindow, RunRecord } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
@@ -65,6 +66,7 @@ export interface LiveTestnet {
   readonly compiled: readonly CompiledFault[]
   readonly halts: readonly Halt[]
   readonly target: Pick<ChaosTarget, 'exec'>
+  readonly record: Pick<RunRecord, 'timeJumps'>
   readonly sampler: {
     readonly rounds: readonly RunRound[]
     readonly lastAnswered: RunRound | undefined
@@ -115,6 +117,8 @@ export interface FaultRun {
   hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
   /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
   leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
+  /** Gives a jump of the time to all nodes and services of all testnets. Resolves with those that may not have it. */
+  announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
   /** Runs a command of the user, at most once. */
   step(command: UserCommand): Promise<void>
   /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */

@@ -75,6 +75,9 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   /** Returns what the record shows of its effect. No run passes without that proof. */
   effect(history: RunHistory, window: Window<Action>): FaultEffect
 
+  /** Present if it hits all testnets of a run: the parts of the module that hold for the others. */
+  readonly inOtherTestnets?: Pick<FaultType, 'whyNotOnChain' | 'effect'>
+
   readonly search?: FaultSearch<Action>
 }
 

@@ -33,6 +33,7 @@ const factsSchema = runRecordSchema
     workload: true,
     ownWorkload: true,
     upstream: true,
+    timeJumps: true,
   })
   .partial()
 

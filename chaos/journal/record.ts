@@ -16,12 +16,14 @@ import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
   consensusRoundSchema,
   isNodeEvent,
+  jumpEvidenceSchema,
   linkCountersSchema,
   stateSchema,
   timestampCountsSchema,
   validatorSetSchema,
 } from '../../api/read-node.ts'
 import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
+import { timeJumpsSchema } from '../../api/time-jumps.ts'
 import { usageSchema } from '../../api/usage.ts'
 import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
@@ -79,6 +81,8 @@ export const digestSchema = z.object({
   clock: millis.optional(),
   /** The timestamps of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
   timestamps: timestampCountsSchema.optional(),
+  /** Absent until the time of the testnet has jumped. */
+  jumped: jumpEvidenceSchema.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
   /** Why its client does not work although it answers. */
@@ -301,6 +305,8 @@ const nodeRecordSchema = z.object({
   cutOffAt: millis.optional(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
   starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
+  /** The jumps of the chain's time, also those of earlier runs; absent without any. The record itself is in true time. */
+  timeJumps: timeJumpsSchema.optional(),
   /** The user's steps that have begun. */
   commands: z.array(commandRunSchema).max(MAX_RUN_FAULTS).optional(),
   /** The user's checks, once they have begun. */

@@ -2,6 +2,7 @@
 
 import type { JoinTime } from '../../api/join-time.ts'
 import { hasFinishedTask } from '../../api/node-exit.ts'
+import { mergeJumps } from '../../api/time-jumps.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { commandsOf } from '../experiment/resolve.ts'
@@ -96,6 +97,8 @@ async function inspect(session: Session, gaps: readonly string[]): Promise<Inspe
       try {
         const status = await client.status({ signal })
         highest = Math.max(highest, status.head.height)
+        if (status.timeJumps)
+          session.recorder.set({ timeJumps: mergeJumps(session.record.timeJumps, status.timeJumps) })
         if (status.testnet !== testnet.name || status.name !== name || status.peerId !== peerId) {
           problems.push(
             `${name}: ${client.endpoint.statusUrl} belongs to another node (${status.name} in ${status.testnet}); stop that process`,

@@ -346,6 +346,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
       clock: now,
       ...(status.timestamps && { timestamps: status.timestamps }),
+      ...(status.jumped && { jumped: status.jumped }),
       lagMs,
       recent,
       ...(heights && { heights }),

@@ -1,5 +1,7 @@
 // The points at which the chains of a run wait for each other (chains/run.ts).
 
+import type { TimeJump } from '../../api/time-jumps.ts'
+import type { FaultWindow } from '../journal/record.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 
 /** Prepares the nodes of a chain for a fault that a script has just added, and returns whether that took time. */
@@ -12,6 +14,8 @@ export interface SharedRun {
   readonly playScript: ((prepare: PrepareFault) => Promise<void>) | undefined
   /** Resolves when the testnet of the fault has ended it. Its times are then in the records of all. */
   untilOver(fault: string): Promise<void>
+  /** Gives a jump of the time to all testnets. Resolves with the nodes that may not have it. */
+  announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
   reportOver(fault: string): void
   /** Resolves when all testnets have come this far, with whether the next stage may begin. */
   beforeStage(isWell: boolean): Promise<boolean>

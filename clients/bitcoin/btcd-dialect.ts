@@ -32,8 +32,8 @@ const templateSchema = z.object({
 export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect {
   const rpc = new BtcdRpc(config)
 
-  /** What a block on the client's head contains. */
-  async function template(): Promise<BlockTemplate> {
+  /** What a block on the client's head contains, if it is made at this time of the chain. */
+  async function template(madeAt: number): Promise<BlockTemplate> {
     try {
       const given = await rpc.ask(templateSchema, 'getblocktemplate', { capabilities: ['coinbasevalue'] })
       const commitment = given.default_witness_commitment
@@ -50,7 +50,7 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
       if (!(error instanceof RpcError) || error.code !== DOWNLOADING) throw error
       const best = await rpc.ask(bestSchema, 'getbestblock')
       const { height, time, bits, version } = await rpc.ask(headerSchema, 'getblockheader', best.hash, true)
-      const seconds = Math.floor(Date.now() / 1_000)
+      const seconds = Math.floor(madeAt / 1_000)
       if (seconds - time < STALE_SECONDS) throw error
       // The first block after the starting ones, or after a long time without nodes.
       const previous = best.hash
@@ -79,7 +79,7 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
       // blocks again from its first peer, and wait for ever.
       if (missing.length > 0) await restart()
     },
-    produce: async mark => submitBlock(makeBlock(await template(), mark)),
+    produce: async mark => submitBlock(makeBlock(await template(mark.madeAt), mark)),
   }
 }
 

@@ -50,6 +50,7 @@ export interface SendOptions {
 export class ApiRequests {
   readonly #target: ApiTarget
   readonly #pathPrefix: string
+  readonly #aheadMs: ApiClient['aheadMs']
   readonly #notReady: string | undefined
 
   /** `notReady`: the test of every answer. That of a standard API fits only one of its requests. */
@@ -57,6 +58,7 @@ export class ApiRequests {
     this.#target = apiTargetOf(client)
     this.#pathPrefix = client.pathPrefix ?? ''
     this.#notReady = notReady
+    this.#aheadMs = client.aheadMs
   }
 
   /**
@@ -68,7 +70,7 @@ export class ApiRequests {
     const resolve = async (value: unknown, at: string, encode: (text: string) => string = String): Promise<unknown> => {
       if (isExpression(value)) {
         const evaluation = { field: at, text: value, variables }
-        const result = await evaluate(evaluation, this.#functions(field, options))
+        const result = await evaluate(evaluation, this.#functions(field, options), this.#aheadMs?.())
         if (result === undefined) throw wrongExpression(evaluation, 'gave nothing')
         return result
       }
@@ -89,7 +91,7 @@ export class ApiRequests {
 
   /** Returns the value of an expression, which may send requests. */
   evaluate(evaluation: Evaluation, options: SendOptions = {}): Promise<unknown> {
-    return evaluate(evaluation, this.#functions(evaluation.field, options))
+    return evaluate(evaluation, this.#functions(evaluation.field, options), this.#aheadMs?.())
   }
 
   #functions(field: string, options: SendOptions): RequestFunctions {

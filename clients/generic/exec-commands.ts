@@ -5,7 +5,7 @@ import { endText } from '../../foundation/process-end.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
 import { type CommandOutcome, RunningCommand } from '../../foundation/running-command.ts'
 import { replaceUrlSecrets } from '../../foundation/secret-fields.ts'
-import { exemptFromFaults } from '../../runtime/host/native.ts'
+import { asChainCommand } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
@@ -35,7 +35,7 @@ function start(
   const name = replaceUrlSecrets(words.join(' '), () => REDACTED).slice(0, MAX_SHOWN_CHARS)
   const child = node.spawn(words, {
     cwd: client.entrypoint ? process.cwd() : dataDir,
-    env: { ...clientEnvironment(dataDir, client), ...(!isTraced && exemptFromFaults) },
+    env: { ...clientEnvironment(dataDir, client), ...(!isTraced && asChainCommand) },
     hasInput: true,
   })
   const command = new RunningCommand(child, { maxChars: MAX_CHARS, kill: () => child.kill('SIGKILL') })

@@ -72,8 +72,23 @@ export function needsAnswer(text: string): boolean {
   return syntaxNodesOf(parsed.getOrInsertComputed(text, parse)).some(reads)
 }
 
-/** Returns the value of an expression. @throws ContractError when it fails, or the error of a request that it sends */
-export async function evaluate(evaluation: Evaluation, requests: RequestFunctions): Promise<unknown> {
+/** Returns `$millis` and `$now` for a chain whose time is so far ahead. */
+function clockFunctions(aheadMs: number) {
+  const time = Date.now() + aheadMs
+  return {
+    millis: () => time,
+    now: (picture?: string, zone?: string) =>
+      parsed
+        .getOrInsertComputed('$fromMillis($time, $picture, $zone)', parse)
+        .evaluate(undefined, { time, picture, zone }),
+  }
+}
+
+/**
+ * Returns the value of an expression. `aheadMs`: how far the chain's time has jumped.
+ * @throws ContractError when it fails, or the error of a request that it sends
+ */
+export async function evaluate(evaluation: Evaluation, requests: RequestFunctions, aheadMs = 0): Promise<unknown> {
   const { text, input, variables } = evaluation
   const failures = new Set<unknown>()
   const noted = (error: unknown): never => {
@@ -87,7 +102,7 @@ export async function evaluate(evaluation: Evaluation, requests: RequestFunction
   try {
     return await parsed
       .getOrInsertComputed(text, parse)
-      .evaluate(input, { ...Object.fromEntries(functions), ...variables })
+      .evaluate(input, { ...Object.fromEntries(functions), ...(aheadMs > 0 && clockFunctions(aheadMs)), ...variables })
   } catch (error) {
     if (failures.has(error)) throw error
     const failure = error as ExpressionError

@@ -8,7 +8,7 @@ import type { ObservedClient } from './observed-node.ts'
 
 export type ApiClient = Pick<
   ObservedClient,
-  'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod' | 'isSelected' | 'onCall'
+  'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod' | 'isSelected' | 'onCall' | 'aheadMs'
 >
 
 /** The paths of its files are absolute. */

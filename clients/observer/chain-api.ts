@@ -108,6 +108,7 @@ export interface ChainApi {
   produce?(block: {
     readonly height: number
     readonly producer: string
+    /** In the chain's time. */
     readonly madeAt: number
   }): Promise<string | undefined | null>
   /** Absent where Trellis knows no way to propose an upgrade. */

@@ -1,5 +1,6 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
+
 import {
   type BlockRef,
   isRateLimit,
@@ -9,6 +10,7 @@ import {
   UNSEEN,
 } from '../../api/observation.ts'
 import { unsignedField } from '../../api/signers.ts'
+import { type TimeJumps, trueTimeOf } from '../../api/time-jumps.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { firstWhere } from '../../foundation/first-where.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -56,6 +58,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   /** Present where the sidecar asks the client for blocks. */
   readonly production?: Pick<Production, 'madeAt' | 'settled'> | undefined
   readonly now: () => number
+  /** Blocks state the chain's time, which these have moved ahead. */
+  readonly jumps?: () => TimeJumps
   readonly blockIntervalMs: number
   /** With `other`, a block is dated by when it is first seen, like one without a time. */
   readonly blockTimes?: 'other' | undefined
@@ -71,7 +75,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
 
 type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
 
-type DatedBlock = ClientBlock & { readonly timestamp: number }
+/** `timestamp` is a true time, and `chainTime` the time of its production as the block states it. */
+type DatedBlock = ClientBlock & { readonly timestamp: number; readonly chainTime?: number | undefined }
 
 const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractError =>
   new ContractError(
@@ -476,10 +481,11 @@ export class ClientWatch {
     // A block without a time came after the poll before, or counts as fresh if that was long ago.
     const earliest = Math.max(this.#askedAt ?? receivedAt, receivedAt - FRESH_MS)
     const timeOf = (block: ClientBlock) => (this.#parts.blockTimes === 'other' ? undefined : block.timestamp)
-    const blocks = taken.map(block => ({
-      ...block,
-      timestamp: timeOf(block) ?? production?.madeAt(block.hash) ?? earliest,
-    }))
+    const blocks = taken.map((block): DatedBlock => {
+      const chainTime = timeOf(block)
+      const stated = chainTime === undefined ? undefined : trueTimeOf(this.#parts.jumps?.(), chainTime)
+      return { ...block, chainTime, timestamp: stated ?? production?.madeAt(block.hash) ?? earliest }
+    })
     // Each block of the list is the parent of the next.
     const below = last?.hash === blocks[0]!.parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
@@ -487,14 +493,13 @@ export class ClientWatch {
     const isFirstPoll = !last && this.startedWith?.head !== undefined
     if (below.length === 0 && lowest > 1 && !isFirstPoll) observer.skipped(lowest - 1)
     this.headSince = receivedAt
-    for (const [index, block] of blocks.entries()) {
+    for (const block of blocks) {
       if (this.#seen.has(block.hash)) continue
       this.#seen.add(block.hash)
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       const { unsigned, ...rest } = this.#setChanges.mark(block, this.#parts.api.validators?.())
       // The client had it before it was started.
-      const isOld =
-        timeOf(taken[index]!) === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
+      const isOld = block.chainTime === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
       if (last === undefined && isOld) continue
       const madeAt = production?.madeAt(block.hash)
       const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'

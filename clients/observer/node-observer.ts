@@ -1,5 +1,7 @@
 // Observes one node through its API, and sends its transactions. It starts no client, and outlives any number of them.
+
 import { validatorPositions } from '../../api/signers.ts'
+import { aheadMsAt, type TimeJumps } from '../../api/time-jumps.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import type { Events } from '../../runtime/observe/events.ts'
@@ -148,10 +150,13 @@ export class NodeObserver {
     const { config, log, createApi, node = { spawn: needsProcess }, restart = needsProcess } = this.#parts
     const { peerAt = () => undefined, connections = () => undefined, mayProduce = () => true } = this.#parts
     const answers: AnswerCollector = new AnswerCollector({ client: config.client, api: () => api, watch: () => watch })
-    const client = { ...config.client, onCall: answers.onCall }
+    const jumps = (): TimeJumps => this.#parts.process?.time().jumps
+    const aheadMs = (): number => aheadMsAt(jumps(), Date.now())
+    const client = { ...config.client, onCall: answers.onCall, aheadMs }
     const api = createApi({ node, config: { ...config, client }, log, restart, peerAt, connections })
     const onBlock = (): void => watch.pollNow()
-    const production = config.makes && new Production({ api, schedule: config.makes, mayProduce, onBlock, log })
+    const production =
+      config.makes && new Production({ api, schedule: config.makes, mayProduce, onBlock, aheadMs, log })
     const watch: ClientWatch = new ClientWatch({
       api,
       observer: this.reporter,
@@ -159,6 +164,7 @@ export class NodeObserver {
       onGone: this.#parts.onGone,
       connections,
       now: Date.now,
+      jumps,
       blockIntervalMs: config.genesis.blockIntervalMs,
       blockTimes: config.client.blockTimes,
       validators: validatorPositions(config.genesis),

@@ -1,7 +1,9 @@
 // What the observer knows about a node: its address and the declared facts, and what only its starter can know.
+
 import type { Genesis } from '../../api/node-config.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
+import type { ChainTime } from '../../runtime/host/time-jumps.ts'
 import type { CallListener } from './api-survey.ts'
 
 /** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */
@@ -18,6 +20,8 @@ export interface ObservedClient
   readonly isReadOnly?: boolean
   /** Gets every JSON-RPC call of a standard reader, so that whole answers can be compared. */
   readonly onCall?: CallListener
+  /** Returns how far the time of its chain has jumped. */
+  readonly aheadMs?: () => number
 }
 
 export interface ObservedNode
@@ -34,6 +38,8 @@ export interface ObservedNode
 export interface ObservedProcess {
   /** Returns the fields of the status that describe the process. */
   status(): Pick<NodeStatus, 'pid' | 'lagMs' | 'closedPorts' | 'timestamps' | 'dialFailure'>
+  /** Returns the jumps of the chain's time, and how far the client has followed them. */
+  time(): ChainTime
   /** Whether the ports for applications are open, or nobody waits for them any longer. */
   isServing(): boolean
   /** Whether a fault slows the client, so that its silence is no failure. */

@@ -1,4 +1,5 @@
 // Asks a client that makes no blocks by itself for the blocks of its validator, and remembers which ones these are.
+
 import { hashKey } from '../../api/hash.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -20,6 +21,8 @@ export interface ProductionParts {
   /** Returns false while a fault forbids a block of this height. */
   readonly mayProduce: (height: number) => boolean
   readonly onBlock: () => void
+  /** Returns how far the time of the chain has jumped. */
+  readonly aheadMs?: () => number
   readonly log: Pick<Log, 'warn'>
 }
 
@@ -75,12 +78,11 @@ export class Production {
       this.#refusals = undefined
       return
     }
-    const made = api.produce!({ height: head.height + 1, producer: schedule.producer, madeAt: Date.now() }).then(
-      hash => {
-        if (hash) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
-        return hash
-      },
-    )
+    const madeAt = Date.now() + (this.#parts.aheadMs?.() ?? 0)
+    const made = api.produce!({ height: head.height + 1, producer: schedule.producer, madeAt }).then(hash => {
+      if (hash) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
+      return hash
+    })
     this.#pending = made.catch(() => {})
     const hash = await made.finally(() => {
       this.#pending = undefined

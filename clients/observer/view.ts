@@ -3,6 +3,7 @@
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import { UNKNOWN_PID } from '../../api/observation.ts'
 import { BUILD_ID } from '../../foundation/build-id.ts'
+import { jumpFields } from '../../runtime/host/time-jumps.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader } from '../../runtime/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
@@ -120,6 +121,7 @@ export class ClientView implements NodeReader {
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
       ...(problem !== undefined && { problem }),
       ...(parameters && { parameters }),
+      ...jumpFields(process?.time(), watch.head?.chainTime),
     }
   }
 

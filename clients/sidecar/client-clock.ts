@@ -1,5 +1,7 @@
 // The evidence that a clock fault has reached the client: the times in the answers of its API, and the tracer's report.
+
 import type { TimestampCounts } from '../../api/observation.ts'
+import { aheadMsAt, type TimeJumps } from '../../api/time-jumps.ts'
 import { type ClientTime, clockShown } from '../observer/client-times.ts'
 
 /** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */
@@ -11,6 +13,8 @@ interface ClockSources {
   /** Requests the time from the client's API. */
   readonly askTime: () => Promise<ClientTime | undefined> | undefined
   readonly hasSkewedAll: () => Promise<boolean>
+  /** A skew counts from the chain's time. */
+  readonly jumps: () => TimeJumps
 }
 
 interface Skew {
@@ -49,7 +53,10 @@ export class ClientClock {
 
   async #poll({ offsetMs, since, counts }: Skew): Promise<void> {
     const time = await this.#sources.askTime()?.catch(() => undefined)
-    const shown = time && time.from >= since + CHANGE_MS && clockShown(time, offsetMs)
+    const shown =
+      time &&
+      time.from >= since + CHANGE_MS &&
+      clockShown({ ...time, time: time.time - aheadMsAt(this.#sources.jumps(), time.from) }, offsetMs)
     if (shown) counts[shown]++
     counts.patched = await this.#sources.hasSkewedAll()
   }

@@ -7,6 +7,7 @@ import type { ProcessExit } from '../../api/node-exit.ts'
 import type { ClientStart } from '../../api/observation.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
+import { aheadMsAt } from '../../api/time-jumps.ts'
 import { pause } from '../../foundation/pause.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
@@ -115,6 +116,7 @@ export class ClientLife {
       connections: () => this.connections.connections,
       process: {
         status: () => this.#processStatus(),
+        time: () => this.host.time,
         isServing: () => this.#ports.isSettled,
         isSlowed: () => this.host.isSlowed(),
         isListening: () => listenersOf(config, node).length > 0,
@@ -144,7 +146,11 @@ export class ClientLife {
         },
       },
     })
-    this.#clock = new ClientClock({ askTime: () => this.#observer.api.time?.(), hasSkewedAll: this.host.hasSkewedAll })
+    this.#clock = new ClientClock({
+      askTime: () => this.#observer.api.time?.(),
+      hasSkewedAll: this.host.hasSkewedAll,
+      jumps: () => this.host.time.jumps,
+    })
     this.#hostFaults = new HostLeases(this.host, {
       onChange: (id, change, inForce) => {
         faults = inForce
@@ -204,9 +210,9 @@ export class ClientLife {
 
   readonly wallet: NodeObserver['wallet'] = load => this.#observer.wallet(load)
 
-  /** How far the faults have moved the client's clock. */
+  /** How far faults and jumps have moved the client's clock. */
   get clockOffsetMs(): number {
-    return this.#clock.offsetMs
+    return this.#clock.offsetMs + aheadMsAt(this.host.time.jumps, Date.now())
   }
 
   /** Takes over faults, opens the connections, and returns the handlers. @throws the system's error for a port */
@@ -219,6 +225,7 @@ export class ClientLife {
   async startClient(): Promise<void> {
     const { config, log, consensus } = this.#parts
     const { signal } = this.#stopped
+    await this.host.time.start()
     if (config.client.setup) {
       const { adoptIdentities, obtainSetup } = await import('./setup-exchange.ts')
       await obtainSetup(config, log, signal)
@@ -345,6 +352,7 @@ export class ClientLife {
   /** Closes what `open` has opened. */
   async close(): Promise<void> {
     this.#hostFaults.stop()
+    this.host.time.stop()
     this.#clock.setOffset(undefined)
     await this.connections.stop()
     this.#links.stop()

@@ -10,7 +10,7 @@ import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { RunningCommand } from '../../foundation/running-command.ts'
 import { saveInitialData } from '../../runtime/host/initial-data.ts'
-import { exemptFromFaults } from '../../runtime/host/native.ts'
+import { asChainCommand } from '../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { NewEvent } from '../../runtime/observe/events.ts'
@@ -137,13 +137,13 @@ export class ClientProcess {
     await this.#parts.node.askTracer('synced')
   }
 
-  /** Starts a command in the client's folder and with its variables. Faults of the disk and the clock spare it. */
+  /** Starts a command in the client's folder and with its variables. It has the chain's time, and other faults spare it. */
   spawnCommand(command: readonly string[], env: NodeJS.ProcessEnv = {}): NodeChild {
     const { client } = this.#parts.config
     const [build = ''] = client.command
     // So the name of the client's program means the build that the node runs.
     const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${client.env.PATH ?? process.env.PATH}` }
-    return this.#spawn(command, { ...exemptFromFaults, ...path, ...env })
+    return this.#spawn(command, { ...asChainCommand, ...path, ...env })
   }
 
   /** Runs a command in the folder of a client that has not started yet, and kills it when `timeUp` aborts. */
@@ -194,7 +194,7 @@ export class ClientProcess {
       if (signal.aborted) return false
       const timeUp = AbortSignal.timeout(commandTimeoutMs)
       // They set up the machine, and are not run again after a fault has hit what they wrote.
-      const { code, reason } = await this.#finish(this.#spawn(command, exemptFromFaults), timeUp)
+      const { code, reason } = await this.#finish(this.#spawn(command, asChainCommand), timeUp)
       if (code === 0 && !timeUp.aborted) continue
       const how = timeUp.aborted ? tooSlow('end', commandTimeoutMs) : reason
       if (reason) this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${how}` })

@@ -58,6 +58,7 @@ export async function packParts(
     file: record.file,
     height,
     block,
+    timeJumps: record.timeJumps,
     nodes: await Array.fromAsync(data.names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
   }))
   const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }

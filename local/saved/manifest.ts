@@ -5,6 +5,7 @@ import { MAX_TESTNETS } from '../../api/bridge.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
 import { siteTexts } from '../../api/sites.ts'
 import { seedOf, type Testnet, testnetSchema } from '../../api/testnet.ts'
+import { timeJumpsSchema } from '../../api/time-jumps.ts'
 import { siteOf } from '../../testnet/abilities.ts'
 import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/genesis.ts'
 import { chainDifference } from '../../testnet/same-chain.ts'
@@ -24,6 +25,8 @@ const partSchema = z.object({
   height: z.int().min(1).optional(),
   /** A block that no reorg should replace. Every restored node must serve it. */
   block: z.object({ height: z.int().min(1), hash: z.string() }).optional(),
+  /** The saved chain must not see its time go back. */
+  timeJumps: timeJumpsSchema.optional(),
   nodes: z
     .array(
       z.object({

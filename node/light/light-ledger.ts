@@ -77,6 +77,7 @@ export class LightLedger implements ChainService {
   begin(): void {}
   end(): void {}
   clockMoved(): void {}
+  clockJumped(): void {}
   peerReady(): void {}
 
   createValidator(): InboundValidator {

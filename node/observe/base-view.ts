@@ -1,7 +1,10 @@
 // What full and light nodes alike show of themselves over HTTP.
+
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import { aheadMsAt, trueTimeOf } from '../../api/time-jumps.ts'
 import { BUILD_ID } from '../../foundation/build-id.ts'
+import { type ChainTime, jumpFields } from '../../runtime/host/time-jumps.ts'
 import type { EquivocationView, Submission } from '../../runtime/http/view.ts'
 import { DecodeError, decodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import type { Ledger } from '../ledger.ts'
@@ -28,6 +31,7 @@ export interface BaseViewParts {
   readonly ready: () => boolean
   readonly storeFailure: () => string | undefined
   readonly now: () => number
+  readonly time: ChainTime
 }
 
 export abstract class BaseView {
@@ -64,7 +68,7 @@ export abstract class BaseView {
   }
 
   status(): NodeStatus {
-    const { config, ledger, network, nat, now } = this.#parts
+    const { config, ledger, network, nat, now, time } = this.#parts
     const { chain, pool } = ledger
     const { stack, syncer } = network
     const { state, target } = syncer.progress
@@ -86,12 +90,12 @@ export abstract class BaseView {
       pid: process.pid,
       startedAt: this.#parts.startedAt,
       startedWith: this.#startedWith,
-      now: now(),
+      now: now() - aheadMsAt(time.jumps, Date.now()),
       genesis: chain.genesisHash,
       head: {
         hash: head.hash,
         height: head.height,
-        timestamp: head.timestamp,
+        timestamp: trueTimeOf(time.jumps, head.timestamp),
         producer: head.producer,
         work: head.work.toString(),
       },
@@ -108,6 +112,7 @@ export abstract class BaseView {
       ...(dialFailure !== undefined && { dialFailure }),
       ...(storeFailure !== undefined && { storeFailure }),
       ...(nat && { nat: nat.counters }),
+      ...jumpFields(time, head.timestamp),
     }
   }
 

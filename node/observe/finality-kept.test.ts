@@ -32,7 +32,7 @@ async function setUp(role: string) {
   const now = Date.now
   const observer = new Observer({ log: { debug() {}, info() {} } as unknown as Log, metrics, now })
   const config = { genesis, keys: {} }
-  const context = { config, metrics, observer, now, clock: now } as unknown as NodeContext
+  const context = { config, metrics, observer, now, clock: now, jumps: () => [] } as unknown as NodeContext
   const ledger = role === 'light' ? new LightLedger(context, chain, store) : await Ledger.open(context, chain, store)
   const maker = new Chain(genesis)
   while (chain.head.height < 4) {
@@ -46,7 +46,13 @@ async function setUp(role: string) {
   const at = (height: number) => ({ height, hash: chain.mainAt(height)!.hash })
   const certificate = encodeCertificate(certify(validators, chain.domain, { source: at(2), target: at(4) }))
   const network = { stack: { peers: () => [], mesh: () => [] }, syncer: { progress: {} }, peering: {} }
-  const unused = { reorgs: now, partitionSuspected: now, lagMs: now, storeFailure: () => undefined }
+  const unused = {
+    reorgs: now,
+    partitionSuspected: now,
+    lagMs: now,
+    storeFailure: () => undefined,
+    time: { jumps: [] },
+  }
   const view = new FullView({ config, ledger, network, now, ...unused } as unknown as FullViewParts)
   let event = 0
   observer.events.subscribe(({ event: seen }) => {

@@ -1,5 +1,7 @@
 // Sets the gauges that are measured at each scrape.
+
 import { nodeMetrics } from '../../api/metrics/node.ts'
+import { trueTimeOf } from '../../api/time-jumps.ts'
 import { nearestRank } from '../../foundation/statistics.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { LinkRows } from '../../runtime/links/link-rows.ts'
@@ -9,10 +11,11 @@ import type { Metrics } from '../../runtime/observe/metrics.ts'
 import type { Ledger } from '../ledger.ts'
 import type { LightLedger } from '../light/light-ledger.ts'
 import type { Network } from '../network.ts'
+import type { NodeContext } from '../node-context.ts'
 import type { PeerInfo } from '../port/stack.ts'
 import type { PartitionWatch } from './partition-watch.ts'
 
-export interface MeasureParts {
+export interface MeasureParts extends Pick<NodeContext, 'jumps'> {
   readonly ledger: Ledger | LightLedger
   readonly network: Network
   readonly links: LinkRows
@@ -36,13 +39,14 @@ export function measure(metrics: Metrics, measured: MeasureParts): void {
   else offset.set(offsetMs / 1_000)
 }
 
-function measureChain(metrics: Metrics, { ledger, network, now }: MeasureParts): void {
+function measureChain(metrics: Metrics, { ledger, network, now, jumps }: MeasureParts): void {
   const { chain, pool, importer } = ledger
   const { state, target } = network.syncer.progress
   metrics.get('trellis_node_head_height').set(chain.head.height)
   metrics.get('trellis_node_justified_height').set(chain.justified.height)
   metrics.get('trellis_node_finalized_height').set(ledger.finalized.height)
-  metrics.get('trellis_node_head_age_seconds').set(Math.max(0, now() - chain.head.timestamp) / 1_000)
+  const madeAt = trueTimeOf(jumps(), chain.head.timestamp)
+  metrics.get('trellis_node_head_age_seconds').set(Math.max(0, now() - madeAt) / 1_000)
   metrics.get('trellis_node_branch_tips').set(chain.tips().length)
   metrics.get('trellis_node_syncing').set(state === 'syncing' ? 1 : 0)
   metrics.get('trellis_node_sync_target_height').set(target)

@@ -36,6 +36,11 @@ export class PartitionWatch {
     this.#since ??= this.#parts.clock()
   }
 
+  /** No blocks are missing from the time that a jump has skipped. */
+  clockJumped(): void {
+    this.#since = undefined
+  }
+
   /**
    * Whether to look for other peers: a partition is suspected, or peers are silent. That also covers a node that has seen no
    * block since its restart, and a false alarm costs only a dial. At genesis the testnet may not have begun.

@@ -83,6 +83,13 @@ export class Producer {
     this.#late = undefined
   }
 
+  /** After a jump of the time every wait would be over, so it counts from now, as after a start. */
+  clockJumped(): void {
+    if (this.#since === undefined) return
+    this.#since = this.#parts.now()
+    this.headMoved()
+  }
+
   /** The fork choice has a new head: the wait on the old one is void, unless it is nearly over in a DAG. */
   headMoved(): void {
     if (this.#since === undefined) return

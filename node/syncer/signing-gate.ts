@@ -25,7 +25,7 @@ export interface SigningGateParts extends Pick<SyncerParts, 'verify' | 'now'> {
   readonly stack: Pick<Stack, 'request'>
   readonly chain: Chain
   readonly expectedPeers: number
-  /** When the process started, by the wall clock. */
+  /** When the process started, in the chain's time. */
   readonly startedAt: number
 }
 

@@ -1,5 +1,6 @@
 // Plans the writes that turn the stored objects into the wanted ones: changed objects are applied, unwanted ones removed.
 // Objects with another owner are left alone, and StatefulSets that would read them wait.
+
 import { GROUP_LABEL, groupObject } from '../build/names.ts'
 import { setupObject } from '../build/setup.ts'
 import { type WantedObject, withPartition } from '../build/testnet-objects.ts'
@@ -13,6 +14,7 @@ import { isRetryDue, withRetry } from './missing-pods.ts'
 import { stillMounted } from './old-revisions.ts'
 import { podsOf } from './pods.ts'
 import type { Rollout } from './rollout.ts'
+import { withTimeJumps } from './time-jumps.ts'
 import type { TestnetPlan, TestnetWorld } from './world.ts'
 
 export interface ObjectChanges extends Pick<TestnetPlan, 'apply' | 'remove'> {
@@ -35,7 +37,10 @@ export function planChanges(
   if (!blueprint.objects) return { apply: [], remove: [], blocked }
   const secrets = environmentSecrets(world, blueprint)
   // Before the routes, so that a cluster that refuses those does not hold them back.
-  const objects = [...secrets.wanted, ...blueprint.objects.map(wanted => withServedPorts(world, blueprint, wanted))]
+  const objects = [
+    ...secrets.wanted,
+    ...blueprint.objects.map(wanted => withTimeJumps(world, withServedPorts(world, blueprint, wanted))),
+  ]
   const testnet = world.testnet.metadata.name
   const foreign = objects.filter(wanted => {
     const stored = world.stored.get(keyOf(wanted.resource, wanted.object))

@@ -1,6 +1,8 @@
 // The host under a node or a client, as faults see it. process-host.ts is that of real processes, and the simulator has another.
+
 import type { CountedCall } from '../../api/failpoints.ts'
 import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/host-faults.ts'
+import type { ChainTime } from './time-jumps.ts'
 
 export interface HostLease {
   readonly fault: HostFault
@@ -10,6 +12,7 @@ export interface HostLease {
 }
 
 export interface FaultHost {
+  readonly time: ChainTime
   unsupported(): Promise<UnsupportedFaults>
   /**
    * Puts exactly these faults in force. It is called after each change, one call at a time, and never with a fault that is

@@ -21,7 +21,7 @@ export interface HostListener {
 }
 
 export class HostLeases {
-  readonly #host: FaultHost
+  readonly #host: Omit<FaultHost, 'time'>
   readonly #listener: HostListener
   readonly #leases = new LeaseKeeper<HostLease>({
     undo: lease => this.#remove(lease),
@@ -32,7 +32,7 @@ export class HostLeases {
   readonly #expired = new Map<string, { readonly lease: HostLease; readonly status: HostFaultStatus }>()
   #changing: Promise<unknown> = Promise.resolve()
 
-  constructor(host: FaultHost, listener: HostListener) {
+  constructor(host: Omit<FaultHost, 'time'>, listener: HostListener) {
     this.#host = host
     this.#listener = listener
   }

@@ -31,6 +31,8 @@ const missing =
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
+/** The same for a command that works with the chain, such as its CLI. It has the chain's time, also after a jump. */
+export const asChainCommand = { TRELLIS_NATIVE_EXEMPT: 'command' }
 
 /** Returns the tracer of an image, which lies beside the bundles. */
 export function imageTracer(): FoundTracer {

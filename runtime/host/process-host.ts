@@ -1,4 +1,5 @@
 // The host of a real process: Trellis' own node, or a client beside its sidecar.
+
 import type { HostFault } from '../../api/host-faults.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { type DataPaths, dataRoots } from './data-files.ts'
@@ -9,6 +10,7 @@ import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
 import { forgetWatch, hasRunUnwatched, hasSettled } from './shadows.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
+import { JumpFollower } from './time-jumps.ts'
 
 const NO_CLIENT = "failpoints are for clients, and this is Trellis' own node"
 const STANDING_WATCH: HostFault = { kind: 'powerLoss', id: 'watchWrites', endsAt: Number.MAX_SAFE_INTEGER }
@@ -90,7 +92,13 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     client.onClock(isSkewed ? offsetMs : undefined)
   }
 
+  const clocks = client && {
+    moveAhead: (aheadMs: number) => tracer.request('ahead', aheadMs),
+    haveMoved: () => tracer.hasSkewedAll(),
+  }
+
   return {
+    time: new JumpFollower(config.dataDir, clocks),
     unsupported: async () => {
       const problem = await tracer.problem()
       return {

@@ -110,6 +110,8 @@ export class NodeHold {
       case 'extend-build':
         this.#moves.extendOtherBuild?.(until)
         return noProcess
+      case 'store-jumps':
+        throw new Error('only a node that Trellis has started can follow a jump of the time')
       default:
         throw new Error(`there is no action ${JSON.stringify(action satisfies never)}`)
     }

@@ -3,8 +3,10 @@
 // Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, and those of api/out-of-memory.ts.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { dirname, join } from 'node:path'
 import { z } from 'zod'
 import { fileLossSchema } from '../../api/host-faults.ts'
+import { PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
 import type { NodeAction, ProcessAct } from '../../api/node-action.ts'
 import { hasEndedByItself, hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
@@ -18,11 +20,13 @@ import {
   type SupervisorReport,
   TROUBLE_PATH,
 } from '../../api/pod-supervisor.ts'
+import { timeJumpsSchema } from '../../api/time-jumps.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
 import { whyWipeMisses } from '../host/initial-data.ts'
+import { readJumps, storeJumps } from '../host/time-jumps.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
 import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
@@ -50,6 +54,8 @@ import { explainTrouble } from './trouble.ts'
 const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
 /** Compose may start the peers of a service much later, after the health checks and one-off services that they depend on. */
 const PEERS_START_WITHIN_MS = 120_000
+/** Kubernetes may bring a changed file to a pod only after its start. */
+const JUMPS_EVERY_MS = 2_000
 
 const settingsSchema = z.object({
   name: z.string(),
@@ -102,6 +108,7 @@ type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
 async function supervise(
   { name, dataDir, adminToken, listen: { host, http }, client, dataPaths, sharedPaths }: z.infer<typeof settingsSchema>,
   create: PodNode,
+  configFolder: string,
 ) {
   const { port, stopTimeoutMs, awaitsStart }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
   // Otherwise a built-in node would become a supervisor too.
@@ -176,6 +183,7 @@ async function supervise(
     async act(action, options) {
       // Both callers keep that end outside the container.
       if (action === 'extend-build') throw new Error('the supervisor of a container cannot move the end of a build')
+      if (action === 'store-jumps') return await node.act(action, { jumps: timeJumpsSchema.parse(options?.jumps) })
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
       if (missed) throw new Error(missed)
       const other = options?.build && otherCommandSchema.parse(options)
@@ -256,6 +264,11 @@ async function supervise(
     process.exit(1)
   }, FAILED_MS.checkedEvery)
 
+  // A new pod has no jumps in its data. The operator keeps those of the testnet beside its configuration.
+  const adoptJumps = (): void => storeJumps(dataDir, readJumps(join(configFolder, PORTABLE_HOST_FILES.timeJumps)))
+  adoptJumps()
+  setInterval(() => Promise.try(adoptJumps).catch(() => {}), JUMPS_EVERY_MS)
+
   if (!awaitsStart) await calls.start(false)
 }
 
@@ -263,7 +276,7 @@ async function supervise(
 export async function supervisePod(create: PodNode): Promise<void> {
   try {
     const files = process.argv.filter((_, index) => process.argv[index - 1] === '--config')
-    await supervise(await readConfig(files, settingsSchema), create)
+    await supervise(await readConfig(files, settingsSchema), create, dirname(files[0] ?? ''))
   } catch (error) {
     rootLog.error('cannot run', { error: (error as Error).message })
     process.exit(EXIT_UNUSABLE)

@@ -18,6 +18,7 @@ import { WIPE_FILE } from '../../api/wipe.ts'
 import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
+import { storeJumps } from '../host/time-jumps.ts'
 import { type EndingAction, NodeHold } from './hold.ts'
 import { limitedMemoryBytes, oomKills } from './memory.ts'
 import type { LifeEnd, NodeLife } from './node-life.ts'
@@ -170,7 +171,10 @@ export class SupervisedProcess<Life extends NodeLife = NodeLife> {
    * one only changes the end. @throws the system's error for a file
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
-    if (this.#isOver) return noProcess
+    const { dataDir } = this.#site
+    // A jump has its moment, so it must not wait for a shutdown that is under way.
+    if (action === 'store-jumps' && dataDir) storeJumps(dataDir, options.jumps)
+    if (action === 'store-jumps' || this.#isOver) return noProcess
     return await this.#hold.act(action, options)
   }
 

@@ -3396,15 +3396,15 @@ export interface ExperimentDocument {
         timeout?: string
       }
       /**
-       * Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. Not with `select` or `duration`.
+       * Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. It takes no `duration`, and selects no nodes.
        */
       timeJump?: {
         /**
-         * How far the clocks jump. Not with `to`. A duration, from `1s` to `87600h`.
+         * How far the clocks jump. Not with `to`. A duration, such as `90s` or `24h`. At most 32 characters.
          */
         by?: string
         /**
-         * An entry of `chain.calendar` that counts time. The clocks jump to a few block intervals before its next boundary, or just past the time that it `lasts`. Not with `by`. For example `unbonding`. At most 63 characters.
+         * An entry of `chain.calendar` that counts time. The clocks jump to a few block intervals before its next boundary, or just past the time that it `lasts`. Not with `by`. For example `unbonding`. At most 40 characters.
          */
         to?: string
       }

@@ -127,6 +127,10 @@ export const probes: Readonly<Record<Ability, Probe>> = {
   powerLoss: counted({ powerLoss: {} }),
   disk: counted({ duration: '3s', disk: { delay: '5ms' } }),
   clock: counted({ duration: '3s', clock: { ahead: '20s' } }),
+  timeJump: {
+    fault: () => ({ duration: undefined, select: undefined, timeJump: { by: '21d' } }),
+    check: expectEffect,
+  },
   cpu: counted({ duration: '3s', cpu: { limit: '10m' } }),
   failpoint: {
     fault: () => ({ when: { event: 'disk', call: 'sync' }, kill: {} }),

@@ -1,21 +1,26 @@
 // `timeJump` moves the clocks of the whole testnet ahead, and leaves them there (ADR 154).
 
 import { z } from 'zod'
+import { calendarName } from '../../../api/calendar.ts'
 import { hasSlots } from '../../../api/promises.ts'
-import { duration, milliseconds } from '../../../api/units.ts'
+import { aheadMsAt, MAX_AHEAD_MS, MAX_TIME_JUMPS } from '../../../api/time-jumps.ts'
+import { longDuration, milliseconds } from '../../../api/units.ts'
+import { pause } from '../../../foundation/pause.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
+import { jumpEffect } from './effect.ts'
+import { jumpLengthMs, type TimeJumpAction, whyNoDestination } from './length.ts'
 
-/** The time that the plan gives to a jump. */
+/** The nodes get a jump so long before its moment. */
+const NOTICE_MS = 1_500
+/** The fault counts as in force for this time after the jump. */
 const LENGTH = '1s'
 const NO_DURATION = 'does not apply to a jump, which is not undone'
 
 const schema = z.strictObject({
-  by: duration({ min: '1s', max: '87600h' }).optional().describe('How far the clocks jump. Not with `to`.'),
-  to: z
-    .string()
-    .min(1)
-    .max(63)
+  by: longDuration({ min: '1s' }).optional().describe('How far the clocks jump. Not with `to`.'),
+  to: calendarName
     .meta({ examples: ['unbonding'] })
     .optional()
     .describe(
@@ -23,23 +28,27 @@ const schema = z.strictObject({
     ),
 })
 
-export type TimeJumpAction = { readonly kind: 'timeJump'; readonly byMs?: number; readonly to?: string }
-
 export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
   meaning:
-    'Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. Not with `select` or `duration`.',
+    'Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. It takes no `duration`, and selects no nodes.',
   page: {
     title: 'days pass in a moment',
     finds: 'Bugs in code that runs only after days, such as the end of an unbonding, of a vote or of a daily epoch.',
     tookEffectWhen: 'the blocks after it have the new time',
-    example: { fault: '{ name: later, timeJump: { by: 48h } }' },
+    example: { file: 'examples/chaos/days-pass.yaml', on: 'examples/quickstart.yaml' },
     notes: ['The clocks stay ahead after the run.'],
   },
   schema,
   resolve: ({ by, to }) => ({ kind: 'timeJump', ...(by && { byMs: milliseconds(by) }), ...(to && { to }) }),
   timeLimit: { of: () => LENGTH, inCel: `'${LENGTH}'` },
-  traits: () => ({ tests: consensusPromises, advancesTime: true, ends: 'by-itself', needs: ['clock'] }),
-  rules: ({ by, to }, { duration, select }) => [
+  traits: () => ({
+    tests: consensusPromises,
+    advancesTime: true,
+    ends: 'by-itself',
+    needs: ['timeJump', 'clock'],
+    extraMs: NOTICE_MS,
+  }),
+  rules: ({ by, to }, { duration, select = {} }) => [
     [
       !by === !to,
       'timeJump',
@@ -47,7 +56,12 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
       'write either `by: 21d` or `to: NAME` with an entry of `chain.calendar`',
     ],
     [duration, 'duration', NO_DURATION, 'remove it; `clock` skews clocks for a while'],
-    [select, 'select', 'does not apply to a jump, which moves all clocks', 'remove it; `clock` skews single nodes'],
+    [
+      Object.keys(select).some(field => field !== 'testnet'),
+      'select',
+      'selects nodes, but a jump moves all clocks',
+      'remove it; `clock` skews single nodes',
+    ],
   ],
   serverRules: {
     rules: [
@@ -58,16 +72,35 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
       },
       {
         path: 'spec.faults[]',
-        rule: '!has(self.timeJump) || !(has(self.duration) || has(self.select))',
-        message: 'a jump moves all clocks for good: remove duration and select',
-        fieldPath: '.timeJump',
+        rule: '!has(self.timeJump) || !has(self.duration)',
+        message: `${NO_DURATION}: remove it`,
+        fieldPath: '.duration',
       },
     ],
   },
-  whyNotOnChain: (_, testnet) =>
-    hasSlots(testnet)
-      ? 'each block of this chain has a fixed slot, so a jump would leave all slots in between empty: shorten the periods of the chain instead'
-      : undefined,
-  act: async (_, { giveUp }) => giveUp('the nodes cannot move their clocks yet'),
-  effect: () => ({ holds: null, text: 'no clock was moved', lines: [], figures: {} }),
+  whyNotOnChain: ({ fault: { action } }, testnet) =>
+    whyNoJump(testnet) ?? (action.to === undefined ? undefined : whyNoDestination(action.to, testnet)),
+  async act({ fault }, { net, now, announceJump, report, giveUp, hold, signal }) {
+    const at = Math.round(now()) + NOTICE_MS
+    const { timeJumps = [] } = net.record
+    const aheadMs = aheadMsAt(timeJumps, Infinity)
+    const byMs = jumpLengthMs(fault.action, net.testnet, at + aheadMs)
+    if (byMs === undefined)
+      return giveUp(`\`${fault.action.to}\` is not ahead any more: move the fork, or start a new testnet`)
+    if (timeJumps.length >= MAX_TIME_JUMPS || aheadMs + byMs > MAX_AHEAD_MS)
+      return giveUp(`a testnet can jump ${MAX_TIME_JUMPS} times, and 100 years in all: start a new one`)
+    // Two jumps must not have the same moment, which identifies them.
+    const jump = { at: Math.max(at, (timeJumps.at(-1)?.at ?? 0) + 1), byMs }
+    const failures = await announceJump(jump)
+    if (failures.length > 0) return report({ failures })
+    await pause(jump.at + 1 - now(), signal)
+    await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
+  },
+  effect: jumpEffect,
+  inOtherTestnets: { whyNotOnChain: (_, testnet) => whyNoJump(testnet), effect: jumpEffect },
 }
+
+const whyNoJump = (testnet: TestnetFacts): string | undefined =>
+  hasSlots(testnet)
+    ? `each block of ${testnet.name} has a fixed slot, so a jump would leave all slots in between empty: shorten the periods of the chain instead`
+    : undefined

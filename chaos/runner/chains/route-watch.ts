@@ -11,6 +11,7 @@ import {
   type Transfer,
   type TransferLimit,
 } from '../../../api/bridge.ts'
+import { aheadMsAt } from '../../../api/time-jumps.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { truncated } from '../../../foundation/truncated.ts'
 import type { RouteRecord } from '../../journal/record.ts'
@@ -129,6 +130,7 @@ export class RouteWatch {
 
   #endsAt({ source, destination }: EndNodes, signal: AbortSignal): RouteEnds {
     return {
+      aheadMs: aheadMsAt(this.#first.record.timeJumps, this.#first.now()),
       source: this.#ends[0].variablesAt(source),
       destination: this.#ends[1].variablesAt(destination),
       blockIntervalMs: Math.max(...this.#ends.map(({ session }) => session.testnet.blockIntervalMs)),

@@ -17,6 +17,7 @@ import { type ChainOptions, recordChain } from '../run.ts'
 import { injectScript, limitTransfers, type ScriptedChain, type ScriptSource } from '../script.ts'
 import type { Session } from '../session.ts'
 import type { PrepareFault, SharedRun } from '../shared-run.ts'
+import { announceJump } from '../time-jump.ts'
 import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
 
 const LOOK_MS = 500
@@ -125,6 +126,7 @@ class Run {
         steady: isSteady => Promise.race([steady(isSteady ? undefined : session), aborted]),
         beforeStage: isWell => Promise.race([beforeStage(isWell), aborted]),
         untilOver: async fault => void (await Promise.race([this.#endOf(fault).promise, aborted])),
+        announceJump: jump => announceJump(this.#sessions, jump),
         reportOver: fault => this.#endOf(fault).resolve(),
         settledAt: () => (this.#isAlone ? 0 : this.#settledAt),
         observed: async () => void (await Promise.race([observed(), aborted])),

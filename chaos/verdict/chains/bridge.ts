@@ -30,7 +30,7 @@ import {
 } from '../answer.ts'
 import { hasEndedProcess } from '../durability/lost-blocks.ts'
 import { droppedWith } from './dropped-blocks.ts'
-import { connectorsOf, explainExpiry, testnetsOnRoute } from './expiry.ts'
+import { connectorsOf, explainExpiry, testnetsOnRoute, trustedSpan } from './expiry.ts'
 
 /** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
 export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap<string, RunHistory>): NamedResult[] {
@@ -160,7 +160,8 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []
   if (route.readings.slice(-2).every(({ failure }) => failure)) unsettled.push(unproven)
   if (expired.length > 0) {
-    const skipped = waiting.find(({ seenAt }) => expired.every(client => seenAt + withinMs < client.from))
+    const trusted = expired.map(client => trustedSpan(client, source.record.timeJumps))
+    const skipped = waiting.find(({ seenAt }) => trusted.every(({ from }) => seenAt + withinMs < from))
     if (skipped)
       unsettled.push(
         doubts('missing-data', `${named(skipped)} was overdue before the light client got its last header`),

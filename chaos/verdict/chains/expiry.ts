@@ -1,8 +1,10 @@
 // A light client expires when it gets no header for its trusting period. That is by design if a fault left the relayer no chance.
 
 import type { BridgeState } from '../../../api/bridge.ts'
-import { span } from '../../../foundation/format.ts'
+import { aheadMsAt, type TimeJumps, trueTimeOf } from '../../../api/time-jumps.ts'
+import { age, span } from '../../../foundation/format.ts'
 import { testnetLinkOf } from '../../faults/link.ts'
+import { chainTimeAt } from '../../history/chain-time.ts'
 import { EXPIRY_SHARE } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { partsInside, totalMs, unionOf } from '../../history/spans.ts'
@@ -38,7 +40,7 @@ export function testnetsOnRoute(route: Ends, all: readonly RunHistory[]) {
   })
 }
 
-/** Returns a pass that names the halt or the fault through which the client expired, a doubt if a fault may have been the cause, and else a failure. */
+/** Returns a pass that names the halt, the fault or the jump through which the client expired, a doubt if a fault may have been the cause, and else a failure. */
 export function explainExpiry(
   client: NonNullable<BridgeState['expired']>[number],
   route: Ends,
@@ -66,21 +68,43 @@ export function explainExpiry(
     }),
   )
   const blocking = faults.filter(({ blocks }) => blocks)
-  const isEnough = (times: readonly TimeSpan[]): boolean =>
-    totalMs(unionOf(partsInside(times, client))) >= EXPIRY_SHARE * (client.to - client.from)
+  const timeJumps = all[0]?.record.timeJumps ?? []
+  const trusted = trustedSpan(client, timeJumps)
+  // The trusting period counts the chain's time, in which a jump is a wait that no relayer can shorten.
+  const jumps = timeJumps.map(({ at, byMs }) => {
+    const to = at + aheadMsAt(timeJumps, at)
+    return { from: to - byMs, to, text: `the clocks jumped ${age(byMs)} ahead` }
+  })
+  const inChainTime = (times: readonly Obstacle[]): Obstacle[] =>
+    times.map(({ from, to, text }) => ({
+      from: chainTimeAt({ timeJumps }, from),
+      to: chainTimeAt({ timeJumps }, to),
+      text,
+    }))
+  /** Returns the first of these times of the chain if they leave the relayer too little of the period. */
+  const firstIfEnough = (times: readonly Obstacle[]): Obstacle | undefined => {
+    const parts = partsInside(times, client)
+    return totalMs(unionOf(parts)) >= EXPIRY_SHARE * (client.to - client.from) ? parts[0] : undefined
+  }
   const cause =
-    ends.flatMap(standstills).find(halt => isEnough([halt])) ??
-    (isEnough(blocking) ? partsInside(blocking, client)[0] : undefined)
+    firstIfEnough(jumps) ??
+    inChainTime(ends.flatMap(standstills)).find(halt => firstIfEnough([halt])) ??
+    firstIfEnough([...inChainTime(blocking), ...jumps])
   const text = `the light client ${client.id} on ${client.testnet} expired`
   if (cause) return passes(`${text} because ${cause.text}`)
-  if (isEnough(faults))
-    return doubts('missing-data', `${text}, perhaps because ${partsInside(faults, client)[0]!.text}`)
+  const possible = firstIfEnough([...inChainTime(faults), ...jumps])
+  if (possible) return doubts('missing-data', `${text}, perhaps because ${possible.text}`)
   const failure = fails('promise', {
     text: `${text}: its relayer sent it no header for ${span(client.to - client.from)}, although no halt or fault was long enough to explain that`,
-    at: client.to,
-    arose: client,
+    at: trusted.to,
+    arose: trusted,
   })
   return testnetsOnRoute(route, all).reduce((answer, { history }) => unlessExcused(history, answer), failure)
+}
+
+/** Returns the true times between which a light client trusted its last header. */
+export function trustedSpan({ from, to }: TimeSpan, jumps: TimeJumps): TimeSpan {
+  return { from: trueTimeOf(jumps, from), to: trueTimeOf(jumps, to) }
 }
 
 /** Returns the times from one new height of a chain to the next. */

@@ -145,7 +145,7 @@ const mayRelay = (history: RunHistory, node: string): boolean =>
 
 /** Returns when each thing was seen that may cost the node's waiting transactions, by the chain's promises. */
 const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
-  const { testnet, experiment } = history.record
+  const { testnet, experiment, timeJumps = [] } = history.record
   const { losesTransactionsOn: causes = ['restart'], offersTransactionsOnce } = testnet
   const nodes = nodesBehind(history, name)
   const own = <T extends { node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => nodes.includes(node))
@@ -155,11 +155,13 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
+  // Any mempool may drop what has waited for days.
+  const jumps = timeJumps.map(({ at }) => ({ from: at, to: at }))
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
     ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
     ['reorg', causes.includes('reorg') ? reorgs : []],
-    ['expiry', causes.includes('expiry') ? anyTrouble(history) : []],
+    ['expiry', [...(causes.includes('expiry') ? anyTrouble(history) : []), ...jumps]],
     ['offered-once', isOnce ? (relays ? anyTrouble(history) : ends) : []],
   ]
   return all.map(([excuse, spans]) => [excuse, unionOf(spans.map(({ from, to }) => ({ from, to: to + 1 })))])

@@ -58,10 +58,10 @@ export class IbcChain {
     })
   }
 
-  /** Resolves when the node has taken a transfer of the staking denomination into its mempool. */
+  /** Resolves when the node has taken a transfer of the staking denomination into its mempool. `timesOutAt` is in the chain's time. */
   send(
     variables: ChainVariables,
-    order: { channel: string; receiver: string; amount: number; timeoutMs: number },
+    order: { channel: string; receiver: string; amount: number; timesOutAt: number },
   ): Promise<void> {
     const { TRELLIS_RPC_URL: url = '', TRELLIS_CHAIN_ID: chainId = '' } = variables
     return this.#sending(async () => {
@@ -74,7 +74,7 @@ export class IbcChain {
         sender: account.address,
         receiver: order.receiver,
         token: { denom, amount: String(order.amount) },
-        timeoutTimestamp: BigInt(Math.round(Date.now() + order.timeoutMs)) * 1_000_000n,
+        timeoutTimestamp: BigInt(Math.round(order.timesOutAt)) * 1_000_000n,
       })
       const message = { typeUrl: MsgTransfer.typeUrl, value: MsgTransfer.encode(transfer).finish() }
       this.#next ??= await new IbcState(variables).account(account.address)

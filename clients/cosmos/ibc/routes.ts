@@ -37,7 +37,7 @@ export function ibcRouteOpener() {
           await chainOf(from).send(ends.source, {
             channel,
             amount,
-            timeoutMs,
+            timesOutAt: Date.now() + ends.aheadMs + timeoutMs,
             receiver: transferAccount(ends.destination).address,
           })
         },

@@ -88,6 +88,9 @@ export class ExecutionNode {
       port: engine,
       metricsUrl: config.client.metricsUrl,
       faultHost: {
+        get time() {
+          return host().time
+        },
         unsupported: () => host().unsupported(),
         apply: faults => host().apply(faults),
         hasRunUnwatched: () => host().hasRunUnwatched!(),

@@ -1046,24 +1046,19 @@ spec:
                             message: "is missing: in a cluster, name the image in which the command runs"
                             fieldPath: .image
                       timeJump:
-                        description: Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. Not with `select` or `duration`.
+                        description: Moves the wall clocks of all nodes ahead at the same moment, for good. Needs either `by` or `to`. It takes no `duration`, and selects no nodes.
                         type: object
                         properties:
                           by:
-                            description: How far the clocks jump. Not with `to`. A duration, from `1s` to `87600h`.
+                            description: How far the clocks jump. Not with `to`. A duration, such as `90s` or `24h`.
                             type: string
                             maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('1s')
-                                message: must be at least 1s
-                              - rule: duration(self) <= duration('87600h')
-                                message: must be at most 87600h
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
                           to:
                             description: An entry of `chain.calendar` that counts time. The clocks jump to a few block intervals before its next boundary, or just past the time that it `lasts`. Not with `by`. For example `unbonding`.
                             type: string
-                            minLength: 1
-                            maxLength: 63
+                            maxLength: 40
+                            pattern: ^[a-z][-a-z0-9]*$
                         x-kubernetes-validations:
                           - rule: has(self.by) != has(self.to)
                             message: "the clocks jump either by a time or to an entry of the calendar: give one of by and to"
@@ -1126,9 +1121,9 @@ spec:
                       - rule: "!has(self.run) || !has(self.duration)"
                         message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
                         fieldPath: .duration
-                      - rule: "!has(self.timeJump) || !(has(self.duration) || has(self.select))"
-                        message: "a jump moves all clocks for good: remove duration and select"
-                        fieldPath: .timeJump
+                      - rule: "!has(self.timeJump) || !has(self.duration)"
+                        message: "does not apply to a jump, which is not undone: remove it"
+                        fieldPath: .duration
                       - rule: "!has(self.validator) || !has(self.duration)"
                         message: "does not apply to a change of the validators, which is not undone: remove it"
                         fieldPath: .duration

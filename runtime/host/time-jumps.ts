@@ -1,0 +1,119 @@
+// How a node learns of the jumps of its testnet's time (ADR 154). Its supervisor, which also runs while the node is down, stores them
+// in a file. The node reads that before it starts anything, and again twice a second.
+
+import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
+import type { NodeStatus } from '../../api/observation.ts'
+import { aheadMsAt, mergeJumps, type TimeJump, type TimeJumps, timeJumpsSchema } from '../../api/time-jumps.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+
+/** The runner announces a jump three times as long before its moment. */
+const READ_EVERY_MS = 500
+
+const fileIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.timeJumps)
+
+/** Returns the jumps in a file; none if it is missing or invalid. @throws the system's error */
+export function readJumps(file: string): TimeJump[] {
+  if (!statSync(file, { throwIfNoEntry: false })) return []
+  return timeJumpsSchema.safeParse(tryParseJson(readFileSync(file, 'utf8'))).data ?? []
+}
+
+/** Adds jumps to those that the node with this data folder knows. @throws the system's error */
+export function storeJumps(dataDir: string, jumps: TimeJumps): void {
+  if (!jumps?.length) return
+  const file = fileIn(dataDir)
+  const known = readJumps(file)
+  const all = mergeJumps(known, jumps)
+  if (all.length === known.length) return
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+  writeFileSync(`${file}.new`, JSON.stringify(all), { flush: true })
+  renameSync(`${file}.new`, file)
+}
+
+/** The clocks of a client's processes. */
+export interface MovableClocks {
+  /** Rejects with the reason. */
+  moveAhead(aheadMs: number): Promise<void>
+  /** Resolves with whether every process has the time. */
+  haveMoved(): Promise<boolean>
+}
+
+/** The time of the chain at one node. */
+export interface ChainTime {
+  /** All that the node knows of. The last may still be to come. */
+  readonly jumps: readonly TimeJump[]
+  /** How far all processes of the node are known to be ahead. */
+  readonly confirmedMs: number
+  /** Called at the moment of each jump. */
+  onJump: () => void
+  /** Resolves when each process that starts has the chain's time. Rejects with the reason why it would not. */
+  start(): Promise<void>
+  stop(): void
+}
+
+export class JumpFollower implements ChainTime {
+  jumps: readonly TimeJump[] = []
+  confirmedMs = 0
+  onJump = (): void => {}
+  readonly #file: string
+  readonly #clocks: MovableClocks | undefined
+  #movedMs = 0
+  #timer: NodeJS.Timeout | undefined
+  #started: Promise<void> | undefined
+  #isStopped = false
+
+  /** Our own node adds the jumps to its clock itself, so it has no `clocks` unless it runs a client. */
+  constructor(dataDir: string, clocks?: MovableClocks) {
+    this.#file = fileIn(dataDir)
+    this.#clocks = clocks
+  }
+
+  start(): Promise<void> {
+    this.#started ??= this.#follow().then(() => this.#schedule())
+    return this.#started
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    clearTimeout(this.#timer)
+  }
+
+  #schedule(): void {
+    if (this.#isStopped) return
+    const next = this.jumps.find(({ at }) => aheadMsAt(this.jumps, at) > this.#movedMs)
+    const waitMs = Math.min(READ_EVERY_MS, (next?.at ?? Infinity) - Date.now())
+    // After an error `confirmedMs` stays behind, so no run can pass.
+    const step = (): Promise<void> => this.#follow().catch(() => {})
+    this.#timer = setTimeout(() => void step().then(() => this.#schedule()), Math.max(1, waitMs)).unref()
+  }
+
+  async #follow(): Promise<void> {
+    this.jumps = mergeJumps(this.jumps, this.#read())
+    const aheadMs = aheadMsAt(this.jumps, Date.now())
+    if (aheadMs > this.#movedMs) {
+      this.#movedMs = aheadMs
+      this.onJump()
+      await this.#clocks?.moveAhead(aheadMs)
+    }
+    if (this.confirmedMs < aheadMs && (!this.#clocks || (await this.#clocks.haveMoved()))) this.confirmedMs = aheadMs
+  }
+
+  /** A later error must not keep a jump that is known from its moment. */
+  #read(): TimeJumps {
+    try {
+      return readJumps(this.#file)
+    } catch (error) {
+      if (!this.#started) throw error
+      return undefined
+    }
+  }
+}
+
+/** Returns the fields of a status that show the jumps. `headTime`: the chain's time that the head states, if it does. */
+export function jumpFields(
+  time: ChainTime | undefined,
+  headTime: number | undefined,
+): Pick<NodeStatus, 'timeJumps' | 'jumped'> {
+  return time?.jumps.length ? { timeJumps: time.jumps, jumped: { aheadMs: time.confirmedMs, headTime } } : {}
+}
