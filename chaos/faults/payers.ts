@@ -25,5 +25,6 @@ export function recordedPayers(record: RunRecord, routes: readonly RouteRecord[]
 
 const forWorkload = (payers: string | undefined): string[] => (payers ? [`${payers}, for the workload`] : [])
 
-const forFaults = (faults: readonly ExperimentFault[], testnet: TestnetFacts): string[] =>
-  faults.flatMap(({ action }) => faultTypeOf(action).payers?.(action, testnet) ?? [])
+const forFaults = (faults: readonly ExperimentFault[], testnet: TestnetFacts): string[] => [
+  ...new Set(faults.flatMap(({ action }) => faultTypeOf(action).payers?.(action, testnet) ?? [])),
+]

@@ -35,7 +35,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   // The setup has written the file by the time that the client answers.
   let facts: ChainFacts | undefined
   const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
-  // CosmJS is large, so it is loaded only for an upgrade or a wallet.
+  // CosmJS is large, so it is loaded only for a fault or a wallet.
   const governance = async () => (await import('./governance.ts')).cosmosGovernance(parts, target, readFacts())
 
   async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
@@ -48,6 +48,10 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     ...comet,
     withAdvice: withStakeAdvice,
     governance,
+    async changeValidator(request) {
+      const { CosmosValidators } = await import('./validator-changes.ts')
+      await new CosmosValidators(parts, target, readFacts()).change(request)
+    },
     surveys: [...comet.surveys!, cosmosAnswers(target)],
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()

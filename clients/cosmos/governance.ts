@@ -1,5 +1,4 @@
-// Proposes a software upgrade on a Cosmos SDK chain, and votes on it. The chain's own program signs, because only it knows the keys
-// of the operators.
+// Proposes a software upgrade on a Cosmos SDK chain, and votes on it.
 
 import { randomUUID } from 'node:crypto'
 import { rm, writeFile } from 'node:fs/promises'
@@ -7,88 +6,29 @@ import { join } from 'node:path'
 import { type Proposal, ProposalStatus } from 'cosmjs-types/cosmos/gov/v1/gov'
 import { QueryClientImpl as GovernanceQueries, QueryProposalsRequest } from 'cosmjs-types/cosmos/gov/v1/query'
 import { QueryClientImpl as UpgradeQueries } from 'cosmjs-types/cosmos/upgrade/v1beta1/query'
-import { z } from 'zod'
-import { type ProposalState, REFUSED_FOR_NOW } from '../../api/governance.ts'
+import type { ProposalState } from '../../api/governance.ts'
 import { span } from '../../foundation/format.ts'
-import { tryParseJson } from '../../foundation/json.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { commitTimeoutMs } from '../cometbft/spec.ts'
-import { commandRunner } from '../generic/exec-commands.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import type { ChainApiParts, Governance } from '../observer/chain-api.ts'
-import { requiredFee, TRANSFER_GAS_LIMIT } from './fee.ts'
+import { TRANSFER_GAS_LIMIT } from './fee.ts'
+import { Operators, queryTransport } from './operators.ts'
 import type { ChainFacts } from './preset/accounts.ts'
 
 const GAS_LIMIT = 2 * TRANSFER_GAS_LIMIT
-const COMMAND_WITHIN_MS = 12_000
 /** The time in which the program signs the proposal, and the blocks that it and its tally may have to wait for. */
 const MARGIN = { ms: 3_000, blocks: 6 }
-/** The codes for a bad signature, which a restarted node gives until its next block, a full mempool and a wrong sequence. */
-const PASSING_REFUSALS = [4, 20, 32]
 const NEWEST_PROPOSALS = QueryProposalsRequest.fromPartial({ pagination: { limit: 20n, reverse: true } })
 const PERIOD_FIELD = '`spec.chain.cosmos.genesis.app_state.gov.params.voting_period`'
 
-const sentSchema = z.object({ code: z.int(), txhash: z.string(), raw_log: z.string() })
-
-/** Returns the transport that the query clients of cosmjs-types take. */
-const queryTransport = (target: ApiTarget) => ({
-  async request(service: string, method: string, data: Uint8Array): Promise<Uint8Array> {
-    const { response } = await askCometbft(target, 'abci_query', { path: `/${service}/${method}`, data: data.toHex() })
-    if (response.code === 0) return response.value ?? new Uint8Array()
-    throw new Error(`the chain does not answer the query ${service}/${method}: ${response.log}`)
-  },
-})
-
 export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts: ChainFacts): Governance {
-  const { client, dataDir, genesis } = parts.config
+  const { dataDir, genesis } = parts.config
   const governance = new GovernanceQueries(queryTransport(target))
   const upgrades = new UpgradeQueries(queryTransport(target))
-  /** A refusal may name another fee. It is kept, because each try starts the program, and votes have a deadline. */
-  let fee = facts.gasPrice ? ['--gas-prices', facts.gasPrice] : []
-
-  /** Runs `tx gov` with the key of a validator's operator, and returns the id of the transaction once the pool has it. */
-  async function send(from: string, words: readonly string[]): Promise<string> {
-    const { chainId, denoms } = facts
-    const attempt = async () => {
-      const printed = await commandRunner(
-        parts,
-        COMMAND_WITHIN_MS,
-      )([
-        client.command![0]!,
-        'tx',
-        'gov',
-        ...words,
-        '--from',
-        from,
-        '--gas',
-        String(GAS_LIMIT),
-        ...fee,
-        '--home',
-        dataDir,
-        '--keyring-backend',
-        'test',
-        '--chain-id',
-        chainId,
-        '--node',
-        target.url.replace(/^http/, 'tcp'),
-        '--broadcast-mode',
-        'sync',
-        '--output',
-        'json',
-        '--yes',
-      ])
-      const sent = sentSchema.safeParse(tryParseJson(printed.slice(printed.indexOf('{')))).data
-      if (!sent) throw new Error(`\`tx gov ${words[0]}\` printed no result: ${printed.slice(0, 200)}`)
-      return sent
-    }
-    const first = await attempt()
-    const required = first.code === 0 ? undefined : requiredFee(first.raw_log, denoms)
-    if (required) fee = ['--fees', `${required.amount}${required.denom}`]
-    const { code, txhash, raw_log } = required ? await attempt() : first
-    if (code === 0) return txhash
-    const refusal = `the application answered code ${code}: ${raw_log}`
-    throw new Error(PASSING_REFUSALS.includes(code) ? `${REFUSED_FOR_NOW}: ${refusal}` : refusal)
-  }
+  const operators = new Operators(parts, target, facts)
+  const send = (from: string, words: readonly string[]): Promise<string> =>
+    operators.send(from, ['gov', ...words, '--gas', String(GAS_LIMIT)])
 
   return {
     async proposeUpgrade({ plan, proposer, height: wanted, blockIntervalMs, withinMs }) {

@@ -9,13 +9,12 @@ import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api
 import { askDateHeader } from '../observer/json-request.ts'
 import { parseResult } from '../observer/json-rpc.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
-import { nodeKey } from '../presets/secp256k1.ts'
 import { ethereumAnswers } from './answers.ts'
-import { ethereumAddress } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused, ZEROS } from './rpc.ts'
 import { addressInKeyFile } from './seals.ts'
 import { EthereumValidators, type RawBlock } from './validators.ts'
+import { derivedAddress, PUBLIC_KEY, sealerAddress, vote } from './votes.ts'
 import { EthereumWallet } from './wallet/wallet.ts'
 
 const blockSchema = z.object({
@@ -29,7 +28,6 @@ const blockSchema = z.object({
 })
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
 type Block = z.infer<typeof blockSchema> & { readonly raw: RawBlock }
-const PUBLIC_KEY = /^[0-9a-f]{64}$/
 /** Each validator of a sealed chain has one vote, and so has one that Trellis knows only from its group. */
 const VOTE_WEIGHT = builtInSettings.weight
 
@@ -38,7 +36,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const rpc = new EthereumRpc(config)
   /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
   const findValidator = validatorFinder(config, (...keys) =>
-    keys.filter(key => PUBLIC_KEY.test(key)).map(key => ethereumAddress(nodeKey(key))),
+    keys.filter(key => PUBLIC_KEY.test(key)).map(derivedAddress),
   )
   // A field that the file replaces need not be standard.
   const schema = client.speaks?.block?.time ? blockSchema.extend({ timestamp: ethereumNumber.catch(0) }) : blockSchema
@@ -125,6 +123,11 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       const own = await validators.identify((await latestBlock()).raw, fromFile)
       const weight = own?.isValidator === undefined ? undefined : Number(own.isValidator) * VOTE_WEIGHT
       return own && { peerId: own.address, validator: own.address, ...(weight !== undefined && { weight }) }
+    },
+    async changeValidator(request) {
+      const { raw } = await latestBlock()
+      const address = sealerAddress(config, request.node, (await validators.listAtOrBefore(raw)) ?? [])
+      await vote(rpc, await validators.sealOf(raw), address, request)
     },
     transactions: async ({ hash }) => (await rpc.ask(schema, 'eth_getBlockByHash', hash, false)).transactions,
     peers: async () => connections(),

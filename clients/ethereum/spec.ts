@@ -23,6 +23,7 @@ export const ethereumApiSpec = {
   blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
   statusRequest: { rpc: 'eth_syncing', params: [] },
   readsKeyFile: true,
+  validatorChanges: { join: 'all', leave: 'all' },
   paysFromAccounts: true,
   payers: ({ addresses }) =>
     addresses.length > 0

@@ -51,12 +51,12 @@ function start(
 }
 
 /** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
-export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS): (words: readonly string[]) => Promise<string> {
+export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS) {
   let late: string | undefined
-  return async words => {
+  return async (words: readonly string[], text = ''): Promise<string> => {
     if (late) throw new Error(`${late}, and still runs`)
     const { name, command, input, failure } = start(place, words)
-    input.end()
+    input.end(text)
     const end = await command.within(withinMs, command.ended)
     if (end?.code === 0 && !command.stdout.isCut) return command.stdout.text
     if (end) throw failure(end)

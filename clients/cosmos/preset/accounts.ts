@@ -24,9 +24,13 @@ export interface ChainFacts {
   readonly denoms: readonly [string, ...string[]]
   /** A price such as `0.025uatom`; absent when no fee is known. */
   readonly gasPrice?: string
+  /** The tokens for one unit of `weight`. Testnets that an older release has saved lack it. */
+  readonly stake?: string
   /** The coin of its EVM. It is present only if the program serves Ethereum's JSON-RPC. */
   readonly evmDenom?: string
 }
+/** The tokens of one unit of voting power, unless a program changes that. */
+export const USUAL_STAKE = 1_000_000n
 export const FACTS_FILE = 'config/trellis.json'
 
 /** Returns the compressed public key. */

@@ -15,6 +15,7 @@ import {
   cosmosPublicKey,
   evmAccounts,
   FACTS_FILE,
+  USUAL_STAKE,
   userKeys,
   workloadKeys,
 } from '../preset/accounts.ts'
@@ -30,8 +31,6 @@ const COMET_FILE = 'config/config.toml'
 /** Every node has its own. */
 const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'data']
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
-/** The tokens of one unit of voting power, unless a program changes that. */
-const USUAL_STAKE = 1_000_000n
 /** The files of a setup have at most 64 MiB (archive.ts). */
 const MAX_EXPORT_MEBIBYTES = 60
 /** A balance in units of the stake: a thousand times the largest weight. */
@@ -93,6 +92,7 @@ export const setUpCosmos: Recipe = async parts => {
     chainId: genesis.chain_id,
     prefix,
     denoms,
+    stake: String(stake),
     ...(gasPrice && { gasPrice }),
     ...(evmDenom && { evmDenom }),
   }
