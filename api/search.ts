@@ -5,8 +5,12 @@ import type { JudgedGap, Result, Verdict } from './verdict.ts'
 /** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
 export type SearchKind = string
 
+/** The themes that are about the life of a chain. */
+export type LifeThemeName = 'epochs' | 'validators' | 'releases' | 'time'
+
 /** What a run of a search is about (docs/guides/search.md). */
 export type ThemeName =
+  | LifeThemeName
   | 'plain'
   | 'one kind'
   | 'one validator'
@@ -63,6 +67,8 @@ export interface SearchReport {
     readonly pairs: readonly string[]
     /** The runs that passed with all their stages. */
     readonly themes: Readonly<Partial<Record<ThemeName, number>>>
+    /** How often the chains crossed a boundary, by the name of its period or fork. */
+    readonly boundaries?: Readonly<Record<string, number>> | undefined
     readonly restarts: number
     readonly blocks: number
     /** The greatest height of a chain, and the longest time for which one process ran, in seconds. */

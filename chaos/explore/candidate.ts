@@ -3,11 +3,13 @@ import type { z } from 'zod'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
+import { writtenTraits } from '../faults/table.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { limitsFor } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenStages } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { stopsNodes } from '../model/traits.ts'
 
 /** `others`: the further Testnets of its file. A search draws faults only for the first. */
 export type WrittenTestnet = z.input<typeof testnetSchema> & { readonly others?: readonly WrittenTestnet[] }
@@ -92,8 +94,9 @@ export function withBegunStages<Run extends { readonly candidate: Candidate; rea
     : run
 }
 
-/** Gives a fault that lasts until the end of the run a duration, in which the chain notices it. */
-export const withEnd = (fault: WrittenFault): WrittenFault => ({ ...fault, duration: fault.duration ?? '10s' })
+/** Gives a fault that keeps nodes down until the end of the run a duration, in which the chain notices it. */
+export const withEnd = (fault: WrittenFault): WrittenFault =>
+  stopsNodes(writtenTraits(fault)) ? { ...fault, duration: fault.duration ?? '10s' } : fault
 
 /** In a simulated run every random choice follows from the seed of the testnet. */
 export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Candidate => ({

@@ -14,6 +14,7 @@ import { actsOnProcesses, endsProcess, isOverOnceInjected } from '../model/trait
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
+import { testnetAfter } from './planned-testnet.ts'
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
 const BEFORE_WIPE_BLOCKS = 4
@@ -28,10 +29,20 @@ export function whyBeyondFaultModel(
 ): string | undefined {
   // The network heals between two stages. But a chain may remove a validator that has signed twice for good.
   const gone = new Set<string>()
+  let before = testnet
   // The upgrade of a wiped node is part of its way back.
   for (const stage of stagesOf(faults.filter(({ fault }) => !fault.isImplied))) {
-    const why = whyBeyond(stage, gone, testnet, storage)
+    // Only the run shows whether a fault meets the validators before a change of its stage, or those after it.
+    const changes = stage.filter(({ traits }) => traits.changesValidators)
+    const after = testnetAfter(before, changes)
+    const sets =
+      changes.length > 0 ? [before, ...changes.map(change => testnetAfter(before, [change])), after] : [before]
+    const why = sets
+      .values()
+      .map(each => whyBeyond(stage, gone, each, storage))
+      .find(Boolean)
     if (why) return why
+    before = after
     for (const { twinNodes, selected } of stage)
       if (twinNodes && testnet.validators === 'changing') for (const name of selected) gone.add(name)
   }

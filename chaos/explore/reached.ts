@@ -1,11 +1,14 @@
 // What a search has tried, and the states in which bugs hide. It lists those that no run has reached, so that "nothing found" has a meaning.
 
+import type { CalendarEntry } from '../../api/calendar.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { historyOf } from '../faults/history-of.ts'
+import { crossingsOf, positionAt } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
+import type { Weights } from '../history/validator-sets.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
@@ -85,6 +88,11 @@ const states: Readonly<Record<string, NotableState>> = {
     canHave: ({ validators }) => validators === 'changing',
     isIn: ({ eras }) => eras.length > 1,
   },
+  'two changes of the validators in one block': {
+    canHave: ({ validatorChanges = [] }) => validatorChanges.length > 0,
+    isIn: ({ eras }) =>
+      eras.some(({ weights }, index) => changedWeights(eras[index - 1]?.weights ?? weights, weights) > 1),
+  },
   'a write that was lost with the power': {
     isIn: ({ windows }) =>
       windows.some(
@@ -98,11 +106,37 @@ const states: Readonly<Record<string, NotableState>> = {
   },
 }
 
+const changedWeights = (before: Weights, after: Weights): number =>
+  [...new Set([...before.keys(), ...after.keys()])].filter(name => before.get(name) !== after.get(name)).length
+
+/** Returns the states above, and one for each entry of the testnet's calendar. */
+const statesOf = ({ calendar = [] }: TestnetFacts): typeof states => ({
+  ...states,
+  ...Object.fromEntries(calendar.map(stateOfEntry)),
+})
+
+function stateOfEntry({ name, unit, lasts }: CalendarEntry): [string, NotableState] {
+  if (lasts === undefined)
+    return [
+      `a boundary of ${name}`,
+      { isIn: history => crossingsOf(history).some(each => each.boundary.name === name) },
+    ]
+  const isIn = (history: RunHistory): boolean => {
+    const from = positionAt(history, history.injecting)
+    const to = positionAt(history, history.lastRoundAt)
+    return (unit === 'blocks' ? to.height - from.height : to.time - from.time) >= lasts
+  }
+  return [`the whole length of ${name}`, { isIn }]
+}
+
 /** Adds what a drawn run has tried to the state. Returns the number of its faults that took effect. */
 export function noteTried(state: SearchState, record: RunRecord, verdict: Verdict): number {
   const history = historyOf(record)
   const { tried } = state
-  state.reached = Object.keys(states).filter(name => state.reached.includes(name) || states[name]!.isIn(history))
+  const reached = Object.entries(statesOf(record.testnet)).flatMap(([name, { isIn }]) => (isIn(history) ? name : []))
+  state.reached = [...new Set([...state.reached, ...reached])]
+  for (const { boundary } of crossingsOf(history))
+    tried.boundaries = { ...tried.boundaries, [boundary.name]: (tried.boundaries?.[boundary.name] ?? 0) + 1 }
   const effective = effectsOf(history).flatMap(({ holds, window }) => (holds ? window.compiled : []))
   const kinds = effective.map(searchKindOf)
   for (const kind of kinds) tried.faults[kind] = (tried.faults[kind] ?? 0) + 1
@@ -157,4 +191,4 @@ function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = []
 }
 
 export const possibleStates = (testnet: TestnetFacts): string[] =>
-  Object.keys(states).filter(name => states[name]!.canHave?.(testnet) ?? true)
+  Object.entries(statesOf(testnet)).flatMap(([name, { canHave }]) => ((canHave?.(testnet) ?? true) ? name : []))

@@ -19,6 +19,7 @@ import {
   type WrittenFault,
   type WrittenTestnet,
   withEnd,
+  withFaults,
   withStages,
 } from './candidate.ts'
 
@@ -49,6 +50,8 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
           isOfTime,
         }
   }
+  // A chain may fail at a boundary of its calendar whatever has happened before.
+  if (checked.testnet.calendar && faults.length > 0) yield { step: 'no faults', candidate: withFaults(candidate, []) }
   const stages = new Map(stagesIn(candidate).map(stage => [stage[0]!.name, stage]))
   for (const kept of smallerLists([...stages.keys()].reverse(), stages.size))
     yield {

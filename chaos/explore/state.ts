@@ -53,6 +53,8 @@ export interface SearchState {
     differentFaults: number
     pairs: string[]
     readonly themes: Partial<Record<ThemeName, number>>
+    /** Absent until a run has crossed one. */
+    boundaries?: Record<string, number>
     restarts: number
     blocks: number
     oldestChain: number

@@ -21,6 +21,8 @@ export interface Theme {
   readonly isAsWritten?: boolean
   /** Whether it has only one validator, whatever else is drawn. */
   readonly hasOneValidator?: boolean
+  /** Whether its stages change the testnet for good, so that each is drawn after those before it. */
+  readonly isStory?: boolean
 }
 
 export interface ThemeTerms {
@@ -62,7 +64,7 @@ const LONG_FAULTS = { everyRun: 2, share: 0.2 }
 /** The share of the mixed runs that end with a bare quorum. */
 const BARE_QUORUM_SHARE = 0.6
 /** A form that is refused so often does not suit the testnet, and a milder one takes its place. */
-const STRONG_ATTEMPTS = 4
+export const STRONG_ATTEMPTS = 4
 /** The calm before each stage of an old chain doubles with each such run, from and to so many block intervals. */
 const CALM_BLOCKS = { first: 8, most: 256 }
 
@@ -114,6 +116,7 @@ const CYCLE: readonly ThemeName[] = [
 
 /** Returns the themes of which a run must pass before the search does. */
 export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
+  if (kinds.length === 0) return []
   const hasCalmKinds = kinds.some(kind => !RESTARTING.includes(kind))
   return ['one kind', 'mixed', ...(hasCalmKinds ? (['no restart', 'old chain'] as const) : [])]
 }

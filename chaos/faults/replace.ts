@@ -62,6 +62,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     needs: keep ? [...needsOfBuild(build), 'keepBuild'] : needsOfBuild(build),
     clientArguments: build.args,
     release: build.release,
+    ...(build.release && { searchKind: build.release === 'next' ? 'rollingUpgrade' : 'downgrade' }),
     staggerMs,
     ...(keep && { ends: 'never' }),
     ...(when?.height !== undefined && !build.release && { halt: { height: when.height } }),

@@ -15,6 +15,7 @@ import { elsewhereFault, isElsewhere } from './elsewhere.ts'
 import type { FaultType } from './fault-type.ts'
 import { killFault } from './kill.ts'
 import { latencyFault } from './latency.ts'
+import { lifeKinds } from './life-events.ts'
 import { linkFault } from './link.ts'
 import { lossFault } from './loss.ts'
 import { oneProcessFault, type ProcessNaming, processAimOf } from './one-process.ts'
@@ -114,9 +115,9 @@ export const hasOpenLength = ({ action }: { readonly action: ActionValues }): bo
 /** The kinds that may last until the end of the run. */
 export const lastingKinds = allFaultTypes.flatMap(({ kind, mayLast }) => (mayLast ? [kind] : []))
 
-/** Everything that a search can draw. */
+/** Everything that a search can draw, besides the events in life-events.ts. */
 export const allVariants: readonly Variant[] = [
   ...allFaultTypes.flatMap(({ search }) => search?.variants ?? []),
   ...pairs,
 ]
-export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind))]
+export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind)), ...lifeKinds]

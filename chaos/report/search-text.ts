@@ -44,6 +44,7 @@ const lastFaults = ({ faults }: Find): readonly string[] =>
 function triedTexts(tried: SearchReport['tried']): string[] {
   const { faults, differentFaults, pairs, restarts, blocks, oldestChain, longestLife, assertions, crashPoints } = tried
   const themes = Object.entries(tried.themes).map(([theme, runs]) => `${runs} ${theme}`)
+  const boundaries = Object.entries(tried.boundaries ?? {}).map(([name, count]) => `${count} ${name}`)
   const operations = Object.entries(tried.operations).map(([unit, count]) => plural(count, unit))
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a)
   const kinds = counts.map(([kind, count]) => `${count} ${kind}`).join(', ')
@@ -53,6 +54,7 @@ function triedTexts(tried: SearchReport['tried']): string[] {
     `${plural(faultsTried({ faults }), 'fault')} that took effect, ${differentFaults} without repetitions${kinds && `: ${kinds}`}`,
     `${pairs.length} of ${plural((counts.length * (counts.length - 1)) / 2, 'pair')} of these kinds in one stage`,
     ...(themes.length > 0 ? [`whole runs that passed: ${themes.join(', ')}`] : []),
+    ...(boundaries.length > 0 ? [`boundaries crossed: ${boundaries.join(', ')}`] : []),
     `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
     `the oldest chain had ${plural(oldestChain, 'block')}, and the oldest process ran for ${age(longestLife * 1_000)}`,
     operations.length > 0 ? `checked: ${operations.join(', ')}` : 'no transaction was checked',

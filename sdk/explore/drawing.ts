@@ -1,16 +1,11 @@
-// What a search of one testnet draws: its kinds of faults, its settings and its limits.
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { SearchKind, ThemeName } from '../../api/search.ts'
+import type { SearchKind } from '../../api/search.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
-import { MAX_FAULTS } from '../../api/status.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import {
   type Candidate,
   type CandidateCheck,
-  type CheckedCandidate,
   checkedOf,
-  inStages,
   kindsOf,
   lastStage,
   nameOfKind,
@@ -20,14 +15,15 @@ import {
 } from '../../chaos/explore/candidate.ts'
 import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
+import { placeOfRun, type RunPlace } from '../../chaos/explore/life/order.ts'
+import { lifeTheme, lifeThemesOf } from '../../chaos/explore/life/stories.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { OPENING, owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
-import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
+import type { SearchSpace } from '../../chaos/faults/choices.ts'
+import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { endOf, isLasting } from '../../chaos/model/link-rules.ts'
-import { usualObserveMs } from '../../chaos/model/run-length.ts'
-import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
+import { isLasting } from '../../chaos/model/link-rules.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { canAt, chosenWorld } from '../../testnet/abilities.ts'
@@ -36,14 +32,14 @@ import { plannedFacts } from '../../testnet/facts.ts'
 import { UsageError } from '../errors.ts'
 import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
 import { crashedGroupsOf, crashPointPlan } from './crash-points.ts'
+import { drawRun, MAX_DRAW_ATTEMPTS } from './draw-run.ts'
+import { findDrawableLife } from './life.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 import { testnetsFor } from './testnets.ts'
 
 const USUAL_FINDS = 10
-/** Draws of one stage, and of one kind of fault, before it is given up. */
-const MAX_ATTEMPTS = 30
 /** Draws of the testnet of one run. */
 const SETTING_ATTEMPTS = 6
 /** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
@@ -54,15 +50,8 @@ const USUAL_TIMER_MS = 30_000
 const LONGEST_FAULT_SHARE = 0.1
 /** One of so many simulated runs has the whole testnet, and the others a reduced one. */
 const WHOLE_EVERY = 5
-/** Nearly every stage adds so many blocks to the chain. */
-const STAGE_BLOCKS = 4
-/** The start and the end of a run usually take so many block intervals, and this time more. */
-const START_AND_END_BLOCKS = 15
-const START_AND_END_MS = 15_000
-/** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
-const PLANNED_SHARE = 0.85
-/** A run stands for its theme if it has room for its closing stages, and for this share of the others. */
-const WHOLE_SHARE = 2 / 3
+/** So many drawn testnets show what the variations add to the life of the chain. */
+const LIFE_SAMPLES = 8
 /** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 50
 
@@ -103,8 +92,19 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   }
   const kinds = [...new Set(wanted ?? (settings.crashPoints ? ['kill', 'powerLoss'] : searchKinds))]
 
+  const isDeterministic = canAt(testnet, 'determinism', chosenWorld(settings))
+  const termsOn = (variant: WrittenTestnet) => {
+    const space = spaceOf(variant)
+    return space && { space, check: (faults: WrittenFault[]) => check(candidateOf(variant, faults)) }
+  }
+  const samples = Array.from({ length: settings.crashPoints ? 0 : LIFE_SAMPLES }, (_, sample) =>
+    settingsOf(new Chance(`${sample}`), { isAsWritten: sample === 0 }),
+  )
+  const life = findDrawableLife(samples.flatMap(({ variant }) => termsOn(variant) ?? []))
+
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
+    if (lifeKinds.includes(kind)) return life.refusals.get(kind)
     let why: string | undefined
     for (const attempt of attempts()) {
       const { variant } = settingsOf(new Chance(`${attempt}`))
@@ -133,6 +133,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     )
 
   const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))
+  const lifeThemes = lifeThemesOf(drawnKinds, life.hasNearBoundary)
+  const placeOf = (run: number): RunPlace => placeOfRun(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
 
   const planOf: Drawing['planOf'] = (state, leftMs) => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
@@ -155,92 +157,59 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const others = kindsLeft().filter(kind => !avoided.includes(kind))
       return others.length > 0 ? others : kindsLeft()
     }
-    /** Returns the run of the theme on this testnet, with as many stages as an experiment holds and the time that is left has room for. */
-    const drawRun = ({ name, stages, closing }: Theme, variant: WrittenTestnet, key: string) => {
-      const space = spaceOf(variant)
-      if (!space) return undefined
-      const faultsOf = (some: readonly CheckedCandidate[]) =>
-        inStages(some.map(({ candidate }) => candidate.experiment.spec.faults))
-      const hasRoom = (some: readonly CheckedCandidate[]): boolean => {
-        const healMs = usualObserveMs(isFinalByVotes(space.testnet.finality), space.testnet)
-        const otherMs = START_AND_END_BLOCKS * space.testnet.blockIntervalMs + START_AND_END_MS
-        const ms = some.reduce((sum, { faults }) => sum + endOf(faults) + healMs, otherMs)
-        const faults = some.flatMap(({ faults }) => faults)
-        return faultsOf(some).length <= MAX_FAULTS && faults.length <= MAX_RUN_FAULTS && ms <= PLANNED_SHARE * leftMs()
+    /** Returns the theme of a run, and the key from which its chance derives. */
+    const themeAt = (run: number): { theme: Theme; key: string; number?: number } => {
+      const place = placeOf(run)
+      const kinds = kindsOfRun(run)
+      if ('theme' in place) {
+        const key = `${place.theme}-${place.turn}`
+        return { theme: lifeTheme(place.theme, place.turn, kinds, new Chance(`${seed}/${key}`)), key }
       }
-      const all = [...stages, ...closing]
-      const startMs = Math.max(0, ...(state.crashPoints ?? []).map(({ startMs = 0 }) => startMs))
-      const drawStage = (position: number): CheckedCandidate | undefined => {
-        for (const attempt of attempts()) {
-          const chance = new Chance(`${key}/${position}/${attempt}`)
-          const faults = all[position]!(
-            new FaultChoices(chance, { ...space, startMs, height: STAGE_BLOCKS * position }),
-            attempt,
-          )
-          const checked = faults.length > 0 ? check(candidateOf(variant, faults)) : ''
-          const mayLast = closing.length > 0 && position === all.length - 1
-          if (typeof checked === 'object' && (mayLast || !checked.faults.some(isLasting))) return checked
-        }
-      }
-      const kept = new Map<number, CheckedCandidate>()
-      let theme: ThemeName | undefined = name
-      // The first stage and the closing ones are what the run is about.
-      for (const position of new Set([0, ...[...all.keys()].slice(stages.length), ...all.keys()])) {
-        const stage = drawStage(position)
-        if (stage && kept.size > 0 && !hasRoom([...kept.values(), stage])) {
-          const isClosing = position >= stages.length
-          if (isClosing || position < WHOLE_SHARE * stages.length) theme = undefined
-          if (!isClosing) break
-        } else if (stage) kept.set(position, stage)
-      }
-      const drawn = [...kept].sort(([a], [b]) => a - b).map(([, stage]) => stage)
-      const checkAll = (some: readonly CheckedCandidate[]) => check(candidateOf(variant, faultsOf(some)))
-      // Some rules are about the whole experiment, such as that it has only one attack.
-      let checked = drawn.length > 0 && checkAll(drawn)
-      if (typeof checked === 'string') {
-        const fitting: CheckedCandidate[] = []
-        for (const stage of drawn) {
-          const longer = checkAll([...fitting, stage])
-          if (typeof longer === 'string') continue
-          fitting.push(stage)
-          checked = longer
-        }
-      }
-      return typeof checked === 'object' ? { ...checked, ...(theme && { theme }) } : undefined
-    }
-    let empty = 0
-    const draw: SearchPlan['draw'] = number => {
-      if (kindsLeft().length === 0)
-        throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
-      const { crashPoints = [], unfinished } = state
+      const { number } = place
+      const { crashPoints = [] } = state
       if (crashPoints.length > 0 && number >= OPENING.length) state.firstCrashRun ??= number
-      const isDeterministic = canAt(testnet, 'determinism', chosenWorld(settings))
-      const { firstCrashRun } = state
       const theme = themeOf(number, {
         seed,
-        kinds: kindsOfRun(number),
+        kinds: ordinaryAmong(kinds).length > 0 ? ordinaryAmong(kinds) : ordinaryAmong(kindsLeft()),
         isDeterministic,
         mayHaveOneValidator,
         timersMs,
         crashPoints,
-        firstCrashRun,
-        unfinished,
+        firstCrashRun: state.firstCrashRun,
+        unfinished: state.unfinished.map(placeOf).flatMap(each => ('number' in each ? each.number : [])),
       })
+      return { theme, key: `${number}`, number }
+    }
+    let empty = 0
+    const draw: SearchPlan['draw'] = run => {
+      if (kindsLeft().length === 0)
+        throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
+      const { theme, key, number } = themeAt(run)
+      const { crashPoints = [] } = state
+      const startMs = Math.max(0, ...crashPoints.map(({ startMs = 0 }) => startMs))
       // Not every combination of the settings is a valid testnet, or can have the faults that are due.
       for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
-        const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${number}/settings/${attempt}`), {
-          reduce: mayReduce && number % WHOLE_EVERY !== 0 && attempt === 0,
+        const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${key}/settings/${attempt}`), {
+          reduce: mayReduce && run % WHOLE_EVERY !== 0 && attempt === 0,
           isAsWritten: theme.isAsWritten && attempt === 0,
           hasOneValidator: theme.hasOneValidator,
         })
-        const own = isDeterministic ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
-        const checked = drawRun(theme, own, `${seed}/${number}/${attempt}`)
+        const own = isDeterministic ? withSeed(candidateOf(variant, []), `${seed}-${run + 1}`).testnet : variant
+        const terms = termsOn(own)
+        const checked =
+          terms &&
+          drawRun(theme, {
+            ...terms,
+            space: { ...terms.space, startMs },
+            key: `${seed}/${key}/${attempt}`,
+            leftMs: leftMs(),
+          })
         if (!checked) continue
         empty = 0
-        reservePoints(crashPoints, checked, number)
+        if (number !== undefined) reservePoints(crashPoints, checked, number)
         return { ...checked, values, isReduced }
       }
-      if (++empty < MAX_ATTEMPTS) return undefined
+      if (++empty < MAX_DRAW_ATTEMPTS) return undefined
       throw new UsageError(
         `none of ${empty} experiments in a row could be drawn`,
         'vary fewer settings, or allow more faults',
@@ -266,7 +235,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           states: possibleStates(spaceOf(written)!.testnet),
           kinds,
           leastFaults: LEAST_FAULTS,
-          themes: owedThemes(drawnKinds),
+          themes: [...owedThemes(ordinaryAmong(drawnKinds)), ...lifeThemes],
         },
     planOf,
     onRefusal: (state, reason) => {
@@ -280,7 +249,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   }
 }
 
-const attempts = () => Array(MAX_ATTEMPTS).keys()
+const ordinaryAmong = (kinds: readonly SearchKind[]): SearchKind[] => kinds.filter(kind => !lifeKinds.includes(kind))
+
+const attempts = () => Array(MAX_DRAW_ATTEMPTS).keys()
 
 function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet

@@ -13,7 +13,11 @@ export interface ValidatorAction {
 }
 
 /** Returns the weight that the node is to have after the change, in the units of the Testnet. */
-export function askedWeight({ change, weight }: ValidatorAction, node: string, { nodes }: TestnetFacts): number {
+export function askedWeight(
+  { change, weight }: Pick<ValidatorAction, 'change' | 'weight'>,
+  node: string,
+  { nodes }: TestnetFacts,
+): number {
   if (change === 'leave') return 0
   const written = nodes.find(({ name }) => name === node)?.weight
   const usual = median(nodes.flatMap(each => each.weight || [])) ?? 1

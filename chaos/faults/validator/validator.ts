@@ -63,6 +63,7 @@ export const validatorFault: FaultType<typeof schema, ValidatorAction> = {
   traits: action => ({
     tests: consensusPromises,
     changesValidators: { change: action.change, weight: action.weight },
+    searchKind: action.change,
     ends: 'when-done',
     extraMs: (pace, faultsMs) => changeWithinMs(action, pace, faultsMs),
   }),

@@ -1,0 +1,126 @@
+// A scene is one stage in the life of a chain: its events, a fault that meets them, and their place in the calendar.
+
+import type { CalendarEntry } from '../../../api/calendar.ts'
+import { type FaultChoices, tenthsText, type Variant } from '../../faults/choices.ts'
+import type { DrawnTrigger, EventStep, LifeEvent } from '../../faults/life-events.ts'
+import { entryMs, nearForks, nearPeriods } from '../../model/near-entries.ts'
+import { nameOfKind, type WrittenFault } from '../candidate.ts'
+
+/**
+ * When a fault comes, relative to the first event of its scene. `across`: it begins first, and is still in force then. `pending`: soon
+ * after the event was asked for. `moment`: when the event changes the chain. `after`: when the event is over.
+ */
+export const meetings = ['across', 'pending', 'moment', 'after'] as const
+
+export interface Disturbance {
+  readonly form: Variant
+  /** Default: `moment`. Without events, the fault begins with the scene. */
+  readonly meets?: (typeof meetings)[number]
+  /** For a form that hits one node: whether that is a node of the event. Default: the one that the form draws. */
+  readonly hitsSubject?: boolean
+  /** Its length in block intervals, or `period` for one that covers a whole period. Default: that of its form. */
+  readonly blocks?: number | 'period'
+}
+
+export interface Scene {
+  /** They are asked for at the same moment, so that changes of the set can land in one block. */
+  readonly events?: readonly LifeEvent[]
+  readonly disturbance?: Disturbance
+  /** The scene begins so many blocks after a boundary. On a chain without a near one, it begins at once. */
+  readonly aim?: number
+  /** What it aims at, if it is left out without a near one. Default: a period, if there is one. */
+  readonly needs?: 'period' | 'fork'
+}
+
+/** The head start of a fault that lasts across an event, and the most by which one that meets it pending follows it, in block intervals. */
+const LEAD_BLOCKS = 2
+/** A fault that covers a period outlasts it by so many block intervals. */
+const PAST_PERIOD_BLOCKS = 4
+/** A wait for a boundary ends after two periods and so many block intervals, so that a halt is judged soon. */
+const LATE_BLOCKS = 30
+
+/** Returns the faults of the scene; none if the testnet cannot have all of its events now. */
+export function drawScene({ events = [], disturbance, aim, needs }: Scene, choose: FaultChoices): WrittenFault[] {
+  const { testnet } = choose.space
+  const entries = needs === 'fork' ? nearForks(testnet) : nearPeriods(testnet)
+  if (needs && entries.length === 0) return []
+  const entry = entries.length > 0 ? choose.chance.pick(entries) : undefined
+  const start = entry && aim !== undefined ? aimAt(entry, aim, choose) : {}
+
+  const drawn: EventStep[][] = []
+  for (const event of events) drawn.push(event.draw(choose, nodesOf(drawn.flat())))
+  if (drawn.some(steps => steps.length === 0)) return []
+
+  const leadMs = disturbance?.meets === 'across' ? choose.blocks(LEAD_BLOCKS) : 0
+  const faults: WrittenFault[] = []
+  const add = (step: EventStep, when: DrawnTrigger): string => {
+    const name = `${nameOfKind(step.kind)}-${faults.length + 1}`
+    faults.push(writtenFault(name, step, when))
+    return name
+  }
+  const meetingStart = (events[0]?.halts && beforeHalt(choose)) || start
+  const lastNames = drawn.map((steps, index) => {
+    const own = delayed(index === 0 ? start : meetingStart, leadMs)
+    return steps.reduce<string | undefined>((before, step) => add(step, before ? { after: before } : own), undefined)
+  })
+  if (!disturbance) return faults
+
+  const [subjectName] = lastNames
+  const subject = drawn[0]?.at(-1)
+  const periodMs = entry ? entryMs(entry, testnet) : 0
+  const step = drawDisturbance(disturbance, subject, periodMs, choose)
+  add(step, subject && subjectName ? meetingTrigger(disturbance, subject, subjectName, meetingStart, choose) : start)
+  return faults
+}
+
+const nodesOf = (steps: readonly EventStep[]): string[] => steps.flatMap(({ nodes = [] }) => nodes)
+
+function aimAt(entry: CalendarEntry, blocks: number, choose: FaultChoices): DrawnTrigger {
+  const withinMs = 2 * entryMs(entry, choose.space.testnet) + choose.blocks(LATE_BLOCKS)
+  return { boundary: entry.name, ...(blocks !== 0 && { blocks }), within: tenthsText(withinMs) }
+}
+
+const delayed = (when: DrawnTrigger, ms: number): DrawnTrigger => (ms > 0 ? { ...when, delay: tenthsText(ms) } : when)
+
+/** Returns a moment shortly before the previous release halts, if its height is known. */
+function beforeHalt({ space, chance }: FaultChoices): DrawnTrigger | undefined {
+  const height = space.testnet.releases?.halt?.height
+  return height === undefined ? undefined : { height: Math.max(1, height - chance.whole(2, 4)) }
+}
+
+function meetingTrigger(
+  { meets = 'moment' }: Disturbance,
+  subject: EventStep,
+  name: string,
+  start: DrawnTrigger,
+  choose: FaultChoices,
+): DrawnTrigger {
+  if (meets === 'after') return { after: name }
+  if (meets === 'moment') return subject.moment?.(name) ?? { after: name }
+  return meets === 'across' ? start : delayed(start, choose.blocks(choose.chance.between(1, LEAD_BLOCKS)))
+}
+
+function drawDisturbance(
+  { form, hitsSubject, blocks }: Disturbance,
+  subject: EventStep | undefined,
+  periodMs: number,
+  choose: FaultChoices,
+): EventStep {
+  const draft = form.draw(choose)
+  const own = hitsSubject && draft.nodes?.length === 1 && subject?.nodes
+  const ms = blocks === 'period' ? periodMs + choose.blocks(PAST_PERIOD_BLOCKS) : blocks && choose.blocks(blocks)
+  const nodes = own ? [choose.chance.pick(own)] : draft.nodes
+  const isAll = nodes?.length === choose.space.testnet.nodes.length
+  return { kind: form.kind, action: draft.action, nodes: isAll ? undefined : nodes, durationMs: ms ?? draft.durationMs }
+}
+
+function writtenFault(name: string, { action, nodes, durationMs }: EventStep, when: DrawnTrigger): WrittenFault {
+  const { delay, ...awaited } = when
+  return {
+    name,
+    ...(Object.keys(awaited).length > 0 ? { when } : delay && { at: delay }),
+    ...(durationMs && { duration: tenthsText(durationMs) }),
+    ...(nodes && { select: { names: [...nodes] } }),
+    ...action,
+  }
+}

@@ -1,0 +1,167 @@
+// The runs of a search that are about the life of a chain (ADR 160). The first run of each theme has the scenes that a person would try
+// first. Later ones combine the same parts by chance.
+
+import type { LifeThemeName, SearchKind } from '../../../api/search.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import { allLifeEvents, type LifeEvent, releaseEvents, timeEvents, validatorEvents } from '../../faults/life-events.ts'
+import { crashes, silences } from '../../faults/plainest.ts'
+import type { StageDraw } from '../draw.ts'
+import { STRONG_ATTEMPTS, type Theme } from '../themes.ts'
+import { type Disturbance, drawScene, meetings, type Scene } from './scenes.ts'
+
+const { join, rejoin, leave, weight, jail } = validatorEvents
+const { upgradeSome, upgradeHalf, upgradeRest, downgradeHalf, downgradeRest, upgrade } = releaseEvents
+const { toBoundary, pastWaits, byDays } = timeEvents
+
+const crash: Disturbance = { form: crashes.killOne, blocks: 2 }
+const absence: Disturbance = { form: crashes.killOne, blocks: 'period' }
+const crashOfAll: Disturbance = { form: crashes.killAll }
+const restartOfAll: Disturbance = { form: crashes.restartAll }
+const noQuorum: Disturbance = { form: silences.cutHalf, blocks: 6 }
+const wipe: Disturbance = { form: crashes.wipeOne }
+const disturbances: readonly Disturbance[] = [
+  crash,
+  crash,
+  absence,
+  crashOfAll,
+  restartOfAll,
+  noQuorum,
+  { form: crashes.powerLossOfAll },
+  { form: silences.pauseOne, blocks: 6 },
+  { form: silences.cutOne, blocks: 'period' },
+]
+
+/** So many blocks into a period, the nodes have shown what they make of the boundary before. */
+const EARLY = 3
+const AIMS = [-2, -1, -1, 0, 0, 1, EARLY]
+
+/** Only a node that starts again, and one that syncs from the genesis, show whether what has happened was stored and can be replayed. */
+const ENDING: readonly Scene[] = [
+  { disturbance: wipe },
+  { aim: EARLY, disturbance: crash },
+  { disturbance: restartOfAll },
+]
+
+const firstScenes: Readonly<Record<LifeThemeName, readonly Scene[]>> = {
+  validators: [
+    { events: [join] },
+    { events: [weight], disturbance: { ...crash, meets: 'pending' } },
+    { events: [leave], disturbance: crash },
+    { events: [rejoin], aim: -1 },
+    { events: [join, leave] },
+    { events: [weight, weight], disturbance: { ...absence, meets: 'across' } },
+    { events: [leave, leave] },
+    { events: [rejoin, rejoin], disturbance: crashOfAll },
+    { events: [jail] },
+  ],
+  epochs: [
+    { needs: 'fork', aim: -2, disturbance: crash },
+    { needs: 'period', aim: EARLY, disturbance: crash },
+    { needs: 'period', aim: -1, disturbance: noQuorum },
+    { needs: 'period', aim: 0, disturbance: crash },
+    { needs: 'period', aim: -2, disturbance: absence },
+    { needs: 'period', aim: -1, disturbance: crash },
+    { needs: 'period', aim: 0, disturbance: crashOfAll },
+  ],
+  releases: [
+    { events: [upgrade, join] },
+    { events: [upgrade] },
+    { events: [upgradeSome] },
+    { events: [weight], aim: EARLY },
+    { events: [upgradeHalf], disturbance: { ...crash, hitsSubject: true } },
+    { events: [join, leave], aim: EARLY },
+    { events: [pastWaits] },
+    { events: [upgradeRest], aim: -2 },
+    { aim: EARLY, disturbance: wipe },
+    { events: [downgradeHalf], aim: EARLY },
+    { events: [downgradeRest], aim: EARLY },
+  ],
+  time: [
+    { events: [toBoundary] },
+    { events: [leave] },
+    { events: [pastWaits], disturbance: { ...absence, meets: 'across' } },
+    { events: [rejoin] },
+    { events: [toBoundary], disturbance: crash },
+    { events: [leave], disturbance: { ...crash, meets: 'after' } },
+    { events: [byDays], aim: -1 },
+  ],
+}
+
+const ownEvents: Readonly<Record<LifeThemeName, readonly LifeEvent[]>> = {
+  validators: Object.values(validatorEvents),
+  epochs: [],
+  releases: Object.values(releaseEvents),
+  time: Object.values(timeEvents),
+}
+
+/** Every kind of event once, in an order in which each makes the next possible. It shows which kinds a testnet can have. */
+export const storyOfAllEvents: Theme = {
+  name: 'validators',
+  stages: [upgrade, upgradeRest, downgradeRest, join, leave, rejoin, weight, jail, byDays].map(
+    event => (choose, attempt) => (attempt < STRONG_ATTEMPTS ? drawScene({ events: [event] }, choose) : []),
+  ),
+  closing: [],
+  isStory: true,
+}
+
+/** Returns the themes that a chain with these kinds of faults can have, those that find the most first. */
+export function lifeThemesOf(kinds: readonly SearchKind[], hasNearBoundary: boolean): LifeThemeName[] {
+  const has = (name: LifeThemeName): boolean =>
+    name === 'epochs'
+      ? hasNearBoundary && disturbances.some(({ form }) => kinds.includes(form.kind))
+      : ownEvents[name].some(({ kind }) => kinds.includes(kind))
+  return (['validators', 'epochs', 'releases', 'time'] as const).filter(has)
+}
+
+/** The scenes of a later run, and the shares of them that have an event of another theme, a second event, a fault and an aim. */
+const DRAWN_SCENES = 7
+const SHARES = { otherEvent: 0.35, secondEvent: 0.3, disturbance: 0.7, aim: 0.4 }
+
+/** Returns a run of the theme. `turn`: the number of its earlier runs. `kinds`: the kinds of faults that it may have. */
+export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly SearchKind[], chance: Chance): Theme {
+  const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => kinds.includes(kind)
+  const stageOf = ({ disturbance, ...scene }: Scene): StageDraw[] => {
+    const { events = [] } = scene
+    const own = disturbance && isAllowed(disturbance.form) ? disturbance : undefined
+    if (!events.every(isAllowed) || (events.length === 0 && !own)) return []
+    // A chain need not survive every fault beside every event, and the event matters more.
+    return [
+      (choose, attempt) =>
+        drawScene(
+          { ...scene, ...(own && (events.length === 0 || attempt < STRONG_ATTEMPTS) && { disturbance: own }) },
+          choose,
+        ),
+    ]
+  }
+  const scenes = turn === 0 ? firstScenes[name] : drawScenes(name, allLifeEvents.filter(isAllowed), chance)
+  return {
+    name,
+    stages: scenes.flatMap(stageOf),
+    closing: ENDING.flatMap(stageOf),
+    isAsWritten: turn === 0,
+    isStory: true,
+  }
+}
+
+function drawScenes(name: LifeThemeName, allowed: readonly LifeEvent[], chance: Chance): Scene[] {
+  const own = ownEvents[name].filter(event => allowed.includes(event))
+  const others = allowed.filter(event => event !== upgrade && !own.includes(event))
+  const pickFrom = (events: readonly LifeEvent[]): LifeEvent[] => (events.length > 0 ? [chance.pick(events)] : [])
+  const repeatable = own.filter(event => event !== upgrade)
+  return Array.from({ length: DRAWN_SCENES }, (_, index): Scene => {
+    // A chain has only one coordinated upgrade, which may have to come first.
+    const usual = chance.is(SHARES.otherEvent) || (own.length > 0 && repeatable.length === 0) ? others : repeatable
+    const first = index === 0 && own.includes(upgrade) ? [upgrade] : pickFrom(usual)
+    const second = chance.is(SHARES.secondEvent)
+      ? pickFrom(allowed.filter(event => [join, leave, weight].includes(event)))
+      : []
+    const events = [...first, ...second]
+    const disturbance = { ...chance.pick(disturbances), meets: chance.pick(meetings), hitsSubject: chance.is(0.5) }
+    return {
+      events,
+      ...((events.length === 0 || chance.is(SHARES.disturbance)) && { disturbance }),
+      ...((name === 'epochs' || chance.is(SHARES.aim)) && first[0] !== upgrade && { aim: chance.pick(AIMS) }),
+      ...(name === 'epochs' && { needs: index === 0 ? 'fork' : 'period' }),
+    }
+  })
+}

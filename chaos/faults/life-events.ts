@@ -1,0 +1,224 @@
+// The events in the life of a chain that a search can bring about: changes of the validators, of the release, and of the date.
+
+import { isProducer } from '../../api/roles.ts'
+import type { SearchKind } from '../../api/search.ts'
+import type { ValidatorChange } from '../../api/validator-changes.ts'
+import { shuffled } from '../../foundation/random.ts'
+import { median } from '../../foundation/statistics.ts'
+import { longestNearMs } from '../model/near-entries.ts'
+import { usualWaitMs } from '../model/run-length.ts'
+import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
+import type { TriggerEvent } from '../model/values.ts'
+import { type FaultChoices, type FaultDraft, tenthsText } from './choices.ts'
+
+/** The `when` of a drawn fault, as a file has it. */
+export interface DrawnTrigger {
+  readonly after?: string
+  readonly height?: number
+  readonly boundary?: string
+  readonly blocks?: number
+  readonly event?: TriggerEvent
+  readonly nodes?: { readonly names: string[] }
+  readonly delay?: string
+  readonly within?: string
+}
+
+/** One fault of an event. Each begins when the one before has ended. */
+export interface EventStep extends Pick<FaultDraft, 'action' | 'nodes' | 'durationMs'> {
+  readonly kind: SearchKind
+  /** Returns the trigger for the moment at which this step, under its drawn name, changes the chain. */
+  readonly moment?: (name: string) => DrawnTrigger
+}
+
+export interface LifeEvent {
+  readonly kind: SearchKind
+  /** Why a testnet gets no event of this kind, if its faults have no other refusal. */
+  readonly whyNone: string
+  /** The chain halts for it. It can come only once, and may have to come first. */
+  readonly halts?: true
+  /** Returns no steps if the testnet has no node for it now. `taken`: the nodes of the other events of its stage. */
+  draw(choose: FaultChoices, taken: readonly string[]): EventStep[]
+}
+
+/** With fewer validators than this, most chains stop for any fault, and some refuse the change. */
+const FEWEST_VALIDATORS = 3
+/** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
+const CHANGE_PERIODS = 2
+/** A new weight is the old or the usual one times one of these. Three times an equal weight of four is half of all. */
+const WEIGHT_FACTORS = [0.1, 0.5, 1.5, 2, 3]
+/** An absence lasts so many blocks longer than the window in which a chain counts missed blocks. */
+const PAST_WINDOW_BLOCKS = 6
+/** A jump without an aim passes between so many days. */
+const JUMP_DAYS = [2, 800] as const
+
+const NO_CHANGE = 'Trellis knows no way to make this change of the validators (docs/guides/validators.md)'
+const NO_JUMP = 'the clocks of this chain cannot jump'
+
+const freeNodes = ({ present }: FaultChoices, taken: readonly string[], change: ValidatorChange): RunNode[] =>
+  present.filter(({ name, changes }) => changes?.[change] && !taken.includes(name))
+
+const freeValidators = (choose: FaultChoices, taken: readonly string[], change: ValidatorChange): RunNode[] =>
+  freeNodes(choose, taken, change).filter(({ weight }) => weight > 0)
+
+/** Returns the step of a change, with a time limit that does not grow with the number of stages. */
+function changeOf(
+  change: ValidatorChange,
+  node: RunNode,
+  { testnet }: FaultChoices['space'],
+  weight?: number,
+): EventStep {
+  const within = tenthsText(usualWaitMs(testnet) + CHANGE_PERIODS * longestNearMs(testnet))
+  return {
+    kind: change,
+    action: { validator: { change, ...(weight && { weight }), within } },
+    nodes: [node.name],
+    moment: () => ({ event: 'validators-changed', within }),
+  }
+}
+
+function otherWeight(weight: number, { chance }: FaultChoices): number {
+  const drawn = Math.max(1, Math.round(weight * chance.pick(WEIGHT_FACTORS)))
+  return drawn === weight ? weight + 1 : drawn
+}
+
+/** `isWanted` says which of the nodes without weight it prefers. */
+const joining = (isWanted: (node: RunNode) => boolean): LifeEvent => ({
+  kind: 'join',
+  whyNone: NO_CHANGE,
+  draw: (choose, taken) => {
+    const outside = freeNodes(choose, taken, 'join').filter(({ weight }) => weight === 0)
+    const [node] = shuffled(outside.some(isWanted) ? outside.filter(isWanted) : outside, choose.chance.rng)
+    if (!node) return []
+    const usual = median(choose.present.flatMap(({ weight }) => weight || [])) ?? 1
+    const hasOwnWeight = node.changes?.weight && choose.chance.is(0.5)
+    return [changeOf('join', node, choose.space, hasOwnWeight ? otherWeight(usual, choose) : undefined)]
+  },
+})
+
+const leave: LifeEvent = {
+  kind: 'leave',
+  whyNone: `${NO_CHANGE}, or fewer than ${FEWEST_VALIDATORS} would be left`,
+  draw: (choose, taken) => {
+    const staying = choose.present.filter(({ name, weight }) => weight > 0 && !taken.includes(name))
+    const [node] = shuffled(freeValidators(choose, taken, 'leave'), choose.chance.rng)
+    return node && staying.length > FEWEST_VALIDATORS ? [changeOf('leave', node, choose.space)] : []
+  },
+}
+
+const weight: LifeEvent = {
+  kind: 'weight',
+  whyNone: NO_CHANGE,
+  draw: (choose, taken) => {
+    const [node] = shuffled(freeValidators(choose, taken, 'weight'), choose.chance.rng)
+    return node ? [changeOf('weight', node, choose.space, otherWeight(node.weight, choose))] : []
+  },
+}
+
+/** A validator is away for longer than every near period or window of the calendar, which may get it jailed. */
+const jail: LifeEvent = {
+  kind: 'unjail',
+  whyNone: `${NO_CHANGE}, or the calendar has no window that is short enough for a jailing`,
+  draw: (choose, taken) => {
+    const spare = choose.unneeded()
+    const node = freeValidators(choose, taken, 'unjail').find(({ name }) => spare.includes(name))
+    const windowMs = longestNearMs(choose.space.testnet)
+    if (!node || windowMs === 0) return []
+    const durationMs = windowMs + choose.blocks(PAST_WINDOW_BLOCKS)
+    return [
+      { kind: 'kill', action: { kill: {} }, nodes: [node.name], durationMs },
+      changeOf('unjail', node, choose.space),
+    ]
+  },
+}
+
+/** `share`: of the nodes that have the other release, rounded up. */
+function rolling(kind: 'rollingUpgrade' | 'downgrade', share: number): LifeEvent {
+  const release = kind === 'downgrade' ? 'previous' : 'next'
+  return {
+    kind,
+    whyNone: 'it needs `spec.releases` with `sideBySide: true`, and for a downgrade `downgrade: true`',
+    draw: choose => {
+      const others = shuffled(
+        choose.present.filter(node => (node.release ?? 'previous') !== release),
+        choose.chance.rng,
+      )
+      // Validators come first, because only their blocks and votes can set the releases against each other.
+      const names = others.toSorted((a, b) => Math.sign(b.weight) - Math.sign(a.weight)).map(({ name }) => name)
+      const nodes = names.slice(0, Math.ceil(share * names.length)).sort()
+      const stagger = nodes.length > 1 && { stagger: tenthsText(choose.blocks(choose.chance.between(1, 3))) }
+      const moment = () => ({ event: 'restarted' as const, nodes: { names: nodes } })
+      return nodes.length > 0 ? [{ kind, action: { replace: { release, ...stagger } }, nodes, moment }] : []
+    },
+  }
+}
+
+const upgrade: LifeEvent = {
+  kind: 'upgrade',
+  whyNone: 'the testnet names no releases that halt',
+  halts: true,
+  draw: () => [{ kind: 'upgrade', action: { upgrade: {} }, moment: name => ({ after: name }) }],
+}
+
+const inTime = ({ calendar = [] }: TestnetFacts) => calendar.filter(({ unit }) => unit === 'ms')
+
+const toBoundary: LifeEvent = {
+  kind: 'timeJump',
+  whyNone: NO_JUMP,
+  draw: ({ space, chance }) => {
+    const [entry] = shuffled(
+      inTime(space.testnet).filter(({ lasts }) => lasts === undefined),
+      chance.rng,
+    )
+    if (!entry) return []
+    const moment = (name: string) => ({ after: name, boundary: entry.name, blocks: -1 })
+    return [{ kind: 'timeJump', action: { timeJump: { to: entry.name } }, moment }]
+  },
+}
+
+/** The longest wait has all others within it. Without any, the clocks jump by days. */
+const pastWaits: LifeEvent = {
+  kind: 'timeJump',
+  whyNone: NO_JUMP,
+  draw: (choose, taken) => {
+    const [longest] = inTime(choose.space.testnet)
+      .flatMap(({ name, lasts }) => (lasts ? { name, lasts } : []))
+      .sort((a, b) => b.lasts - a.lasts)
+    return longest ? [{ kind: 'timeJump', action: { timeJump: { to: longest.name } } }] : byDays.draw(choose, taken)
+  },
+}
+
+const byDays: LifeEvent = {
+  kind: 'timeJump',
+  whyNone: NO_JUMP,
+  draw: ({ chance }) => [
+    { kind: 'timeJump', action: { timeJump: { by: `${Math.round(chance.logarithmic(...JUMP_DAYS))}d` } } },
+  ],
+}
+
+export const validatorEvents = {
+  join: joining(node => !isProducer(node)),
+  rejoin: joining(isProducer),
+  leave,
+  weight,
+  jail,
+} satisfies Record<string, LifeEvent>
+
+export const releaseEvents = {
+  upgradeSome: rolling('rollingUpgrade', 1 / 4),
+  upgradeHalf: rolling('rollingUpgrade', 1 / 2),
+  upgradeRest: rolling('rollingUpgrade', 1),
+  downgradeHalf: rolling('downgrade', 1 / 2),
+  downgradeRest: rolling('downgrade', 1),
+  upgrade,
+} satisfies Record<string, LifeEvent>
+
+export const timeEvents = { byDays, toBoundary, pastWaits } satisfies Record<string, LifeEvent>
+
+export const allLifeEvents: readonly LifeEvent[] = Object.values({
+  ...validatorEvents,
+  ...releaseEvents,
+  ...timeEvents,
+})
+
+/** The kinds of faults that a search draws only as these events. */
+export const lifeKinds: readonly SearchKind[] = [...new Set(allLifeEvents.map(({ kind }) => kind))]

@@ -1,0 +1,151 @@
+// Turns a theme into one experiment: draws its stages, checks each, and keeps as many as the time allows.
+
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { ThemeName } from '../../api/search.ts'
+import { MAX_FAULTS } from '../../api/status.ts'
+import { type CheckedCandidate, inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
+import type { StageDraw } from '../../chaos/explore/draw.ts'
+import { testnetAfter } from '../../chaos/explore/planned-testnet.ts'
+import type { Theme } from '../../chaos/explore/themes.ts'
+import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
+import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
+import { longestNearMs } from '../../chaos/model/near-entries.ts'
+import { usualObserveMs } from '../../chaos/model/run-length.ts'
+import { stagesOf } from '../../chaos/model/stages.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
+import { Chance } from '../../foundation/chance.ts'
+
+/** Draws of one stage, and of one kind of fault, before it is given up. */
+export const MAX_DRAW_ATTEMPTS = 30
+/** Nearly every stage adds so many blocks to the chain. */
+const STAGE_BLOCKS = 4
+/** The start and the end of a run usually take so many block intervals, and this time more. */
+const START_AND_END_BLOCKS = 15
+const START_AND_END_MS = 15_000
+/** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
+const PLANNED_SHARE = 0.85
+/** A run stands for its theme if it has room for its closing stages, and for this share of the others. */
+const WHOLE_SHARE = 2 / 3
+
+export interface RunDrawTerms {
+  readonly space: SearchSpace
+  /** All chance of the run derives from it. */
+  readonly key: string
+  /** The time that is left of the search. */
+  readonly leftMs: number
+  /** Returns the experiment with these faults on the run's testnet, or why it must not run. */
+  check(faults: WrittenFault[]): CheckedCandidate | string
+}
+
+/** `theme` is absent if the run lacks too many stages to stand for it. */
+type DrawnRun = CheckedCandidate & { readonly theme?: ThemeName }
+
+/** Returns the run of the theme, with as many stages as an experiment holds and the time has room for; undefined if none can be drawn. */
+export const drawRun = (theme: Theme, terms: RunDrawTerms): DrawnRun | undefined =>
+  theme.isStory ? drawInTurn(theme, terms) : drawApart(theme, terms)
+
+/** Returns the first faults that the stage draws and `accept` makes something of. */
+function drawStage<Accepted>(
+  draw: StageDraw,
+  position: number,
+  { space, key }: RunDrawTerms,
+  accept: (faults: WrittenFault[]) => Accepted | undefined,
+): Accepted | undefined {
+  for (let attempt = 0; attempt < MAX_DRAW_ATTEMPTS; attempt++) {
+    const chance = new Chance(`${key}/${position}/${attempt}`)
+    const faults = draw(new FaultChoices(chance, { ...space, height: STAGE_BLOCKS * position }), attempt)
+    const accepted = faults.length > 0 ? accept(faults) : undefined
+    if (accepted) return accepted
+  }
+  return undefined
+}
+
+/** Whether an experiment and the time that is left have room for these stages. `written`: the number of their faults in the file. */
+function hasRoom(
+  stages: readonly (readonly CompiledFault[])[],
+  written: number,
+  { space, leftMs }: RunDrawTerms,
+): boolean {
+  const { testnet } = space
+  const otherMs = START_AND_END_BLOCKS * testnet.blockIntervalMs + START_AND_END_MS + longestNearMs(testnet) / 2
+  const ms = stages.reduce((sum, stage) => sum + usualStageMs(stage, testnet), otherMs)
+  return written <= MAX_FAULTS && stages.flat().length <= MAX_RUN_FAULTS && ms <= PLANNED_SHARE * leftMs
+}
+
+/** Returns the time of a stage with its heal. On average, a boundary is half a period away. */
+function usualStageMs(stage: readonly CompiledFault[], testnet: TestnetFacts): number {
+  const waitMs = stage.some(({ fault }) => fault.when?.boundary) ? longestNearMs(testnet) / 2 : 0
+  const faultsMs = endOf(stage) - (stage[0]?.fault.stage?.atMs ?? 0)
+  return waitMs + faultsMs + usualObserveMs(isFinalByVotes(testnet.finality), testnet)
+}
+
+const writtenFaults = ({ candidate }: CheckedCandidate): WrittenFault[] => candidate.experiment.spec.faults
+
+/** Draws each stage as if it were the only one. */
+function drawApart({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
+  const all = [...stages, ...closing].map((draw, position) => ({ draw, position }))
+  const fits = (some: readonly CheckedCandidate[]): boolean =>
+    hasRoom(
+      some.map(({ faults }) => faults),
+      some.flatMap(writtenFaults).length,
+      terms,
+    )
+  const kept = new Map<number, CheckedCandidate>()
+  let isWhole = true
+  // The first stage and the closing ones are what the run is about.
+  for (const { draw, position } of new Set([...all.slice(0, 1), ...all.slice(stages.length), ...all])) {
+    const mayLast = closing.length > 0 && position === all.length - 1
+    const stage = drawStage(draw, position, terms, faults => {
+      const checked = terms.check(faults)
+      return typeof checked === 'object' && (mayLast || !checked.faults.some(isLasting)) ? checked : undefined
+    })
+    if (stage && kept.size > 0 && !fits([...kept.values(), stage])) {
+      const isClosing = position >= stages.length
+      if (isClosing || position < WHOLE_SHARE * stages.length) isWhole = false
+      if (!isClosing) break
+    } else if (stage) kept.set(position, stage)
+  }
+  const drawn = [...kept].sort(([a], [b]) => a - b).map(([, stage]) => writtenFaults(stage))
+  const checked = drawn.length > 0 ? checkTogether(drawn, terms) : undefined
+  return checked && { ...checked, ...(isWhole && { theme: name }) }
+}
+
+/** Leaves out the stages that break a rule about the whole experiment, such as that it has only one attack. */
+function checkTogether(stages: readonly WrittenFault[][], { check }: RunDrawTerms): CheckedCandidate | undefined {
+  const whole = check(inStages(stages))
+  if (typeof whole === 'object') return whole
+  const fitting: WrittenFault[][] = []
+  let checked: CheckedCandidate | undefined
+  for (const stage of stages) {
+    const longer = check(inStages([...fitting, stage]))
+    if (typeof longer === 'string') continue
+    fitting.push(stage)
+    checked = longer
+  }
+  return checked
+}
+
+/** Draws each stage for the validators and the releases that the stages before have left. */
+function drawInTurn({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
+  const kept: WrittenFault[][] = []
+  let run: CheckedCandidate | undefined
+  let isWhole = true
+  for (const [position, draw] of [...stages, ...closing].entries()) {
+    // The closing stages only look at what the others have done.
+    if (position >= stages.length && !run) return undefined
+    const space = { ...terms.space, testnet: testnetAfter(terms.space.testnet, run?.faults ?? []) }
+    const longer = drawStage(draw, position, { ...terms, space }, faults => {
+      const checked = terms.check(inStages([...kept, faults]))
+      return typeof checked === 'object' ? { faults, checked } : undefined
+    })
+    if (!longer) continue
+    if (run && !hasRoom(stagesOf(longer.checked.faults), writtenFaults(longer.checked).length, terms)) {
+      isWhole = position >= WHOLE_SHARE * stages.length
+      break
+    }
+    kept.push(longer.faults)
+    run = longer.checked
+  }
+  return run && { ...run, ...(isWhole && { theme: name }) }
+}

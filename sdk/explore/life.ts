@@ -1,0 +1,39 @@
+// Finds out what a search can draw of the life of a chain: its boundaries, and the changes of its validators, releases and date.
+
+import type { SearchKind } from '../../api/search.ts'
+import { kindsOf } from '../../chaos/explore/candidate.ts'
+import { drawScene } from '../../chaos/explore/life/scenes.ts'
+import { storyOfAllEvents } from '../../chaos/explore/life/stories.ts'
+import { FaultChoices } from '../../chaos/faults/choices.ts'
+import { allLifeEvents } from '../../chaos/faults/life-events.ts'
+import { nearForks, nearPeriods } from '../../chaos/model/near-entries.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { drawRun, type RunDrawTerms } from './draw-run.ts'
+
+export interface DrawableLife {
+  /** Whether a run can wait for a boundary of the calendar. */
+  readonly hasNearBoundary: boolean
+  /** The kinds of events that cannot be drawn, each with the reason. */
+  readonly refusals: ReadonlyMap<SearchKind, string>
+}
+
+/** Returns what at least one of the testnets allows. The first of them gives the reasons. */
+export function findDrawableLife(testnets: readonly Pick<RunDrawTerms, 'space' | 'check'>[]): DrawableLife {
+  const refusals = new Map<SearchKind, string>()
+  const [first] = testnets
+  for (const event of allLifeEvents) {
+    const faults = first ? drawScene({ events: [event] }, new FaultChoices(new Chance(event.kind), first.space)) : []
+    const checked = faults.length > 0 ? first?.check(faults) : undefined
+    refusals.getOrInsert(event.kind, typeof checked === 'string' ? checked : event.whyNone)
+  }
+  // Most variations change nothing that these events depend on.
+  const different = Map.groupBy(testnets, ({ space: { testnet } }) =>
+    JSON.stringify([testnet.calendar, testnet.nodes.length]),
+  )
+  for (const [terms] of different.values()) {
+    const run = terms && drawRun(storyOfAllEvents, { ...terms, key: '', leftMs: Number.POSITIVE_INFINITY })
+    for (const kind of run ? kindsOf(run) : []) refusals.delete(kind)
+  }
+  const hasNearBoundary = testnets.some(({ space: { testnet } }) => [...nearPeriods(testnet), ...nearForks(testnet)][0])
+  return { hasNearBoundary, refusals }
+}
