@@ -31,6 +31,17 @@ type Method<Value> = Value extends (...args: infer Args) => infer Result
   ? (sound: Value, ...args: Args) => Result
   : never
 
+/** Replaces a method of one object. The replacement gets the sound method before its arguments. */
+export function replaceMethod<Target extends object, Name extends keyof Target>(
+  target: Target,
+  method: Name,
+  replacement: Method<Target[Name]>,
+): void {
+  const sound = (target[method] as () => unknown).bind(target)
+  const replaced = replacement as (...args: unknown[]) => unknown
+  Object.assign(target, { [method]: (...args: unknown[]) => replaced(sound, ...args) })
+}
+
 export interface Site<Node> {
   readonly node: Node
   /** Replaces a method. The replacement gets the sound one before its arguments. */
@@ -68,11 +79,7 @@ export function plant(name: string, bug: Planted, node: Replica): void {
   let reorged = (_before: readonly Block[]): void => {}
   const site: Site<Replica> = {
     node,
-    patch(method, replacement) {
-      const sound = (node[method] as () => unknown).bind(node)
-      const replaced = replacement as (...args: unknown[]) => unknown
-      Object.assign(node, { [method]: (...args: unknown[]) => replaced(sound, ...args) })
-    },
+    patch: (method, replacement) => replaceMethod(node, method, replacement),
     fire(value) {
       if (!hasFired) console.log(`${EFFECT_MARK} ${name} takes effect on ${node.name} at height ${node.head.height}`)
       hasFired = true
