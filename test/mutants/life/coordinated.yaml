@@ -1,0 +1,44 @@
+# The sound chain with a coordinated upgrade: the previous release halts after block 70. README.md is the manual.
+apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata:
+  name: life-coordinated
+spec:
+  chain:
+    protocol: exec
+    blockInterval: 500ms
+    promises: { blocks: turns, finality: instant, validators: changing, reportsDoubleSigning: true }
+  groups:
+    - name: validator
+      role: validator
+      count: 4
+      client: &client
+        env: { BUG: '', HALT_HEIGHT: '70' }
+        exec:
+          command: [./previous.ts, '{name}', '{id}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}']
+          dials: once
+          keep: [started.json, votes.json, accused.json]
+          api:
+            url: http://{host}:{port.api}
+            head:
+              get: /head
+              hash: hash
+              finalized: height
+              version: version
+              stateRoot: stateRoot
+              validators: validators
+              consensus: consensus
+              now: now
+            blocks:
+              get: /blocks?from={from}&to={to}
+              each: $
+              time: time
+              producer: producer
+              signers: signers
+              doubleSigners: doubleSigners
+              transactions: transactions
+          submit: { post: /transactions, body: $transaction, id: id }
+    - name: full
+      role: full
+      count: 2
+      client: *client
