@@ -5,7 +5,7 @@ import type { SearchKind } from '../../api/search.ts'
 import type { ValidatorChange } from '../../api/validator-changes.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { median } from '../../foundation/statistics.ts'
-import { longestNearMs } from '../model/near-entries.ts'
+import { longestNearMs, nearPeriods, nearWindows } from '../model/near-entries.ts'
 import { usualWaitMs } from '../model/run-length.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
@@ -18,7 +18,6 @@ export interface DrawnTrigger {
   readonly boundary?: string
   readonly blocks?: number
   readonly event?: TriggerEvent
-  readonly nodes?: { readonly names: string[] }
   readonly delay?: string
   readonly within?: string
 }
@@ -26,7 +25,7 @@ export interface DrawnTrigger {
 /** One fault of an event. Each begins when the one before has ended. */
 export interface EventStep extends Pick<FaultDraft, 'action' | 'nodes' | 'durationMs'> {
   readonly kind: SearchKind
-  /** Returns the trigger for the moment at which this step, under its drawn name, changes the chain. */
+  /** Returns the trigger for the moment at which this step, under its drawn name, changes the chain. Default: its end. */
   readonly moment?: (name: string) => DrawnTrigger
 }
 
@@ -121,7 +120,8 @@ const jail: LifeEvent = {
   draw: (choose, taken) => {
     const spare = choose.unneeded()
     const node = freeValidators(choose, taken, 'unjail').find(({ name }) => spare.includes(name))
-    const windowMs = longestNearMs(choose.space.testnet)
+    const { testnet } = choose.space
+    const windowMs = longestNearMs(testnet, [...nearPeriods(testnet), ...nearWindows(testnet)])
     if (!node || windowMs === 0) return []
     const durationMs = windowMs + choose.blocks(PAST_WINDOW_BLOCKS)
     return [
@@ -146,8 +146,7 @@ function rolling(kind: 'rollingUpgrade' | 'downgrade', share: number): LifeEvent
       const names = others.toSorted((a, b) => Math.sign(b.weight) - Math.sign(a.weight)).map(({ name }) => name)
       const nodes = names.slice(0, Math.ceil(share * names.length)).sort()
       const stagger = nodes.length > 1 && { stagger: tenthsText(choose.blocks(choose.chance.between(1, 3))) }
-      const moment = () => ({ event: 'restarted' as const, nodes: { names: nodes } })
-      return nodes.length > 0 ? [{ kind, action: { replace: { release, ...stagger } }, nodes, moment }] : []
+      return nodes.length > 0 ? [{ kind, action: { replace: { release, ...stagger } }, nodes }] : []
     },
   }
 }
@@ -156,7 +155,7 @@ const upgrade: LifeEvent = {
   kind: 'upgrade',
   whyNone: 'the testnet names no releases that halt',
   halts: true,
-  draw: () => [{ kind: 'upgrade', action: { upgrade: {} }, moment: name => ({ after: name }) }],
+  draw: () => [{ kind: 'upgrade', action: { upgrade: {} } }],
 }
 
 const inTime = ({ calendar = [] }: TestnetFacts) => calendar.filter(({ unit }) => unit === 'ms')

@@ -18,6 +18,8 @@ export const nearPeriods = (testnet: TestnetFacts): CalendarEntry[] => nearEntri
 export const nearForks = (testnet: TestnetFacts): CalendarEntry[] =>
   nearEntries(testnet).filter(({ every, at }) => at && !every)
 
-/** Returns the length of the longest near period or window, in milliseconds; 0 without any. */
-export const longestNearMs = (testnet: TestnetFacts): number =>
-  Math.max(0, ...nearEntries(testnet).flatMap(entry => ((entry.every ?? entry.lasts) ? entryMs(entry, testnet) : [])))
+export const nearWindows = (testnet: TestnetFacts): CalendarEntry[] => nearEntries(testnet).filter(({ lasts }) => lasts)
+
+/** Returns the length of the longest of these entries, in milliseconds; 0 without any. Default: the near periods. */
+export const longestNearMs = (testnet: TestnetFacts, entries = nearPeriods(testnet)): number =>
+  Math.max(0, ...entries.map(entry => entryMs(entry, testnet)))

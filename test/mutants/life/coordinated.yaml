@@ -8,6 +8,15 @@ spec:
     protocol: exec
     blockInterval: 500ms
     promises: { blocks: turns, finality: instant, validators: changing, reportsDoubleSigning: true }
+    calendar:
+      epoch: { every: 20 }
+      day: { every: 24h }
+      unbonding: { lasts: 3d }
+      retention: { lasts: 240 }
+  releases:
+    next: { command: ./next.ts }
+    sideBySide: false
+    halt: { height: 70 }
   groups:
     - name: validator
       role: validator
@@ -38,6 +47,10 @@ spec:
               doubleSigners: doubleSigners
               transactions: transactions
           submit: { post: /transactions, body: $transaction, id: id }
+          validators:
+            join: [./cli.ts, join, '{host}:{port.api}', '{weight}']
+            leave: [./cli.ts, leave, '{host}:{port.api}']
+            weight: [./cli.ts, weight, '{host}:{port.api}', '{weight}']
     - name: full
       role: full
       count: 2
