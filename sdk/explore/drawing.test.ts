@@ -8,12 +8,13 @@ import type { WrittenFault } from '../../chaos/explore/candidate.ts'
 import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import type { CrashPoint } from '../../chaos/explore/crash-points.ts'
 import { OPENING, themeOf } from '../../chaos/explore/themes.ts'
+import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import { plannedSpan } from '../../chaos/model/timeline.ts'
 import { endsProcess } from '../../chaos/model/traits.ts'
-import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
+import { cometbft, miners, ordinarySearchOf as searchOf } from '../../test/fixtures/search.ts'
 
 const drawn = (spec: object, options?: Parameters<typeof searchOf>[1], length = 60) => {
   const { plan } = searchOf(spec, options)
@@ -56,7 +57,7 @@ test('the first three runs have every kind of fault, each in a stage of its own,
   const { plan } = searchOf({ ...withTwins(miners(4)), chaos: { kernel: true } }, {}, 600_000)
   const first = [0, 1, 2].map(number => plan.draw(number)!)
   const leading = first.flatMap(({ faults }) => stagesOf(faults).map(([fault]) => searchKindOf(fault!)))
-  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack']))
+  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack', ...lifeKinds]))
   expect(first.map(({ values }) => values)).toEqual([{}, {}, {}])
 })
 

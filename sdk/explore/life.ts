@@ -26,10 +26,8 @@ export function findDrawableLife(testnets: readonly Pick<RunDrawTerms, 'space' |
     const checked = faults.length > 0 ? first?.check(faults) : undefined
     refusals.getOrInsert(event.kind, typeof checked === 'string' ? checked : event.whyNone)
   }
-  // Most variations change nothing that these events depend on.
-  const different = Map.groupBy(testnets, ({ space: { testnet } }) =>
-    JSON.stringify([testnet.calendar, testnet.nodes.length]),
-  )
+  // Of all variations, only those of the calendar make further events possible.
+  const different = Map.groupBy(testnets, ({ space }) => JSON.stringify(space.testnet.calendar))
   for (const [terms] of different.values()) {
     const run = terms && drawRun(storyOfAllEvents, { ...terms, key: '', leftMs: Number.POSITIVE_INFINITY })
     for (const kind of run ? kindsOf(run) : []) refusals.delete(kind)

@@ -104,13 +104,16 @@ export const storyOfAllEvents: Theme = {
   isStory: true,
 }
 
-/** Returns the themes that a chain with these kinds of faults can have, those that find the most first. */
+/** Those that find the most come first. */
+export const lifeThemeNames: readonly LifeThemeName[] = ['validators', 'epochs', 'releases', 'time']
+
+/** Returns the themes that a chain with these kinds of faults can have. */
 export function lifeThemesOf(kinds: readonly SearchKind[], hasNearBoundary: boolean): LifeThemeName[] {
   const has = (name: LifeThemeName): boolean =>
     name === 'epochs'
       ? hasNearBoundary && disturbances.some(({ form }) => kinds.includes(form.kind))
       : ownEvents[name].some(({ kind }) => kinds.includes(kind))
-  return (['validators', 'epochs', 'releases', 'time'] as const).filter(has)
+  return lifeThemeNames.filter(has)
 }
 
 /** The scenes of a later run, and the shares of them that have an event of another theme, a second event, a fault and an aim. */
