@@ -47,7 +47,7 @@ test('only the modules of faults ask for the kind of a fault; other code asks fo
 })
 
 /** Each stands for an event in the life of a chain. One fault causes it, and the judge and the search must know of it. */
-const lifeTraits = ['advancesTime']
+const lifeTraits = ['changesValidators', 'advancesTime']
 
 test('at least two faults set each trait', () => {
   const all = [...read('chaos/model/traits.ts').matchAll(/^ {2}readonly (\w+)\?/gm)].map(([, name = '']) => name)

@@ -32,11 +32,8 @@ const stages = (run?: CheckedCandidate) => stagesOf(run?.faults ?? [])
 test('each theme gets one of the first runs, and the ordinary runs keep their order', () => {
   const themes: LifeThemeName[] = ['validators', 'time']
   const places = Array.from({ length: 11 }, (_, run) => placeOfRun(run, themes))
-  expect(places.map(place => ('theme' in place ? `${place.theme} ${place.turn}` : place.number))).toEqual([
-    ...[0, 'validators 0', 'time 0'],
-    ...[1, 2, 3, 'validators 1'],
-    ...[4, 5, 6, 'time 1'],
-  ])
+  const names = places.map(place => ('theme' in place ? `${place.theme}-${place.turn}` : place.number))
+  expect(names.join(' ')).toBe('0 validators-0 time-0 1 2 3 validators-1 4 5 6 time-1')
 })
 
 describe('the first runs on a chain with a life', () => {

@@ -16,8 +16,8 @@ export interface Disturbance {
   readonly form: Variant
   /** Default: `moment`. Without events, the fault begins with the scene. */
   readonly meets?: (typeof meetings)[number]
-  /** For a form that hits one node: whether that is a node of the event. Default: the one that the form draws. */
-  readonly hitsSubject?: boolean
+  /** For a form that hits one node: a node of the event, or one that the quorum can do without. Default: the one that the form draws. */
+  readonly hits?: 'subject' | 'spare' | undefined
   /** Its length in block intervals, or `period` for one that covers a whole period. Default: that of its form. */
   readonly blocks?: number | 'period'
 }
@@ -101,15 +101,15 @@ function meetingTrigger(
 }
 
 function drawDisturbance(
-  { form, hitsSubject, blocks }: Disturbance,
+  { form, hits, blocks }: Disturbance,
   subject: EventStep | undefined,
   periodMs: number,
   choose: FaultChoices,
 ): EventStep {
   const draft = form.draw(choose)
-  const own = hitsSubject && draft.nodes?.length === 1 && subject?.nodes
+  const among = hits === 'spare' ? choose.unneeded() : hits && subject?.nodes
   const ms = blocks === 'period' ? periodMs + choose.blocks(PAST_PERIOD_BLOCKS) : blocks && choose.blocks(blocks)
-  const nodes = own ? [choose.chance.pick(own)] : draft.nodes
+  const nodes = among?.length && draft.nodes?.length === 1 ? [choose.chance.pick(among)] : draft.nodes
   const isAll = nodes?.length === choose.space.testnet.nodes.length
   return { kind: form.kind, action: draft.action, nodes: isAll ? undefined : nodes, durationMs: ms ?? draft.durationMs }
 }

@@ -18,7 +18,7 @@ const absence: Disturbance = { form: crashes.killOne, blocks: 'period' }
 const crashOfAll: Disturbance = { form: crashes.killAll }
 const restartOfAll: Disturbance = { form: crashes.restartAll }
 const noQuorum: Disturbance = { form: silences.cutHalf, blocks: 6 }
-const wipe: Disturbance = { form: crashes.wipeOne }
+const wipe: Disturbance = { form: crashes.wipeOne, hits: 'spare' }
 const disturbances: readonly Disturbance[] = [
   crash,
   crash,
@@ -68,7 +68,7 @@ const firstScenes: Readonly<Record<LifeThemeName, readonly Scene[]>> = {
     { events: [upgrade] },
     { events: [upgradeSome] },
     { events: [weight], aim: EARLY },
-    { events: [upgradeHalf], disturbance: { ...crash, hitsSubject: true } },
+    { events: [upgradeHalf], disturbance: { ...crash, hits: 'subject' } },
     { events: [join, leave], aim: EARLY },
     { events: [pastWaits] },
     { events: [upgradeRest], aim: -2 },
@@ -159,7 +159,11 @@ function drawScenes(name: LifeThemeName, allowed: readonly LifeEvent[], chance: 
       ? pickFrom(allowed.filter(event => [join, leave, weight].includes(event)))
       : []
     const events = [...first, ...second]
-    const disturbance = { ...chance.pick(disturbances), meets: chance.pick(meetings), hitsSubject: chance.is(0.5) }
+    const disturbance = {
+      ...chance.pick(disturbances),
+      meets: chance.pick(meetings),
+      hits: chance.pick(['subject', undefined] as const),
+    }
     return {
       events,
       ...((events.length === 0 || chance.is(SHARES.disturbance)) && { disturbance }),
