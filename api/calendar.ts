@@ -4,6 +4,8 @@ import { z } from 'zod'
 import { longDuration, milliseconds } from './units.ts'
 
 export const MAX_CALENDAR_ENTRIES = 32
+/** The one name that has a meaning: the sliding window in which a chain counts the blocks that a validator has missed. */
+export const SIGNING_WINDOW = 'signing-window'
 const MAX_BLOCKS = 1_000_000_000
 
 export const calendarName = z
@@ -45,6 +47,12 @@ const writtenEntrySchema = z.strictObject({
     .describe(
       'The length of a wait or a sliding window, such as the unbonding time. It has no fixed boundary, because a transaction or a fault starts it. Not with `every` or `at`.',
     ),
+  wait: z
+    .boolean()
+    .optional()
+    .describe(
+      'With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default.',
+    ),
 })
 export type WrittenCalendarEntry = z.infer<typeof writtenEntrySchema>
 
@@ -56,7 +64,7 @@ export const calendarSchema = z
   )
   .meta({
     description:
-      'The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them (docs/guides/calendar.md).',
+      'The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them. A preset adds its own entries, and configures its client with those that you write under their names (docs/guides/calendar.md).',
     maxProperties: MAX_CALENDAR_ENTRIES,
   })
 export type WrittenCalendar = Readonly<z.infer<typeof calendarSchema>>
@@ -68,6 +76,7 @@ export const calendarEntrySchema = z.object({
   every: z.number().positive().optional(),
   at: z.number().optional(),
   lasts: z.number().positive().optional(),
+  wait: z.literal(false).optional(),
 })
 export type CalendarEntry = Readonly<z.infer<typeof calendarEntrySchema>>
 
@@ -76,11 +85,12 @@ const lengthValue = (written: number | string): number =>
 
 /** Returns the values of a calendar that has passed `checkCalendar`, in the order of the file. */
 export function resolveCalendar(calendar: WrittenCalendar = {}): CalendarEntry[] {
-  return Object.entries(calendar).map(([name, { every, at, lasts }]) => ({
+  return Object.entries(calendar).map(([name, { every, at, lasts, wait }]) => ({
     name,
     unit: typeof (every ?? at ?? lasts) === 'number' ? 'blocks' : 'ms',
     ...(every !== undefined && { every: lengthValue(every) }),
     ...(at !== undefined && { at: typeof at === 'number' ? at : Date.parse(at) }),
     ...(lasts !== undefined && { lasts: lengthValue(lasts) }),
+    ...(wait === false && { wait }),
   }))
 }

@@ -7,6 +7,8 @@ export const executionConfigSchema = nodeConfigSchema.extend({
   client: sidecarConfigSchema.shape.client,
   /** Absolute; the client's data and configuration. */
   clientDir: z.string(),
+  /** The height of the client's last fork, where the calendar has its forks at heights. */
+  lastForkHeight: z.int().min(1).optional(),
   /** Every node of the testnet; `p2p` is the port at which it takes connections for its client. */
   nodes: sidecarConfigSchema.shape.nodes,
 })

@@ -26,6 +26,8 @@ export interface PresetLayer {
   readonly client: Fields
   readonly service?: Fields | undefined
   readonly variations: Fields
+  /** Present in a layer that `chain.periods: short` has made of an alternative. */
+  readonly isShort?: true
   /** Returns the violation with its place in the preset's file. */
   problem(violation: RuleViolation): Problem
 }
@@ -84,7 +86,8 @@ function resolveClients(written: object, read: PresetReader): Resolution {
     if (!own) return []
     const whole = read(own.from)
     const path = ['spec', 'groups', index, 'client', ...own.field]
-    const layers = Array.isArray(whole) && listsNodes(group) ? whole.map(it => readingPart(it, mayWrite)) : whole
+    const used = Array.isArray(whole) && listsNodes(group) ? whole.map(it => readingPart(it, mayWrite)) : whole
+    const layers = Array.isArray(used) && ownChain.periods === 'short' ? withShortPeriods(used) : used
     if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
       violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
     if (!Array.isArray(layers)) violations.push({ path, ...layers })
@@ -94,7 +97,10 @@ function resolveClients(written: object, read: PresetReader): Resolution {
   })
   if (uses.length === 0) return { ...unchanged, violations }
 
-  const chain = override(...uses.map(use => use.chain), ownChain)
+  // The presets have taken their short periods, so the field has done its work.
+  const isShortened = uses.some(({ layers }) => layers.some(({ isShort }) => isShort))
+  const { periods: __, ...withoutPeriods } = ownChain
+  const chain = override(...uses.map(use => use.chain), isShortened ? withoutPeriods : ownChain)
   for (const use of uses) violations.push(...checkChain(use.chain, ownChain, chain, use.path))
   const resolved = groups.map((group: Fields, index) => {
     const use = uses.find(each => each.index === index)
@@ -111,7 +117,10 @@ function resolveClients(written: object, read: PresetReader): Resolution {
     ([name, entry]) => entry !== false && (isOneClient || valueAt(ownVariations, [name]) === false),
   )
   const variations = isFields(ownVariations)
-    ? withPresetVariations(ownVariations as Variations, Object.fromEntries(ofPreset) as Variations, groups)
+    ? withPresetVariations(ownVariations as Variations, Object.fromEntries(ofPreset) as Variations, {
+        chain: ownChain,
+        groups,
+      })
     : ownVariations
   return {
     plain: { ...testnet, spec: { chain, ...spec, groups: resolved, ...(ofPreset.length > 0 && { variations }) } },
@@ -129,6 +138,21 @@ function resolveClients(written: object, read: PresetReader): Resolution {
       return use && inPreset(violation, 3, { client: use.client }, use.layers)
     },
   }
+}
+
+/** Adds a layer for each alternative that is named `short` and has a calendar. A search then leaves its variation alone. */
+function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
+  const offered = new Map(
+    layers.flatMap(layer => Object.entries(layer.variations).map(([name, entry]) => [name, { entry, layer }] as const)),
+  )
+  const short = [...offered].flatMap(([name, { entry, layer }]): PresetLayer[] => {
+    const [chain, client = {}] = ['chain', 'client'].map(field => valueAt(entry, ['oneOf', 'short', field]))
+    if (!isFields(chain) || !chain.calendar || !isFields(client)) return []
+    const problem = ({ path: [, ...path], ...violation }: RuleViolation): Problem =>
+      layer.problem({ ...violation, path: ['spec', 'variations', name, 'oneOf', 'short', ...path] })
+    return [{ chain, client, variations: { [name]: false }, isShort: true, problem }]
+  })
+  return [...layers, ...short]
 }
 
 const listsNodes = (group: unknown): boolean => ['nodes', 'containers', 'pods'].some(field => valueAt(group, [field]))

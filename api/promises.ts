@@ -5,7 +5,7 @@ import { namesIn, protocolSpecs, standardApiSpecs } from '../clients/families/sp
 import type { StandardApi } from './client-api.ts'
 import { knownBugSchema } from './known-bugs.ts'
 import type { Protocol } from './protocols.ts'
-import { duration } from './units.ts'
+import { duration, percent } from './units.ts'
 import { findingIds } from './verdict.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
@@ -55,6 +55,11 @@ export const promiseFields = {
     .enum(['fixed', 'changing'])
     .describe(
       '`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. With `api: ethereum`, `changing` also lets a fault use the votes of Clique and QBFT. Default: `changing` for cometbft and cosmos and with `exec.validators`, otherwise `fixed`.',
+    ),
+  toleratedDowntime: percent()
+    .optional()
+    .describe(
+      "The share of the calendar's `signing-window` that a validator may miss without being jailed. If faults make it miss more, it may leave the set or lose weight. Default: `50%`, or for cosmos what the file's `min_signed_per_window` leaves.",
     ),
   reportsDoubleSigning: z
     .boolean()

@@ -2,39 +2,33 @@
 
 import { describeProtocol, executionSpecs } from '../clients/families/specs.ts'
 import { settingIn } from '../clients/spec/setting-in.ts'
+import { clientWithPeriods, type PeriodsSpec } from './preset-calendar.ts'
 import type { Protocol } from './protocols.ts'
 import { protocols } from './protocols.ts'
 import { type Testnet, topologyOf } from './testnet.ts'
 
-/** A spec, with or without its defaults. */
-interface SyncSpec {
-  readonly chain?:
-    | { readonly protocol?: Protocol | undefined; readonly execution?: keyof typeof executionSpecs }
-    | undefined
-  readonly groups: readonly { readonly sync?: string | undefined; readonly client?: unknown }[]
-}
-
 const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
 
 /** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
-export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: SyncSpec): boolean =>
+export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: PeriodsSpec): boolean =>
   stateSyncProtocols.includes(protocol) && groups.some(({ sync }) => sync === 'snapshot')
 
 /** Returns the height of the testnet's first snapshot, which is also the longest wait for the next; undefined if it has none. */
-export function firstSnapshotHeight(spec: SyncSpec): number | undefined {
+export function firstSnapshotHeight(spec: PeriodsSpec): number | undefined {
   if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot'))
     return executionSpecs[spec.chain.execution].firstSnapshotHeight
   if (!hasStateSync(spec)) return undefined
   const { snapshotInterval } = describeProtocol(spec.chain?.protocol)
-  const intervals = spec.groups.map(({ client }) => snapshotInterval!(client)).filter(Boolean)
+  const intervals = spec.groups.map(({ client }) => snapshotInterval!(clientWithPeriods(spec, client))).filter(Boolean)
   return intervals.length > 0 ? Math.min(...intervals) : undefined
 }
 
-const prunes = (client: unknown): boolean => Number(settingIn(client, 'retain-blocks')) > 0
+const prunes = (spec: PeriodsSpec, client: unknown): boolean =>
+  Number(settingIn(clientWithPeriods(spec, client), 'retain-blocks')) > 0
 
 /** Whether some nodes are configured to delete old blocks. */
-export const prunesBlocks = ({ chain, groups }: SyncSpec): boolean =>
-  Boolean(describeProtocol(chain?.protocol).canPrune) && groups.some(({ client }) => prunes(client))
+export const prunesBlocks = (spec: PeriodsSpec): boolean =>
+  Boolean(describeProtocol(spec.chain?.protocol).canPrune) && spec.groups.some(({ client }) => prunes(spec, client))
 
 /**
  * Returns the nodes from which any other can catch up, where some clients prune blocks or start from snapshots; otherwise undefined.
@@ -48,7 +42,7 @@ export function blockKeepers(spec: Testnet['spec']): string[] | undefined {
   return groups
     .filter(
       ({ joins, twinOf, client, sync }) =>
-        !joins && !twinOf && !prunes(client) && !(sync === 'snapshot' && needsFirstBlock),
+        !joins && !twinOf && !prunes(spec, client) && !(sync === 'snapshot' && needsFirstBlock),
     )
     .flatMap(({ name, count }) => Array.from({ length: count }, (_, index) => `${name}-${index}`))
 }

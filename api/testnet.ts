@@ -49,6 +49,8 @@ export const DAG_STACK: StackName = 'kademlia'
 /** The default consensus on a stack. */
 export const consensusOf = (stack: StackName): (typeof consensuses)[number] => (stack === DAG_STACK ? 'dag' : 'chain')
 
+export const USUAL_GENESIS_TIME = '2026-01-01T00:00:00Z'
+
 const amount = z.int().min(0).max(Number.MAX_SAFE_INTEGER)
 
 const chain = z.strictObject({
@@ -97,7 +99,7 @@ const chain = z.strictObject({
         .datetime()
         .max(32)
         .meta({ title: 'a time', examples: ['2026-01-01T00:00:00Z'] })
-        .default('2026-01-01T00:00:00Z')
+        .default(USUAL_GENESIS_TIME)
         .describe(
           'Timestamp of the genesis block, in UTC. It is not the start of the testnet, so the same file always gives the same genesis.',
         ),
@@ -127,6 +129,12 @@ const chain = z.strictObject({
   ...familyFields,
   promises: promisesSpec.optional(),
   calendar: calendarSchema.optional(),
+  periods: z
+    .enum(['usual', 'short'])
+    .optional()
+    .describe(
+      'With `short` the preset gives its client periods and forks that a run can reach, such as a signing window of 12 blocks (docs/guides/calendar.md). The entries of `calendar` override them. Default: `usual`.',
+    ),
   maxBlockBytes: bytes({ min: '1KiB', max: '4MiB' })
     .default('1MiB')
     .describe('Maximum size of a block. geth needs at least 512KiB.'),

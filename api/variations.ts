@@ -39,7 +39,7 @@ export const experimentVariationsSchema = named(fieldValues).meta({
 
 const variation = z.strictObject({
   oneOf: named(z.record(z.string().max(63), z.unknown())).describe(
-    'The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added.',
+    'The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added. Its field `chain` sets fields of `spec.chain`, such as `calendar`.',
   ),
   share: percent().default('50%').describe('Share of the runs that get one of the alternatives.'),
   nodes: z
@@ -76,22 +76,28 @@ export const hasAlternatives = (entry: Variations[string]): entry is Variation =
 const ownCommands = ['command', 'processes', 'setup', 'prepare', 'status', 'watch']
 
 /**
- * Returns the file's variations, followed by those of its preset that the file leaves open. `groups`: as the file writes them.
+ * Returns the file's variations, followed by those of its preset that the file leaves open. `chain` and `groups`: as the file writes them.
  * A `false` remains only if the preset has no such entry.
  */
-export function withPresetVariations(own: Variations, ofPreset: Variations, groups: readonly unknown[]): Variations {
+export function withPresetVariations(
+  own: Variations,
+  ofPreset: Variations,
+  { chain, groups }: { readonly chain?: unknown; readonly groups: readonly unknown[] },
+): Variations {
   const hasScripts = groups.some(group => ownCommands.some(field => valueAt(group, ['client', 'exec', field])))
   const isOpen = ([name, entry]: [string, Variations[string]]): boolean =>
     !Object.hasOwn(own, name) &&
     !hasScripts &&
-    !Object.values(valueAt(entry, ['oneOf']) ?? {}).some(each => groups.some(group => hasChosen(group, each)))
+    !Object.values(valueAt(entry, ['oneOf']) ?? {}).some(each =>
+      groups.some(group => hasChosen({ ...(group as object), chain }, each)),
+    )
   return Object.fromEntries([
     ...Object.entries(own).filter(([name, entry]) => entry !== false || !Object.hasOwn(ofPreset, name)),
     ...Object.entries(ofPreset).filter(isOpen),
   ])
 }
 
-/** Whether the group sets something that the alternative sets. Many options can be given both as an argument and in a file. */
+/** Whether the group or its chain sets something that the alternative sets. Many options can be given both as an argument and in a file. */
 function hasChosen(group: unknown, change: unknown): boolean {
   const [own, changed] = [group, change].map(each => optionsOf(valueAt(each, ['client'])))
   return !own!.isDisjointFrom(changed!) || overlaps(group, change)

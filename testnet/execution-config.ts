@@ -1,5 +1,7 @@
 // Makes the configurations of nodes with an execution client: that of a node, and the client as its sidecar would run it. Pure.
 import type { ExecutionConfig } from '../api/execution-config.ts'
+import { executionClients } from '../api/protocols.ts'
+import { describePeriods } from '../clients/families/specs.ts'
 import type { Planned } from './client-launch.ts'
 import { restoredMembers, storedMembers } from './members.ts'
 import { nodeConfigs } from './node-config.ts'
@@ -29,8 +31,23 @@ export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlac
     }
   })
   const members = storedMembers(restoredMembers(sidecars[0]!.members, sidecars[0]!.nodes), nodes)
+  const lastForkHeight = lastForkHeightOf(expanded)
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {
     const { client, launch, launchSecrets, dataDir } = sidecars[index]!
-    return { ...config, client, launch, launchSecrets, members, clientDir: dataDir, nodes }
+    return {
+      ...config,
+      client,
+      launch,
+      launchSecrets,
+      members,
+      clientDir: dataDir,
+      nodes,
+      ...(lastForkHeight && { lastForkHeight }),
+    }
   })
+}
+
+function lastForkHeightOf({ calendar = [], nodes }: ExpandedTestnet): number {
+  const forks = describePeriods({ execution: executionClients.find(name => name === nodes[0]?.client?.client.name) })
+  return Math.max(0, ...calendar.map(({ name, unit, at = 0 }) => (name in forks && unit === 'blocks' ? at : 0)))
 }

@@ -4,6 +4,7 @@ import { resolveCalendar } from '../api/calendar.ts'
 import { expectedJoinMs } from '../api/join-time.ts'
 import { isOpen } from '../api/link.ts'
 import type { Genesis } from '../api/node-config.ts'
+import { calendarOf, chainWithPeriods, clientWithCalendar } from '../api/preset-calendar.ts'
 import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
 import { startingClient } from '../api/releases.ts'
@@ -126,7 +127,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     return { seed: key, address: publicKey }
   })
   const blockIntervalFrom = blockIntervalSource(testnet)
-  const calendar = resolveCalendar(spec.chain.calendar)
+  const calendar = resolveCalendar(calendarOf(spec))
   const snapshotHeight = firstSnapshotHeight(spec)
   const ownGenesis = (): Genesis => {
     const validators = nodes.flatMap(({ validator, weight }) =>
@@ -149,7 +150,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     ...(snapshotHeight && { firstSnapshotHeight: snapshotHeight }),
     genesis,
     load: loadFactsOf(testnet, nodes, genesis.blockIntervalMs),
-    ...pickFamilySettings(spec.chain),
+    ...pickFamilySettings(chainWithPeriods(spec)),
     ...(spec.releases && { releases: spec.releases }),
     ...(spec.network.defences && { defences: spec.network.defences }),
     ...(spec.chaos?.watchWrites && { watchWrites: true }),
@@ -174,9 +175,10 @@ export function clientOf(
 ): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
   if (group.service) return serviceClient(group.service)
   const client = startingClient(spec, group)
-  const settings = client ?? presetAlone
   const name = clientNameOf(spec.chain, client)
-  return name && { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
+  if (!name) return undefined
+  const settings = clientWithCalendar(spec, client ?? presetAlone)
+  return { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
 }
 
 /** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */

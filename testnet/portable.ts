@@ -11,6 +11,7 @@ import { compile } from '../chaos/faults/compile.ts'
 import { longestIntervalMs } from '../chaos/history/block-interval.ts'
 import type { Reachability } from '../chaos/model/connectivity.ts'
 import { blocksToFinalize, checkpointBlocks } from '../chaos/model/convergence.ts'
+import { downtimeRuleOf } from '../chaos/model/downtime.ts'
 import type { Limit } from '../chaos/model/limits.ts'
 import { type CompiledFault, endOf, isLasting } from '../chaos/model/link-rules.ts'
 import { votingPower } from '../chaos/model/quorum.ts'
@@ -81,9 +82,10 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
     steadyState: { ...steadyState, withinMs: steadyMs },
     heal: {
       // Such a chain does not say for how long a validator may be away.
-      ...(facts.validators === 'changing' && {
-        validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' },
-      }),
+      ...(facts.validators === 'changing' &&
+        !downtimeRuleOf(facts) && {
+          validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' },
+        }),
       ...heal,
       withinMs: stretch(heal.withinMs),
       ...(facts.blockIntervalFrom === 'measurement' && { withinBlocks: heal.withinMs / WRITTEN_INTERVAL_MS }),

@@ -20,7 +20,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     .map(({ client }) => client ?? presetAlone)
   const implied = (own: ClientSettings): Partial<ChainPromises> | undefined => {
     const name = clientNameOf(spec.chain, own)
-    return name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
+    return name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own, spec.chain)
   }
   const promises: ChainPromises = Object.assign(
     {},

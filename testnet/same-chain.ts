@@ -2,6 +2,7 @@
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { clientWithCalendar } from '../api/preset-calendar.ts'
 import { roleWords } from '../api/roles.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { pickFamilySettings } from '../clients/families/specs.ts'
@@ -35,7 +36,7 @@ function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs
   const expanded = expand(testnet)
   const { genesis, protocol, nodes, seed } = expanded
   const { validators, accounts, blockIntervalMs, ...rules } = genesis
-  const clients = testnet.spec.groups.flatMap(({ client }) => client ?? [])
+  const clients = testnet.spec.groups.flatMap(({ client }) => (client ? clientWithCalendar(testnet.spec, client) : []))
   // A Testnet in another folder has other paths to the same scripts.
   const setups = clients.flatMap(({ exec }) => exec?.setup?.map(words => words.map(withoutFolder)) ?? [])
   const genesisFiles = clients.flatMap(({ files }) => Object.entries(files).filter(([path]) => /genesis/i.test(path)))

@@ -33,7 +33,7 @@ const ofAll = [
   'load.payload',
   'load.limit',
   'network.topology.shape',
-  ...['protocol', 'blockInterval', 'finality', 'promises'].map(field => `chain.${field}`),
+  ...['protocol', 'blockInterval', 'finality', 'promises', 'calendar'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes'].map(field => `groups.${field}`),
   ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(
     field => `groups.client.exec.${field}`,

@@ -1,12 +1,12 @@
 // Rules between the fields of an entry in a chain's calendar.
 
-import type { WrittenCalendarEntry } from '../calendar.ts'
+import { SIGNING_WINDOW, type WrittenCalendarEntry } from '../calendar.ts'
 import type { RuleViolation } from '../errors.ts'
 import type { Testnet } from '../testnet.ts'
 
 export function checkCalendar({ spec }: Testnet): RuleViolation[] {
   return Object.entries(spec.chain.calendar ?? {}).flatMap(([name, entry]) => {
-    const violation = checkEntry(entry)
+    const violation = checkEntry(entry) ?? (name === SIGNING_WINDOW ? checkSigningWindow(entry) : undefined)
     return violation ? { ...violation, path: ['spec', 'chain', 'calendar', name, ...violation.path] } : []
   })
 }
@@ -31,3 +31,12 @@ function checkEntry({ every, at, lasts }: WrittenCalendarEntry): RuleViolation |
       : { path: ['at'], message: 'is a height, but `every` is a duration', fix: 'write the time of the first boundary' }
   return undefined
 }
+
+const checkSigningWindow = ({ lasts }: WrittenCalendarEntry): RuleViolation | undefined =>
+  typeof lasts === 'number'
+    ? undefined
+    : {
+        path: [],
+        message: 'is the window in which the chain counts missed blocks',
+        fix: 'write its number of blocks, such as `lasts: 100`',
+      }

@@ -12,6 +12,7 @@ import {
   placeholdersIn,
   setupPlaceholders,
 } from '../placeholders.ts'
+import { calendarPlaceholders } from '../preset-calendar.ts'
 import { type ClientSettings, clientNameOf, isReleased, knownClients } from '../protocols.ts'
 import { isOfDependency } from '../several-testnets.ts'
 import type { Testnet } from '../testnet.ts'
@@ -210,6 +211,7 @@ export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => 
   ...listPlaceholders.flatMap(list => [list, ...spec.groups.map(({ name }) => `${list}.${name}`)]),
   ...portPlaceholders(client, spec),
   ...foreignPlaceholders(client, spec),
+  ...Object.keys(calendarPlaceholders(spec)),
 ]
 
 export function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
@@ -222,7 +224,11 @@ export function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViola
   return [
     ...checkTexts([], { args, env, files }, ofNode),
     ...check('command'),
-    ...check('setup', [...setupPlaceholders, ...foreignPlaceholders(client, spec)]),
+    ...check('setup', [
+      ...setupPlaceholders,
+      ...foreignPlaceholders(client, spec),
+      ...Object.keys(calendarPlaceholders(spec)),
+    ]),
     ...check('prepare'),
     ...check('status', [...ofNode, 'from']),
     ...check('watch'),

@@ -17,6 +17,7 @@ import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
 import { checkPlatform } from './platform.ts'
+import { checkPresetCalendar } from './preset-calendar.ts'
 import { checkFamilyFields, checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkReleases } from './releases.ts'
@@ -54,6 +55,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkTwins(testnet),
     ...checkChain(testnet),
     ...checkCalendar(testnet),
+    ...checkPresetCalendar(testnet),
     ...checkPeers(testnet),
     ...checkProtocol(testnet),
     ...checkFamilyFields(testnet),

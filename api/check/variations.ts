@@ -7,7 +7,9 @@ import { builtInVariations, hasAlternatives, isBuiltInVariation } from '../varia
 
 const alternativeKind = {
   kind: 'an alternative',
-  schema: testnetSpecSchema.shape.groups.element.omit({ name: true, role: true, count: true }),
+  schema: testnetSpecSchema.shape.groups.element
+    .omit({ name: true, role: true, count: true })
+    .extend({ chain: testnetSpecSchema.shape.chain }),
 }
 
 export function checkVariations({ spec: { variations = {} } }: Testnet): RuleViolation[] {

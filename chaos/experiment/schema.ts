@@ -293,7 +293,10 @@ export const experimentSpecSchema = z.strictObject({
         ),
       validators: z
         .strictObject({
-          leave: setChange('A validator leaves the set, for example because it is jailed', 'forbidden'),
+          leave: setChange(
+            "A validator leaves the set, other than by a jailing that a fault and the calendar's `signing-window` explain",
+            'forbidden',
+          ),
           join: setChange('A validator joins the set', 'allowed'),
           loseWeight: setChange('A validator stays in the set with less weight, for example after slashing', 'allowed'),
         })

@@ -83,3 +83,22 @@ test.each([
   const planned = planCandidate(candidate, {}) as PlannedCandidate
   expect(whyBeyondFaultModel(planned, planned.storage)).toEqual(why && expect.stringContaining(why))
 })
+
+test.each([
+  ['short', '10s', /without .*miner-0/],
+  ['short', '1s', undefined],
+  ['usual', '10s', undefined],
+  ['usual', '50s', /without .*miner-0/],
+])('with %s periods, a pause of %s decides whether a later wipe is safe', (periods, duration, why) => {
+  const { candidateWith } = readSearchOf({ ...cometbft(4), chain: { protocol: 'cosmos', periods } })
+  const whyNot = (action: object) => {
+    const faults = [
+      { stage: 1, duration, select: { names: ['miner-0'] }, pause: {} },
+      { stage: 2, duration: '1s', select: { names: ['miner-1'] }, ...action },
+    ]
+    const planned = planCandidate(candidateWith(faults), { cluster: true }) as PlannedCandidate
+    return whyBeyondFaultModel(planned, planned.storage)
+  }
+  expect(whyNot(wipe)).toEqual(why && expect.stringMatching(why))
+  expect(whyNot({ pause: {} })).toBeUndefined()
+})

@@ -14,6 +14,7 @@ import { actsOnProcesses, endsProcess, isOverOnceInjected } from '../model/trait
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
+import { mayBeJailed } from './jailed.ts'
 import { testnetAfter } from './planned-testnet.ts'
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
@@ -31,7 +32,11 @@ export function whyBeyondFaultModel(
   const gone = new Set<string>()
   let before = testnet
   // The upgrade of a wiped node is part of its way back.
-  for (const stage of stagesOf(faults.filter(({ fault }) => !fault.isImplied))) {
+  const stages = stagesOf(faults.filter(({ fault }) => !fault.isImplied))
+  for (const [index, stage] of stages.entries()) {
+    // A jailing alone leaves a sound set. But each faulty validator is then a larger share of it.
+    const hasFaulty = testnet.validators === 'changing' && stage.some(fault => makesFaulty(fault, testnet))
+    const jailed = hasFaulty ? mayBeJailed(stages.slice(0, index + 1), testnet) : new Set<string>()
     // Only the run shows whether a fault meets the validators before a change of its stage, or those after it.
     const changes = stage.filter(({ traits }) => traits.changesValidators)
     const after = testnetAfter(before, changes)
@@ -39,7 +44,7 @@ export function whyBeyondFaultModel(
       changes.length > 0 ? [before, ...changes.map(change => testnetAfter(before, [change])), after] : [before]
     const why = sets
       .values()
-      .map(each => whyBeyond(stage, gone, each, storage))
+      .map(each => whyBeyond(stage, gone.union(jailed), each, storage))
       .find(Boolean)
     if (why) return why
     before = after

@@ -1,5 +1,6 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
+import { mergeLayers } from '../../api/config-layers.ts'
 import { valueAt } from '../../api/explain.ts'
 import { overrideClient } from '../../api/preset.ts'
 import { isProducer } from '../../api/roles.ts'
@@ -147,15 +148,21 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
     taken.add(free)
     return [{ ...group, count: count - part }, changedGroup({ ...group, name: free, count: part }, alternative)]
   })
-  return { value: `${name} on ${changed} of ${countOf(groups)} nodes`, spec: { ...spec, groups } }
+  return {
+    value: `${name} on ${changed} of ${countOf(groups)} nodes`,
+    spec: { ...withChainOf(alternative, spec), groups },
+  }
 }
 
 export const withAlternative = (spec: Spec, alternative: Alternative, nodes: Variation['nodes']): Spec => ({
-  ...spec,
+  ...withChainOf(alternative, spec),
   groups: spec.groups.map(group => (nodes === 'late' && !group.joins ? group : changedGroup(group, alternative))),
 })
 
-function changedGroup(group: Group, { client, ...fields }: Alternative): Group {
+const withChainOf = ({ chain }: Alternative, spec: Spec): Spec =>
+  chain === undefined ? spec : { ...spec, ...mergeLayers({ chain: spec.chain }, { chain }) }
+
+function changedGroup(group: Group, { client, chain: _, ...fields }: Alternative): Group {
   const settings = (written: unknown = {}) => (typeof written === 'string' ? { preset: written } : { ...written! })
   return {
     ...group,

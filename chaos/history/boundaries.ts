@@ -4,6 +4,7 @@ import {
   type Boundary,
   type ChainPosition,
   hasReached,
+  isAwaited,
   lastBoundary,
   msUntil,
   nextBoundaries,
@@ -72,9 +73,10 @@ export const owedBoundaries = oncePerHistory((history): OwedBoundary[] => {
   if (!faults || !calendar) return []
   const position = positionAt(history, faults.to)
   const reachMs = boundaryReachMs(record.experiment, record.testnet)
+  const awaited = calendar.filter(isAwaited).map(({ name }) => name)
   return nextBoundaries(calendar, position, blockIntervalMs).map(boundary => ({
     boundary,
-    isInReach: msUntil(boundary, position, blockIntervalMs) <= reachMs,
+    isInReach: awaited.includes(boundary.name) && msUntil(boundary, position, blockIntervalMs) <= reachMs,
     crossedAt: crossingsOf(history).find(
       each => each.boundary.name === boundary.name && each.boundary.at >= boundary.at,
     )?.at,

@@ -15,6 +15,9 @@ export type Boundary = Pick<CalendarEntry, 'name' | 'unit'> & { readonly at: num
 /** True for a period and for a fork. */
 export const hasBoundaries = ({ every, at }: CalendarEntry): boolean => (every ?? at) !== undefined
 
+/** Whether a run goes on beyond the next boundary of the entry, if that is near. */
+export const isAwaited = (entry: CalendarEntry): boolean => hasBoundaries(entry) && entry.wait !== false
+
 const valueAt = (unit: CalendarEntry['unit'], { height, time }: ChainPosition): number =>
   unit === 'blocks' ? height : time
 

@@ -2,7 +2,7 @@
 
 import type { TransferLimit } from '../../api/bridge.ts'
 import { hasRotation } from '../../api/promises.ts'
-import { hasBoundaries } from './calendar.ts'
+import { isAwaited } from './calendar.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
 import { stagesOf, timeInStage } from './stages.ts'
@@ -93,7 +93,7 @@ export const boundaryReachMs = (
 
 /** Returns the longest time that the wait for boundaries adds to a run, in milliseconds. */
 const boundariesMs = (experiment: Pick<Experiment, 'heal'>, pace: Pace): number =>
-  pace.calendar?.some(hasBoundaries) ? LATE_HEIGHT_FACTOR * boundaryReachMs(experiment, pace) : 0
+  pace.calendar?.some(isAwaited) ? LATE_HEIGHT_FACTOR * boundaryReachMs(experiment, pace) : 0
 
 /** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
 export const usualWaitMs = (pace: Pace): number =>

@@ -33,6 +33,9 @@ function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundar
   if (isInReach) return text
   const afterFaults = positionAt(history, history.faults?.to ?? history.lastRoundAt)
   const waitMs = msUntil(boundary, afterFaults, history.record.testnet.blockIntervalMs)
+  const entry = history.record.testnet.calendar?.find(({ name }) => name === boundary.name)
+  if (entry?.wait === false && waitMs <= LONGEST_OBSERVE_MS)
+    return `${text}; a run waits for it if \`chain.calendar\` has it with \`wait: true\``
   if (waitMs <= LONGEST_OBSERVE_MS) return `${text}; write \`heal.observe: ${Math.ceil(waitMs / 60_000)}m\` to reach it`
   return boundary.unit === 'ms'
     ? `${text}; the fault \`timeJump: { to: ${boundary.name} }\` reaches it`

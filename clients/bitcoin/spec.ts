@@ -6,6 +6,11 @@ export const bitcoinProtocol = {
   whyNoTwins: 'Bitcoin miners sign nothing',
   // Among eleven blocks, headers must have different seconds.
   blockInterval: { leastMs: 200, why: 'the times in block headers allow' },
+  // Those of btcd's simnet.
+  periods: {
+    halving: { field: 'every', usual: () => 210_000 },
+    'coinbase-maturity': { field: 'lasts', usual: () => 100 },
+  },
 } as const satisfies WithPromises<ProtocolSpec>
 
 export const NODE_WALLETS = 'the wallet of each node'

@@ -1,6 +1,7 @@
 // What a Testnet can say of CometBFT, and what follows from it.
 
 import { isOlder } from '../../foundation/versions.ts'
+import { documentWith, fieldAt, type PeriodContext, type PeriodSpec } from '../spec/periods.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 /** Blocks between two snapshots of the built-in application `e2e`, which has no setting for it. */
@@ -23,6 +24,54 @@ const knownBugs = [
     issue: 'https://github.com/tendermint/tendermint/issues/7312',
   },
 ]
+
+export const COMETBFT_GENESIS = 'config/genesis.json'
+/** CometBFT's own values. Evidence expires when it is older than both. */
+export const USUAL_EVIDENCE_AGE = { blocks: 100_000, seconds: 172_800 }
+/** The Cosmos SDK has moved the parameters with v0.50. Each release ignores the other place. */
+const evidencePaths = [
+  ['consensus_params', 'evidence'],
+  ['consensus', 'params', 'evidence'],
+]
+
+/** Whether the file may change the genesis in ways that Trellis cannot read. */
+export const hasOwnSetup = ({ client }: PeriodContext): boolean => fieldAt(client, ['exec', 'setup']) !== undefined
+
+/** Returns the two limits of the age of evidence. `genesisIn` returns the changes that a file makes to the genesis. */
+export function evidencePeriods(
+  genesisIn: (context: PeriodContext) => readonly unknown[],
+  isUnknown: (context: PeriodContext) => boolean,
+): Record<'evidence-blocks' | 'evidence-time', PeriodSpec> {
+  const setting = (name: string, unit: 'blocks' | 'ms'): PeriodSpec['setting'] => ({
+    name,
+    file: COMETBFT_GENESIS,
+    units: [unit],
+    read(context) {
+      const values = genesisIn(context).flatMap(genesis => evidencePaths.map(path => fieldAt(genesis, [...path, name])))
+      const value = values.find(each => each !== undefined)
+      if (value === undefined) return undefined
+      return unit === 'blocks' ? Number(value) : `${Number(value) / 1e9}s`
+    },
+    write(amount) {
+      const value = unit === 'blocks' ? String(amount) : `${Math.round(amount)}000000`
+      return { file: Object.assign({}, ...evidencePaths.map(path => documentWith([...path, name], value))) }
+    },
+  })
+  return {
+    'evidence-blocks': {
+      field: 'lasts',
+      usual: context => (isUnknown(context) ? undefined : USUAL_EVIDENCE_AGE.blocks),
+      short: 30,
+      setting: setting('max_age_num_blocks', 'blocks'),
+    },
+    'evidence-time': {
+      field: 'lasts',
+      usual: context => (isUnknown(context) ? undefined : `${USUAL_EVIDENCE_AGE.seconds}s`),
+      short: '30s',
+      setting: setting('max_age_duration', 'ms'),
+    },
+  }
+}
 
 /** What holds whatever the application is. */
 export const cometbftConsensus = {
@@ -56,6 +105,14 @@ export const cometbftProtocol = {
   // Seen with v0.38.26.
   startsAlone: true,
   snapshotInterval,
+  periods: {
+    ...evidencePeriods(({ client }) => [fieldAt(client, ['files', COMETBFT_GENESIS])], hasOwnSetup),
+    snapshot: {
+      field: 'every',
+      usual: ({ client, hasStateSync }) =>
+        hasStateSync && snapshotInterval(client) === E2E_SNAPSHOT_INTERVAL ? E2E_SNAPSHOT_INTERVAL : undefined,
+    },
+  },
   checkSnapshots(client) {
     const application = settingIn(client, 'proxy-app')
     if (snapshotInterval(client) === 0) {

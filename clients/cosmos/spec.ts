@@ -1,7 +1,22 @@
 // What a Testnet can say of a Cosmos SDK chain, and what follows from it (docs/guides/presets/cosmos.md).
 
 import { z } from 'zod'
-import { cometbftApiSpec, cometbftConsensus, cometbftPorts } from '../cometbft/spec.ts'
+import {
+  COMETBFT_GENESIS,
+  cometbftApiSpec,
+  cometbftConsensus,
+  cometbftPorts,
+  evidencePeriods,
+  hasOwnSetup,
+} from '../cometbft/spec.ts'
+import {
+  documentWith,
+  fieldAt,
+  type PeriodContext,
+  type PeriodSpec,
+  type PeriodSpecs,
+  type PeriodValue,
+} from '../spec/periods.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 
@@ -56,16 +71,144 @@ export const cosmosRules = [
   },
 ]
 
+/**
+ * The SDK's defaults of the parameters that the calendar and the verdict rest on, by module. Trellis writes them into a new genesis,
+ * because a program may have others.
+ */
+export const USUAL_PARAMETERS = {
+  staking: { unbonding_time: '1814400s' },
+  slashing: {
+    signed_blocks_window: '100',
+    min_signed_per_window: '0.500000000000000000',
+    downtime_jail_duration: '600s',
+  },
+}
+/** Enough for the votes of some dozen validators, and for blocks that are several seconds apart. */
+export const VOTING_SECONDS = 20
+const APP_CONFIG = 'config/app.toml'
+
+/** Returns the changes that a file makes to the genesis, the one that wins first. */
+const genesisIn = ({ chain, client }: Pick<PeriodContext, 'chain' | 'client'>): unknown[] => [
+  fieldAt(client, ['files', COMETBFT_GENESIS]),
+  fieldAt(chain, ['cosmos', 'genesis']),
+]
+const hasUnknownGenesis = (context: PeriodContext): boolean =>
+  hasOwnSetup(context) || fieldAt(context.chain, ['cosmos', 'genesisFile']) !== undefined
+
+/** Returns the value that a file gives a parameter of a module; undefined if it gives none. */
+export const parameterIn = (context: Pick<PeriodContext, 'chain' | 'client'>, module: string, name: string): unknown =>
+  genesisIn(context)
+    .map(genesis => fieldAt(genesis, ['app_state', module, 'params', name]))
+    .find(value => value !== undefined)
+
+/** Returns a period that is a parameter of a module. The SDK writes a duration in seconds with an `s`, and blocks in quotes. */
+function parameter(
+  module: string,
+  name: string,
+  usual: string,
+  { short, least }: { short?: PeriodValue; least?: PeriodValue } = {},
+): PeriodSpec {
+  const isDuration = usual.endsWith('s')
+  const parse = (written: unknown): PeriodValue => (isDuration ? String(written) : Number(written))
+  return {
+    field: 'lasts',
+    usual: context => (hasUnknownGenesis(context) ? undefined : parse(usual)),
+    ...(short && { short }),
+    setting: {
+      name,
+      file: COMETBFT_GENESIS,
+      least,
+      units: [isDuration ? 'ms' : 'blocks'],
+      read(context) {
+        const written = parameterIn(context, module, name)
+        return written === undefined ? undefined : parse(written)
+      },
+      write(amount) {
+        const value = isDuration ? `${amount / 1_000}s` : String(amount)
+        return { chain: documentWith(['cosmos', 'genesis', 'app_state', module, 'params', name], value) }
+      },
+    },
+  }
+}
+
+function numberIn(client: unknown, option: string): number | undefined {
+  const written = settingIn(client, option)
+  return written === undefined ? undefined : Number(written)
+}
+
+/** The SDK refuses snapshots beside this kind of pruning. */
+const snapshotIntervalIn = (client: unknown): number | undefined =>
+  settingIn(client, 'pruning') === 'everything' ? 0 : numberIn(client, 'snapshot-interval')
+
+/** The SDK prunes at most so often, and does so with `pruning: everything`. */
+const LEAST_PRUNING_INTERVAL = 10
+
+function pruningIntervalIn(client: unknown): number | undefined {
+  const kind = settingIn(client, 'pruning')
+  if (kind === undefined || kind === 'custom') return numberIn(client, 'pruning-interval')
+  // With `default` no state is old enough in a run.
+  return kind === 'everything' ? LEAST_PRUNING_INTERVAL : 0
+}
+
+const inAppConfig = { file: APP_CONFIG, units: ['blocks'] } as const
+const { staking, slashing } = USUAL_PARAMETERS
+
+const periods: PeriodSpecs = {
+  unbonding: parameter('staking', 'unbonding_time', staking.unbonding_time, { short: '60s' }),
+  voting: parameter('gov', 'voting_period', `${VOTING_SECONDS}s`),
+  // A validator is then jailed for the seventh block that it misses.
+  'signing-window': parameter('slashing', 'signed_blocks_window', slashing.signed_blocks_window, {
+    short: 12,
+    least: 10,
+  }),
+  jail: parameter('slashing', 'downtime_jail_duration', slashing.downtime_jail_duration, {
+    short: '60s',
+    least: '60s',
+  }),
+  ...evidencePeriods(genesisIn, hasUnknownGenesis),
+  snapshot: {
+    field: 'every',
+    usual: ({ hasStateSync }) => (hasStateSync ? USUAL_SNAPSHOT_INTERVAL : undefined),
+    short: USUAL_SNAPSHOT_INTERVAL,
+    setting: {
+      ...inAppConfig,
+      name: 'snapshot-interval',
+      read: ({ client }) => snapshotIntervalIn(client),
+      write: blocks => ({ file: { 'state-sync': { 'snapshot-interval': blocks } } }),
+    },
+  },
+  pruning: {
+    field: 'every',
+    short: LEAST_PRUNING_INTERVAL,
+    setting: {
+      ...inAppConfig,
+      name: 'pruning-interval',
+      least: LEAST_PRUNING_INTERVAL,
+      read: ({ client }) => pruningIntervalIn(client),
+      // Two states are the fewest that it keeps.
+      write: blocks => ({ file: { pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': `${blocks}` } }),
+    },
+  },
+  // It has no short value, because a node cannot catch up when all its peers have deleted the blocks that it missed.
+  'retained-blocks': {
+    field: 'lasts',
+    setting: {
+      ...inAppConfig,
+      name: 'min-retain-blocks',
+      read: ({ client }) => numberIn(client, 'retain-blocks'),
+      write: blocks => ({ file: { 'min-retain-blocks': blocks } }),
+    },
+  },
+}
+
 export const cosmosProtocol = {
   ...cometbftConsensus,
   // Sequences prevent a second execution. An application may delete blocks whatever the settings of CometBFT say.
   promises: { ...cometbftConsensus.promises, repeatsTransactions: false, prunes: true },
   // The SDK's default of `auth.params.max_memo_characters`.
   payload: { mostBytes: 256, why: 'the memo of a transfer can be' },
-  snapshotInterval: client =>
-    settingIn(client, 'pruning') === 'everything'
-      ? 0
-      : Number(settingIn(client, 'snapshot-interval') ?? USUAL_SNAPSHOT_INTERVAL),
+  snapshotInterval: client => snapshotIntervalIn(client) ?? USUAL_SNAPSHOT_INTERVAL,
+  periods,
   canPrune: true,
   fundsIbc: true,
 } as const satisfies WithPromises<ProtocolSpec>

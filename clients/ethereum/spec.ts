@@ -1,8 +1,36 @@
 // What a Testnet can say of Ethereum's clients, and what follows from it.
 
+import { fieldAt, type PeriodSpec } from '../spec/periods.ts'
 import type { ApiSpec, ExecutionSpec, WithPromises } from '../spec/types.ts'
 /** In a snap sync, geth downloads the state so many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
 export const GETH_PIVOT_BLOCKS = 64
+
+/** The forks of mainnet since Cancun, which is the first whose blocks Trellis' node can exchange with geth. */
+export const LATER_FORKS = ['prague', 'osaka', 'bpo1', 'bpo2'] as const
+
+/**
+ * Returns a fork that a calendar can put off, and the later ones with it. geth knows forks only by time. So one at a height gets
+ * the time of the genesis plus a second for each block, and the node gives the blocks below it these times (ADR 159).
+ */
+const fork = (name: (typeof LATER_FORKS)[number], short?: number): PeriodSpec => ({
+  field: 'at',
+  ...(short && { short }),
+  setting: {
+    name: `${name}Time`,
+    file: 'genesis.json',
+    units: ['blocks', 'ms'],
+    read({ client }) {
+      const seconds = fieldAt(client, ['files', 'genesis.json', 'config', `${name}Time`])
+      if (seconds === undefined) return undefined
+      return (Number(seconds) > 0 && new Date(Number(seconds) * 1_000).toJSON()) || 0
+    },
+    write(amount, unit, genesisTime) {
+      const seconds = unit === 'ms' ? Math.ceil(amount / 1_000) : Math.floor(genesisTime / 1_000) + amount
+      const forks = LATER_FORKS.slice(LATER_FORKS.indexOf(name))
+      return { file: { config: Object.fromEntries(forks.map(each => [`${each}Time`, seconds])) } }
+    },
+  },
+})
 
 export const gethExecution: ExecutionSpec = {
   oldest: { version: 'v1.17.1', why: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks' },
@@ -10,6 +38,8 @@ export const gethExecution: ExecutionSpec = {
   firstSnapshotHeight: 80,
   // A final block is up to three intervals old, and geth asks for an older state still. Its peers keep 128.
   maxCheckpointInterval: 16,
+  // The faults of a run begin at about height 30.
+  periods: { prague: fork('prague', 48), osaka: fork('osaka', 64), bpo1: fork('bpo1'), bpo2: fork('bpo2') },
 }
 
 export const ethereumApiSpec = {

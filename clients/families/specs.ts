@@ -11,6 +11,7 @@ import {
   cosmosSettings,
 } from '../cosmos/spec.ts'
 import { beaconApiSpec, ethereumApiSpec, gethExecution, gethPorts } from '../ethereum/spec.ts'
+import type { PeriodSpecs } from '../spec/periods.ts'
 import type { ApiSpec, ProtocolSpec } from '../spec/types.ts'
 /** The values of `chain.protocol` beside `trellis` and `exec`. */
 export const protocolSpecs = { cometbft: cometbftProtocol, cosmos: cosmosProtocol, bitcoin: bitcoinProtocol }
@@ -77,6 +78,15 @@ export const familyHints = [
 /** Returns the properties of a protocol. `trellis` and `exec` have none. */
 export const describeProtocol = (name = 'trellis'): ProtocolSpec =>
   (protocolSpecs as Record<string, ProtocolSpec>)[name] ?? {}
+
+/** Returns the periods and forks that the preset of a chain knows. A preset file has them in its `chain.calendar`. */
+export const describePeriods = ({
+  protocol,
+  execution,
+}: {
+  readonly protocol?: string | undefined
+  readonly execution?: keyof typeof executionSpecs | undefined
+}): PeriodSpecs => describeProtocol(protocol).periods ?? (execution ? executionSpecs[execution].periods : {})
 
 /** Returns the properties of an API. One that the file maps itself has no name, and none. */
 export const describeApi = (name: keyof typeof apiSpecs | undefined): ApiSpec => (name ? apiSpecs[name] : {})

@@ -6,6 +6,10 @@ spec:
   chain:
     blockInterval: 2s
     promises: { blocks: lottery, finality: none, survivesCrash: nothing }
+    # Regtest has no settings for these.
+    calendar:
+      halving: { every: 150, wait: false }
+      coinbase-maturity: { lasts: 100 }
   client:
     files:
       # Addresses count only with the name of the chain before them.

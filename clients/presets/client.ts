@@ -153,7 +153,7 @@ export interface Client<Port extends string = never> {
 export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly name: ClientName
   /** Returns the promises that these settings change, compared with those of the protocol. */
-  readonly promises?: (settings: ClientSettings) => Partial<ChainPromises>
+  readonly promises?: (settings: ClientSettings, chain: FamilySettings) => Partial<ChainPromises>
   /** What a search may draw. No combination may make a sound client fail. */
   readonly variations: Variations
   /** What `trellis init` writes in place of `1s` and of the preset's name. */

@@ -119,10 +119,17 @@ spec:
   variations:
     size: true
     snapshots:
-      # The log then refers to snapshots, so a wipe must keep them too.
-      oneOf: { frequent: { client: { args: [--snapshot-count=20], exec: { keep: [data/member/snap] } } } }
+      oneOf:
+        short:
+          # Each member counts from its own last snapshot, so there is no fixed boundary.
+          chain: { calendar: { snapshot: { lasts: 20 } } }
+          # The log then refers to snapshots, so a wipe must keep them too.
+          client: { args: ['--snapshot-count={calendar.snapshot}'], exec: { keep: [data/member/snap] } }
     compaction:
-      oneOf: { frequent: { client: { args: [--auto-compaction-mode=periodic, --auto-compaction-retention=3s] } } }
+      oneOf:
+        short:
+          chain: { calendar: { compaction: { lasts: 3s } } }
+          client: { args: [--auto-compaction-mode=periodic, '--auto-compaction-retention={calendar.compaction}s'] }
     commits:
       nodes: some
       oneOf:

@@ -13,6 +13,8 @@ spec:
       healsWithin: 100s
       # Soon after a start it has given no answer for more than 5 s.
       respondsWithin: 15s
+    # Monero has no setting for it.
+    calendar: { coinbase-maturity: { lasts: 60 } }
   client:
     exec:
       command: [monerod, --regtest, --fixed-difficulty=1, --data-dir=data, --log-file=/dev/null, --non-interactive,

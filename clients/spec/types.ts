@@ -1,6 +1,8 @@
 // What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so these
 // files lie below api/ and import nothing of it (ADR 97).
 
+import type { PeriodSpecs } from './periods.ts'
+
 /** A field that breaks a rule of the family, with its path below the group. */
 interface GroupProblem {
   readonly path: readonly string[]
@@ -32,6 +34,7 @@ export interface ProtocolSpec {
   readonly canPrune?: true
   /** Whether its genesis funds an account that can send transfers over IBC. */
   readonly fundsIbc?: true
+  readonly periods?: PeriodSpecs
 }
 
 /** A value of `chain.execution`. */
@@ -42,6 +45,8 @@ export interface ExecutionSpec {
   readonly firstSnapshotHeight: number
   /** The longest checkpoint interval with which it can. */
   readonly maxCheckpointInterval: number
+  /** The forks that a calendar can put off. */
+  readonly periods: PeriodSpecs
 }
 
 type StandardRequest = { readonly rpc: string; readonly params: object } | { readonly get: string }

@@ -3,6 +3,7 @@
 import { MAX_TESTNETS } from '../../api/bridge.ts'
 import { resolveCalendar } from '../../api/calendar.ts'
 import { selectsPods } from '../../api/pod-members.ts'
+import { calendarOf } from '../../api/preset-calendar.ts'
 import { joinTestnets, namedTestnets } from '../../api/several-testnets.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { formatTimetableEntry, type TimetableEntry } from '../../api/status-texts.ts'
@@ -154,7 +155,7 @@ function planOn(
 ): RunPlan & { faults: TimetableEntry[] } {
   const compiled = compile(values, placements(testnetDocument(testnet)))
   const { checkpointInterval } = testnet.spec.chain.finality
-  const calendar = resolveCalendar(testnet.spec.chain.calendar)
+  const calendar = resolveCalendar(calendarOf(testnet.spec))
   const pace = {
     ...chainPromises(testnet),
     blockIntervalMs: blockIntervalOf(testnet.spec),

@@ -21,6 +21,7 @@ import { tenthsText } from '../../chaos/faults/choices.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { faultTypeOf, hasOpenLength } from '../../chaos/faults/table.ts'
 import { longestIntervalMs } from '../../chaos/history/block-interval.ts'
+import { downtimeRuleOf } from '../../chaos/model/downtime.ts'
 import { type CompiledFault, endOf } from '../../chaos/model/link-rules.ts'
 import { usualSteadyMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
@@ -212,7 +213,8 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
     ...(fixed.length < faults.length && given.heal?.within === undefined && { mayGrow: true }),
     ...given.heal,
     // Such a chain does not say for how long a validator may be away.
-    ...(facts.validators === 'changing' && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),
+    ...(facts.validators === 'changing' &&
+      !downtimeRuleOf(facts) && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),
   }
   const steadyState = { within: inFives(steadyMs, 3_600_000), ...given.steadyState }
   const spec = { ...candidate.experiment.spec, ...(steadyMs > USUAL_STEADY_MS && { steadyState }), heal }

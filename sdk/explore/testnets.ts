@@ -94,7 +94,7 @@ function isValid(testnet: WrittenTestnet, mustKeepBlocks = false): boolean {
 function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Variations): Variations {
   const name = clientNameOf(spec.chain, spec.groups[0]!.client)
   const ofPreset = name && name !== 'exec' ? clients[name].variations : {}
-  const variations = withPresetVariations(own, ofPreset, written.spec.groups)
+  const variations = withPresetVariations(own, ofPreset, written.spec)
   for (const [name, entry] of Object.entries(variations)) {
     const place = `spec.variations.${name}`
     if (entry === false && !isBuiltInVariation(name))

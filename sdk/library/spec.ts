@@ -258,6 +258,10 @@ export interface TestnetDocument {
          */
         validators?: 'fixed' | 'changing'
         /**
+         * The share of the calendar's `signing-window` that a validator may miss without being jailed. If faults make it miss more, it may leave the set or lose weight. Default: `50%`, or for cosmos what the file's `min_signed_per_window` leaves. A percentage, at most `100%`.
+         */
+        toleratedDowntime?: string
+        /**
          * Set `true` if the clients report all evidence of double signing. The verdict then takes the lack of a report to mean that nobody signed twice. Evidence against an honest validator fails a run with either value. Default: `true` for cometbft and cosmos, otherwise `false`.
          */
         reportsDoubleSigning?: boolean
@@ -378,7 +382,7 @@ export interface TestnetDocument {
         acceptGaps?: string[]
       }
       /**
-       * The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them (docs/guides/calendar.md).
+       * The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them. A preset adds its own entries, and configures its client with those that you write under their names (docs/guides/calendar.md).
        */
       calendar?: {
         [k: string]: {
@@ -394,8 +398,16 @@ export interface TestnetDocument {
            * The length of a wait or a sliding window, such as the unbonding time. It has no fixed boundary, because a transaction or a fault starts it. Not with `every` or `at`. A number of blocks or a duration, such as `50` or `24h`. At most 32 characters.
            */
           lasts?: number | string
+          /**
+           * With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default.
+           */
+          wait?: boolean
         }
       }
+      /**
+       * With `short` the preset gives its client periods and forks that a run can reach, such as a signing window of 12 blocks (docs/guides/calendar.md). The entries of `calendar` override them. Default: `usual`.
+       */
+      periods?: 'usual' | 'short'
       /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.
        */
@@ -2192,7 +2204,7 @@ export interface TestnetDocument {
         | boolean
         | {
             /**
-             * The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added.
+             * The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added. Its field `chain` sets fields of `spec.chain`, such as `calendar`.
              */
             oneOf: {
               [k: string]: {
@@ -3634,7 +3646,7 @@ export interface ExperimentDocument {
        */
       validators?: {
         /**
-         * A validator leaves the set, for example because it is jailed. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`.
+         * A validator leaves the set, other than by a jailing that a fault and the calendar's `signing-window` explain. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`.
          */
         leave?: 'forbidden' | 'allowed' | 'expected'
         /**

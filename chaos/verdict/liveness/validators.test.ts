@@ -4,6 +4,7 @@ import {
   grows,
   hung,
   lateBy,
+  paused,
   pausing,
   staysOpen,
   testFindingAfter,
@@ -273,3 +274,96 @@ test.each<[string, boolean, RecordChange]>([
 ])('when %s, the runner goes on: %s', (_, isOpen, change) =>
   expect(staysOpen('validators', all(grows(), change))).toBe(isOpen),
 )
+
+const signingWindow = (lasts: number, more = {}) =>
+  testnet({ calendar: [{ name: 'signing-window', unit: 'blocks', lasts }], ...more })
+/** The blocks at these heights lack the signature of d, and all others have it. */
+const misses =
+  (from: number, to: number): RecordChange =>
+  run => {
+    for (const { event } of run.events)
+      if (event.kind === 'block')
+        Object.assign(event, { unsigned: event.height >= from && event.height <= to ? ['key-d'] : [] })
+  }
+const leaves = (height: number) => validatorsFrom(height, [2, 2, 2])
+const signsTwice: RecordChange = ({ events }) =>
+  void events.push({ node: 'a', event: { kind: 'equivocation', at: 42_000, producer: 'key-d', height: 41 } as never })
+const recordedFrom =
+  (height: number): RecordChange =>
+  run => {
+    run.events = run.events.filter(({ event }) => !('height' in event) || event.height >= height)
+  }
+
+describe('a jailing, where d is paused for the heights 21 to 40', () =>
+  testFindingAfter('validators', all(grows(), turns, equal, paused(['d']), signingWindow(12)), [
+    [
+      'after more than half of the window',
+      'passed',
+      /d left the validator set at height 30.*signing window/,
+      misses(21, 27),
+      leaves(30),
+    ],
+    [
+      'after exactly half of it',
+      'promise',
+      'faults made it miss 6 of 12 blocks, and the chain tolerates 6',
+      misses(21, 26),
+      leaves(30),
+    ],
+    ['of a validator that no fault has touched', 'promise', /c left.*miss 0 of 12/, validatorsFrom(30, [2, 2, 0, 2])],
+    ['on a chain that reports no signatures', 'passed', 'signing window', leaves(30)],
+    ['a window after the misses', 'passed', 'signing window', misses(21, 27), leaves(45)],
+    ['long after them', 'promise', 'faults made it miss', misses(21, 27), leaves(52)],
+    [
+      'under a window that is too long for the fault',
+      'promise',
+      'miss 20 of 50',
+      signingWindow(50),
+      misses(21, 40),
+      leaves(52),
+    ],
+    [
+      'on a chain that tolerates less',
+      'passed',
+      '',
+      signingWindow(50, { toleratedDowntime: '30%' }),
+      misses(21, 40),
+      leaves(52),
+    ],
+    ['of one that needs three blocks to sign again', 'passed', '', misses(38, 44), leaves(47)],
+    [
+      'of one that has stopped signing',
+      'promise',
+      'it missed 6 blocks while it was healthy',
+      misses(41, 47),
+      leaves(50),
+    ],
+    ['of the same on a late machine', 'late-machine', '', misses(41, 47), leaves(50), lateBy(0.6, 40_000)],
+    [
+      'again right after its return',
+      'promise',
+      'd left the validator set at height 46',
+      misses(21, 40),
+      leaves(30),
+      validatorsFrom(43, [2, 2, 2, 2]),
+      leaves(46),
+    ],
+    [
+      'in a window that began before the record',
+      'missing-data',
+      'lacks a part',
+      signingWindow(40),
+      misses(21, 30),
+      recordedFrom(15),
+      leaves(44),
+    ],
+    ['for double signing', 'passed', 'after it had signed twice', misses(0, 0), signsTwice, leaves(44)],
+    [
+      'that only slashes',
+      'passed',
+      'd lost weight',
+      misses(21, 27),
+      validatorsFrom(30, [2, 2, 2, 1]),
+      rule({ loseWeight: 'forbidden' }),
+    ],
+  ]))

@@ -41,6 +41,7 @@ import { unknownProducers, unknownValidatorSet, unnamedProducers } from '../know
 import { missedHarm } from '../missed-harm.ts'
 import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
+import { judgePunishment } from './jailing.ts'
 import { lostQuorumOf } from './lost-quorum.ts'
 
 type SetRules = NonNullable<Experiment['heal']['validators']>
@@ -155,11 +156,11 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     const own = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
     if (rule !== 'expected' || own.length > 0)
-      return own.map(({ name, at, text }) =>
-        rule !== 'forbidden' || twinned.has(name)
-          ? passes(text)
-          : fails('promise', { text: `${text} ${field}`, at, nodes: [name], arose: { from: history.began, to: at } }),
-      )
+      return own.map(({ name, at, fromHeight: height, text }) => {
+        if (rule !== 'forbidden' || twinned.has(name)) return passes(text)
+        const failure = { text: `${text} ${field}`, at, nodes: [name], arose: { from: history.began, to: at } }
+        return kind === 'join' ? fails('promise', failure) : judgePunishment(history, { name, height, text, failure })
+      })
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
     // A later stage may still cause it.

@@ -6,7 +6,7 @@ import { MAX_ROSTER } from '../../../api/node-config.ts'
 import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
 import { settingIn } from '../../spec/setting-in.ts'
-import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL } from '../spec.ts'
+import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL, USUAL_EVIDENCE_AGE } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -116,6 +116,7 @@ export const cometbft: GoPreset<'metrics'> = {
       nodes: 'some',
       oneOf: { off: { client: { files: { 'config/config.toml': { mempool: { recheck: false } } } } } },
     },
+    periods: { share: '25%', oneOf: { short: { chain: { periods: 'short' } } } },
     // It needs the application e2e, so only the runs without `application` can have it.
     sync: { share: '80%', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
@@ -208,8 +209,8 @@ const genesis = ({ chain, firstSnapshotHeight }: ClientNode) => ({
     block: { max_bytes: String(chain.maxBlockBytes), max_gas: '-1', time_iota_ms: '1' },
     // The client's own values. Evidence is part of a block.
     evidence: {
-      max_age_num_blocks: '100000',
-      max_age_duration: '172800000000000',
+      max_age_num_blocks: String(USUAL_EVIDENCE_AGE.blocks),
+      max_age_duration: `${USUAL_EVIDENCE_AGE.seconds}000000000`,
       max_bytes: String(Math.min(chain.maxBlockBytes, 1_048_576)),
     },
     validator: { pub_key_types: ['ed25519'] },

@@ -7,7 +7,7 @@ import type { Variations } from '../../../api/variations.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import type { CosmosSettings } from '../spec.ts'
-import { cosmosPorts, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
+import { cosmosPorts, parameterIn, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
 
@@ -53,7 +53,7 @@ const stateVariations: Variations = {
 }
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
-const { hasOtherApplication: _, promises: __, image: ___, keepsAbsentValidators: ____, ...consensus } = cometbft
+const { hasOtherApplication: _, image: __, keepsAbsentValidators: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
   ...consensus,
@@ -72,6 +72,10 @@ export const cosmos: GoPreset<Port> = {
     rest: 'http://{host}:{port.rest}',
     'evm-rpc': 'http://{host}:{port.evm-rpc}',
     'evm-websocket': 'ws://{host}:{port.evm-websocket}',
+  },
+  promises(client, chain) {
+    const share = Number(parameterIn({ chain, client }, 'slashing', 'min_signed_per_window'))
+    return share >= 0 && share <= 1 ? { toleratedDowntime: `${Number((100 - 100 * share).toFixed(6))}%` } : {}
   },
   portConditions: { 'evm-rpc': 'evmDenom', 'evm-websocket': 'evmDenom' },
   async accounts({ prefix, evmDenom }) {
@@ -93,6 +97,7 @@ export const cosmos: GoPreset<Port> = {
         'no fast nodes': inAppToml({ 'iavl-disable-fastnode': true }),
       },
     },
+    periods: { share: '35%', oneOf: { short: { chain: { periods: 'short' } } } },
     ...stateVariations,
   },
   launch(node) {

@@ -2,12 +2,11 @@
 import { z } from 'zod'
 import { type ConfigLayer, mergeLayers } from '../../../api/config-layers.ts'
 import { didYouMean, valueAt } from '../../../api/explain.ts'
+import { USUAL_EVIDENCE_AGE } from '../../cometbft/spec.ts'
 import { SetupError } from '../../setup/error.ts'
-import { COIN } from '../spec.ts'
+import { COIN, USUAL_PARAMETERS, VOTING_SECONDS } from '../spec.ts'
 
 export const CHANGES_FIELD = 'spec.chain.cosmos.genesis'
-/** Enough for the votes of some dozen validators, and for blocks that are several seconds apart. */
-const VOTING_SECONDS = 20
 
 /** The modules that Trellis needs. Everything else passes through. */
 const genesisSchema = z.looseObject({
@@ -30,10 +29,15 @@ export interface GenesisChanges {
   readonly maxBlockBytes: number
   /** The fields from the testnet's file. */
   readonly fields: ConfigLayer
+  /** An export keeps its own periods. */
+  readonly isExport?: true
 }
 
 /** Returns the genesis with the changes. @throws SetupError that names the field, if the result is none that Trellis can use */
-export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fields }: GenesisChanges): CosmosGenesis {
+export function changedGenesis(
+  initial: ConfigLayer,
+  { time, maxBlockBytes, fields, isExport }: GenesisChanges,
+): CosmosGenesis {
   const lacking = genesisSchema.safeParse(initial).error?.issues[0]
   if (lacking)
     throw new SetupError(
@@ -48,10 +52,12 @@ export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fiel
     const fix = didYouMean(unknown, known) ?? `write one of ${known.join(', ')}`
     throw new SetupError(`${[CHANGES_FIELD, ...path, unknown].join('.')} is not in the program's genesis`, fix)
   }
+  const { blocks, seconds } = USUAL_EVIDENCE_AGE
+  const usualAge = { max_age_num_blocks: String(blocks), max_age_duration: `${seconds}000000000` }
   // Evidence is part of a block.
   const params = {
     block: { max_bytes: String(maxBlockBytes) },
-    evidence: { max_bytes: String(Math.min(maxBlockBytes, 1_048_576)) },
+    evidence: { max_bytes: String(Math.min(maxBlockBytes, 1_048_576)), ...(!isExport && usualAge) },
   }
   const own = {
     genesis_time: new Date(time).toISOString(),
@@ -59,10 +65,18 @@ export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fiel
     // Before SDK 0.50 the file was CometBFT's own.
     ...('consensus_params' in initial ? { consensus_params: params } : { consensus: { params } }),
   }
-  const { data, error } = genesisSchema.safeParse(mergeLayers(initial, own, fields))
+  const { data, error } = genesisSchema.safeParse(
+    mergeLayers(initial, isExport ? {} : usualPeriods(initial), own, fields),
+  )
   if (data) return data
   const { path, message } = error.issues[0]!
   throw new SetupError(`${[CHANGES_FIELD, ...path].join('.')}: ${message}`, 'correct or remove it')
+}
+
+/** Returns the usual parameters of the modules that the program has. */
+function usualPeriods(initial: ConfigLayer): ConfigLayer {
+  const modules = Object.entries(USUAL_PARAMETERS).filter(([name]) => valueAt(initial, ['app_state', name, 'params']))
+  return { app_state: Object.fromEntries(modules.map(([name, params]) => [name, { params }])) }
 }
 
 /** Returns a voting period that a run can wait for, if the chain has governance. The SDK demands that an expedited one is shorter. */

@@ -49,6 +49,7 @@ export class ExecutionEngine implements ExecutionPort {
   readonly #onRefusal: (reason: string) => void
   readonly #restart: () => Promise<void>
   readonly #snapSync: SnapSync | undefined
+  readonly #lastForkHeight: number
   readonly #executed = new Set<string>()
   #genesis: PayloadHeader | undefined
   #started: Promise<void> | undefined
@@ -66,8 +67,18 @@ export class ExecutionEngine implements ExecutionPort {
   #buildFailure: string | undefined
   #mismatch: string | undefined
 
-  /** `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again. */
-  constructor(rpc: PatientRpc, onRefusal: (reason: string) => void, restart: () => Promise<void>, snapSync?: SnapSync) {
+  /**
+   * `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again.
+   * `lastForkHeight`: that of the calendar's last fork at a height.
+   */
+  constructor(
+    rpc: PatientRpc,
+    onRefusal: (reason: string) => void,
+    restart: () => Promise<void>,
+    snapSync?: SnapSync,
+    lastForkHeight = 0,
+  ) {
+    this.#lastForkHeight = lastForkHeight
     this.#snapSync = snapSync
     this.#restart = restart
     this.#rpc = {
@@ -116,8 +127,10 @@ export class ExecutionEngine implements ExecutionPort {
   /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
   async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
+    // The time of a fork at a height is in the past, so the blocks below it count seconds from the genesis (ADR 159).
+    const isBeforeFork = Number(below.blockNumber) + 1 < this.#lastForkHeight
     const attributes = {
-      timestamp: quantity(Math.max(Number(below.timestamp) + 1, Math.floor(timestamp / 1_000))),
+      timestamp: quantity(Math.max(Number(below.timestamp) + 1, isBeforeFork ? 0 : Math.floor(timestamp / 1_000))),
       // There is no beacon chain. Every node knows this value, and each block has another.
       prevRandao: below.blockHash,
       parentBeaconBlockRoot: below.blockHash,
@@ -226,9 +239,10 @@ export class ExecutionEngine implements ExecutionPort {
     { blobHashes, executionRequests, ...fields }: ExecutionPayload,
     parent: PayloadHeader,
   ): Promise<PayloadStatus> {
-    const given = [fields, blobHashes, fields.parentHash, executionRequests]
-    const send = (): Promise<PayloadStatus> =>
-      this.#rpc.attempt(statusSchema, 'engine_newPayloadV4', ...given).then(errorAsRefusal)
+    const given = [fields, blobHashes, fields.parentHash, ...(executionRequests ? [executionRequests] : [])]
+    // The client refuses a version that does not belong to the fork of the block.
+    const method = executionRequests ? 'engine_newPayloadV4' : 'engine_newPayloadV3'
+    const send = (): Promise<PayloadStatus> => this.#rpc.attempt(statusSchema, method, ...given).then(errorAsRefusal)
     const first = await send()
     if (first.status === 'VALID' || first.status === 'INVALID') return first
     // The client lacks the state of the parent, or that of its head: geth keeps 128 states on top of each other. It computes the

@@ -77,6 +77,7 @@ export class ExecutionNode {
       reason => this.#refusal.keep(reason),
       () => this.#restartClient(),
       this.#snapSync,
+      config.lastForkHeight,
     )
     this.#refusal = new KeptRefusal(clientDir)
     const failure = (): string | undefined => {

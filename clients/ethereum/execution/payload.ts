@@ -1,5 +1,5 @@
 // A payload in a block of Trellis is the JSON of an `ExecutionPayloadV3`, with the two lists that `engine_newPayloadV4` takes beside it
-// (execution-apis, engine/prague.md). Pure.
+// (execution-apis, engine/prague.md). Before Prague it has no `executionRequests`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
@@ -19,14 +19,14 @@ const blockSchema = z.looseObject({
   timestamp: number,
   transactions: byteStrings,
 })
-const executionPayloadSchema = blockSchema.extend({ executionRequests: byteStrings, blobHashes: byteStrings })
+const executionPayloadSchema = blockSchema.extend({ executionRequests: byteStrings.nullish(), blobHashes: byteStrings })
 export type ExecutionPayload = z.infer<typeof executionPayloadSchema>
 
 /** The payload of a block that the client has built. Its blobs are left out, as on mainnet: they are no part of the block. */
 export const builtPayloadSchema = z
   .object({
     executionPayload: blockSchema,
-    executionRequests: byteStrings,
+    executionRequests: byteStrings.nullish(),
     blobsBundle: z.object({ commitments: byteStrings }),
   })
   .transform(({ executionPayload, executionRequests, blobsBundle }) => ({

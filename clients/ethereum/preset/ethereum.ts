@@ -2,6 +2,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ClientNode } from '../../presets/client.ts'
+import { LATER_FORKS } from '../spec.ts'
 import { COUNTER_CODE, deriveEthereumAccounts, ethereumAddress, ethereumKeyPath } from './accounts.ts'
 import { systemContracts } from './contracts.ts'
 import { developerKeys } from './keys.ts'
@@ -13,7 +14,7 @@ export const BLOCK_GAS_LIMIT = 60_000_000
 const BALANCE_WEI = 10n ** 22n
 const ADDRESS_BYTES = 20
 
-/** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
+/** All forks of mainnet are active from the first block on, unless the calendar puts them off. Later ones need other engine calls. */
 const blockForks = [
   'homestead',
   'eip150',
@@ -31,7 +32,7 @@ const blockForks = [
   'grayGlacier',
   'mergeNetsplit',
 ]
-const timeForks = ['shanghai', 'cancun', 'prague', 'osaka', 'bpo1', 'bpo2']
+const timeForks = ['shanghai', 'cancun', ...LATER_FORKS]
 const blobSchedule = {
   cancun: { target: 3, max: 6, baseFeeUpdateFraction: 3_338_477 },
   prague: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },

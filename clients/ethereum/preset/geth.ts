@@ -69,6 +69,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     store: { share: '25%', nodes: 'some', oneOf: { leveldb: storeWith('db.engine', 'leveldb') } },
     // Without a write buffer, each state that is 128 blocks old goes to the disk.
     cache: { oneOf: { small: { client: { args: ['--cache', '16', '--cache.gc', '0'] } } } },
+    periods: { share: '30%', oneOf: { short: { chain: { periods: 'short' } } } },
     sync: { share: '80%', nodes: 'late', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
   timersMs: [SILENT_MS, SILENT_MS + REDIAL_MS],

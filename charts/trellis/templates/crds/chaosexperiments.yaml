@@ -1471,7 +1471,7 @@ spec:
                       type: object
                       properties:
                         leave:
-                          description: "A validator leaves the set, for example because it is jailed. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`."
+                          description: "A validator leaves the set, other than by a jailing that a fault and the calendar's `signing-window` explain. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`."
                           type: string
                           enum:
                             - forbidden

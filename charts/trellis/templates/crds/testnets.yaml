@@ -285,6 +285,14 @@ spec:
                             - fixed
                             - changing
                           description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. With `api: ethereum`, `changing` also lets a fault use the votes of Clique and QBFT. Default: `changing` for cometbft and cosmos and with `exec.validators`, otherwise `fixed`."
+                        toleratedDowntime:
+                          description: "The share of the calendar's `signing-window` that a validator may miss without being jailed. If faults make it miss more, it may leave the set or lose weight. Default: `50%`, or for cosmos what the file's `min_signed_per_window` leaves. A percentage, at most `100%`."
+                          type: string
+                          maxLength: 32
+                          pattern: ^\d{1,3}(\.\d+)?%$
+                          x-kubernetes-validations:
+                            - rule: double(self.replace('%', '')) <= double('100')
+                              message: must be at most 100%
                         reportsDoubleSigning:
                           description: "Set `true` if the clients report all evidence of double signing. The verdict then takes the lack of a report to mean that nobody signed twice. Evidence against an honest validator fails a run with either value. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
@@ -474,8 +482,17 @@ spec:
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
                             x-kubernetes-int-or-string: true
-                      description: "The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them (docs/guides/calendar.md)."
+                          wait:
+                            description: "With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default."
+                            type: boolean
+                      description: "The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them. A preset adds its own entries, and configures its client with those that you write under their names (docs/guides/calendar.md)."
                       maxProperties: 32
+                    periods:
+                      description: "With `short` the preset gives its client periods and forks that a run can reach, such as a signing window of 12 blocks (docs/guides/calendar.md). The entries of `calendar` override them. Default: `usual`."
+                      type: string
+                      enum:
+                        - usual
+                        - short
                     maxBlockBytes:
                       default: 1MiB
                       description: "Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`."
@@ -4139,7 +4156,7 @@ spec:
                     properties:
                       oneOf:
                         type: object
-                        description: The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added.
+                        description: The alternatives, each under a name that reports show. An alternative sets fields of a group, such as `client`, and overrides them in the groups of the testnet. Within `client`, objects are merged and `args` are added. Its field `chain` sets fields of `spec.chain`, such as `calendar`.
                         x-kubernetes-preserve-unknown-fields: true
                       share:
                         description: "Share of the runs that get one of the alternatives. Default: `50%`. A percentage, at most `100%`."

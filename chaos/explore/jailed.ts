@@ -1,0 +1,21 @@
+// Which validators a chain with a signing window may jail under planned faults. They stay out of the set in all later stages.
+
+import { downtimeRuleOf } from '../model/downtime.ts'
+import { type CompiledFault, untilHealOf } from '../model/link-rules.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+
+/** After a fault, a node misses about so many blocks until it has reconnected and caught up. */
+const RECOVERY_BLOCKS = 4
+
+/** Returns the nodes that one of these stages, together with the one before it, may keep away for more blocks than the chain tolerates. */
+export function mayBeJailed(stages: readonly (readonly CompiledFault[])[], testnet: TestnetFacts): Set<string> {
+  const rule = downtimeRuleOf(testnet)
+  if (!rule) return new Set()
+  const blocksAway = (name: string, faults: readonly CompiledFault[]): number =>
+    faults
+      .filter(({ selected }) => selected.has(name))
+      .reduce((sum, fault) => sum + untilHealOf(fault) / testnet.blockIntervalMs + RECOVERY_BLOCKS, 0)
+  const pairs = stages.map((stage, index) => [...(stages[index - 1] ?? []), ...stage])
+  const names = testnet.nodes.map(({ name }) => name)
+  return new Set(names.filter(name => pairs.some(faults => blocksAway(name, faults) > rule.tolerated)))
+}

@@ -1,0 +1,112 @@
+// Decides whether the chain's signing window explains that a validator has left the set or lost weight (ADR 159).
+
+import { hasSignatureOf } from '../../../api/signers.ts'
+import { plural } from '../../../foundation/format.ts'
+import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
+import { REPEATS } from '../../history/constants.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { isWithin } from '../../history/spans.ts'
+import { type DowntimeRule, downtimeRuleOf } from '../../model/downtime.ts'
+import { type Answer, doubts, fails, missedLimit, passes, type Statement } from '../answer.ts'
+import { healthOf } from '../health.ts'
+
+interface Punishment {
+  readonly name: string
+  /** The first height at which a node reported it. */
+  readonly height: number
+  /** What happened, for a pass. */
+  readonly text: string
+  /** The same for a failure. */
+  readonly failure: Statement
+}
+
+/** The blocks of one window that a validator has missed. */
+interface Misses {
+  /** Those that came while a fault kept it away, or before it had recovered. */
+  readonly away: number
+  /** Those that came while it was healthy. */
+  readonly healthy: readonly BlockFacts[]
+  /** The heights of which the record has no block, such as those before the run. */
+  readonly unknown: number
+}
+
+/** Returns the answer on a validator that the chain has punished. Without a signing window in the calendar, that is the failure. */
+export function judgePunishment(history: RunHistory, punishment: Punishment): Answer {
+  const { name, text, failure } = punishment
+  const rule = downtimeRuleOf(history.record.testnet)
+  if (!rule) return fails('promise', failure)
+  // The check of double signing decides whether that was the validator's fault.
+  const key = history.nodeOf(name)?.validator
+  if (history.events('equivocation').some(({ event }) => event.producer === key && event.height < punishment.height))
+    return passes(`${text}, after it had signed twice`)
+  const { window, tolerated } = rule
+  const all = missesBefore(history, punishment, rule)
+  const mostAway = Math.max(0, ...all.map(({ away }) => away))
+  const missed = `faults made it miss ${mostAway} of ${plural(window, 'block')}, and the chain tolerates ${tolerated}`
+  // A node that follows the chain again may need a few more blocks until it signs.
+  const excused = ({ away, healthy }: Misses): number => (away > 0 ? away + Math.min(healthy.length, REPEATS) : 0)
+  const explaining = all.find(misses => excused(misses) > tolerated)
+  if (explaining) return passes(`${text}, after a fault had kept it away for too much of the signing window`)
+  const said = { ...failure, text: `${failure.text}; ${missed}` }
+  if (all.some(misses => misses.away > 0 && excused(misses) + misses.unknown > tolerated))
+    return doubts('missing-data', { ...said, text: `${said.text}, but the record lacks a part of that window` })
+  const slow = all.find(({ away, healthy }) => away + healthy.length > tolerated)
+  const first = slow?.healthy[0]
+  const last = slow?.healthy.at(-1)
+  if (!slow || !first || !last) return fails('promise', said)
+  // The chain has followed its rule, and a late machine may be why the validator did not sign.
+  const missedMs = (tolerated + 1 - excused(slow)) * history.record.testnet.blockIntervalMs
+  const unsigned = `${said.text}; it missed ${plural(slow.healthy.length, 'block')} while it was healthy`
+  return missedLimit(
+    history,
+    { from: first.notBefore, to: last.seenAt, node: name, missedMs },
+    { ...said, text: unsigned },
+  )
+}
+
+/**
+ * Returns the misses in each window that can have caused the punishment. A chain may apply it up to a window later, as at the end of
+ * an epoch, and it takes some blocks to change the set. Blocks from before the validator's last return do not count.
+ */
+function missesBefore(history: RunHistory, { name, height }: Punishment, { window }: DowntimeRule): Misses[] {
+  const earlier = history.eras.filter(({ fromHeight }) => fromHeight < height)
+  const lowest = (earlier.findLast(({ weights }) => !weights.has(name))?.toHeight ?? 0) + 1
+  // Nodes may have passed some heights between two reports.
+  const firstEnd = Math.max(lowest, Math.min(height, earlier.at(-1)?.toHeight ?? height) - window - REPEATS)
+  const from = Math.max(lowest, firstEnd - window + 1)
+  const blocks = keptBlocks(history).filter(block => block.height >= from && block.height < height)
+  const missed = missedAmong(history, name, blocks)
+  // A window has the most misses when it ends with one.
+  const ends = [...missed.away, ...missed.healthy].map(block => Math.max(block.height, firstEnd))
+  return [...new Set([firstEnd, ...ends])].map(end => {
+    const start = Math.max(lowest, end - window + 1)
+    const inside = (some: readonly BlockFacts[]) => some.filter(block => block.height >= start && block.height <= end)
+    return {
+      away: inside(missed.away).length,
+      healthy: inside(missed.healthy),
+      unknown: end - start + 1 - inside(blocks).length,
+    }
+  })
+}
+
+/**
+ * The chain counts the signatures that the next proposer had. So under a fault a block counts if any node lacked the signature, or if
+ * none says. Otherwise it counts only if no node had it.
+ */
+function missedAmong(history: RunHistory, name: string, blocks: readonly BlockFacts[]) {
+  const node = history.nodeOf(name)
+  const health = healthOf(history).get(name)
+  if (!node || !health) return { away: [], healthy: [] }
+  const reports = Map.groupBy(history.events('block'), ({ event }) => event.hash)
+  const signed = ({ hash }: BlockFacts): boolean[] =>
+    (reports.get(hash) ?? []).flatMap(({ event }) => hasSignatureOf(event, node) ?? [])
+  const isHealthy = ({ madeAt }: BlockFacts): boolean => isWithin(health, madeAt)
+  const away = blocks.filter(
+    block => !isHealthy(block) && (signed(block).includes(false) || !signed(block).includes(true)),
+  )
+  return {
+    // Misses in the start of the testnet only add to those of a fault.
+    away: away.some(({ madeAt }) => madeAt >= history.injecting) ? away : [],
+    healthy: blocks.filter(block => isHealthy(block) && signed(block).length > 0 && !signed(block).includes(true)),
+  }
+}
