@@ -14,6 +14,7 @@ import { blocksToFinalize, checkpointBlocks } from '../chaos/model/convergence.t
 import { downtimeRuleOf } from '../chaos/model/downtime.ts'
 import type { Limit } from '../chaos/model/limits.ts'
 import { type CompiledFault, endOf, isLasting } from '../chaos/model/link-rules.ts'
+import { entryMs, nearPeriods } from '../chaos/model/near-entries.ts'
 import { votingPower } from '../chaos/model/quorum.ts'
 import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
@@ -73,7 +74,7 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
   // The faults are planned before a run measures the interval, so their limits must hold for the slowest chain that it can measure.
   const slowest = { ...facts, blockIntervalMs: longestIntervalMs(facts, steadyMs) }
   const holds = (limit: Limit): boolean => (dependsOnPace(limit) ? isAsWritten : isPromised(limit, compiled, slowest))
-  const faults = experiment.faults.map(fault => stretched(fault, stretch))
+  const faults = experiment.faults.map(fault => atOwnPeriod(stretched(fault, stretch), facts))
   const compiled = compile({ seed, faults }, facts.nodes)
   return {
     ...experiment,
@@ -114,6 +115,14 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
     { testnet: { ...facts, validators: 'fixed' }, faults: own },
     storagePromises(testnet, expanded),
   )
+}
+
+/** Lets a fault that aims at a period which the chain calls otherwise aim at the longest one that a run can wait for. */
+function atOwnPeriod(fault: ExperimentFault, facts: TestnetFacts): ExperimentFault {
+  const { when } = fault
+  if (when?.boundary === undefined || facts.calendar?.some(({ name }) => name === when.boundary)) return fault
+  const [longest] = nearPeriods(facts).sort((a, b) => entryMs(b, facts) - entryMs(a, facts))
+  return longest ? { ...fault, when: { ...when, boundary: longest.name } } : fault
 }
 
 function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {

@@ -5,12 +5,12 @@ import { listed } from '../../foundation/listed.ts'
 import type { StoragePromises } from '../faults/choices.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
-import { actsOnLinks, type CompiledFault, endOf, isLasting } from '../model/link-rules.ts'
+import { actsOnLinks, type CompiledFault, disturbsForGood, endOf, isLasting } from '../model/link-rules.ts'
 import { canSpare, isSafeWith, votingPower } from '../model/quorum.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses, endsProcess, isOverOnceInjected } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
@@ -159,10 +159,6 @@ function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
     (mayForgetBlocks(testnet) && endsProcess(traits))
   return disturbsForGood(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
 }
-
-/** A node that has got another build for good has to work on. */
-const disturbsForGood = (compiled: CompiledFault): boolean =>
-  isLasting(compiled) && !isOverOnceInjected(compiled.traits)
 
 /** Only the run shows at which node an event comes first. */
 const mayHit = ({ fault, selected }: CompiledFault, { nodes }: TestnetFacts): string[] =>

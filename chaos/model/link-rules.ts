@@ -11,8 +11,7 @@ import type { Cut } from './grudge.ts'
 import { drops } from './grudge.ts'
 import { peersAcross } from './process-names.ts'
 import { type SelectableNode, servicesOf } from './select.ts'
-import type { FaultTraits } from './traits.ts'
-import { keepsNodesDown } from './traits.ts'
+import { type FaultTraits, isOverOnceInjected, keepsNodesDown } from './traits.ts'
 import type { ActionValues, ExperimentFault } from './values.ts'
 
 /** A fault with its random choices made. */
@@ -145,3 +144,7 @@ export function rowsOf(
 /** Returns the targets of a fault, without the rest of the network from which it isolates some nodes. That is its last side. */
 export const aimedAt = ({ traits, targets, sides }: CompiledFault): readonly string[] =>
   traits.isolates && sides ? sides.slice(0, -1).flat() : targets
+
+/** True when it disturbs its targets until the end of the run. A node that has got another build for good has to work on. */
+export const disturbsForGood = (compiled: CompiledFault): boolean =>
+  isLasting(compiled) && !isOverOnceInjected(compiled.traits)

@@ -8,7 +8,7 @@ import type { StageDraw } from '../../chaos/explore/draw.ts'
 import { testnetAfter } from '../../chaos/explore/planned-testnet.ts'
 import type { Theme } from '../../chaos/explore/themes.ts'
 import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
-import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
+import { type CompiledFault, disturbsForGood, endOf } from '../../chaos/model/link-rules.ts'
 import { longestNearMs } from '../../chaos/model/near-entries.ts'
 import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
@@ -98,7 +98,7 @@ function drawApart({ name, stages, closing }: Theme, terms: RunDrawTerms): Drawn
     const mayLast = closing.length > 0 && position === all.length - 1
     const stage = drawStage(draw, position, terms, faults => {
       const checked = terms.check(faults)
-      return typeof checked === 'object' && (mayLast || !checked.faults.some(isLasting)) ? checked : undefined
+      return typeof checked === 'object' && (mayLast || !checked.faults.some(disturbsForGood)) ? checked : undefined
     })
     if (stage && kept.size > 0 && !fits([...kept.values(), stage])) {
       const isClosing = position >= stages.length

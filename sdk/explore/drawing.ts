@@ -23,7 +23,7 @@ import { OPENING, owedThemes, type Theme, themeOf } from '../../chaos/explore/th
 import type { SearchSpace } from '../../chaos/faults/choices.ts'
 import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { isLasting } from '../../chaos/model/link-rules.ts'
+import { disturbsForGood } from '../../chaos/model/link-rules.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { canAt, chosenWorld } from '../../testnet/abilities.ts'
@@ -84,7 +84,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
     // No transfer could be judged without the node that a relayer uses.
-    if (written.others && planned.faults.some(isLasting))
+    if (written.others && planned.faults.some(disturbsForGood))
       return 'it does not end, and another testnet may need its nodes'
     const limited = whyNotExpectedToPass(planned) ?? planCandidate(withPromisedLimits(planned, limits.spec), settings)
     // With longer limits the run may outlast the testnet's `ttl`.

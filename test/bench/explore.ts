@@ -1,24 +1,25 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, those in life.ts, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 15, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { $ } from 'zx'
-import { faultsTried, type SearchReport } from '../../api/search.ts'
+import { faultsTried } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
 import { releaseOf } from '../../clients/families/presets.ts'
 import { buildProgram } from '../../sdk/local/programs.ts'
-import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { heldOutBugs } from '../mutants/held-out.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
 import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
+import { lifeRows } from './life.ts'
 import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
+import { type Searched, search, withFile } from './searched.ts'
 import { checkoutOf } from './versus/builds.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -33,14 +34,6 @@ const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated']
 const searchFor = process.env.SEARCH_FOR ?? '10m'
 const oneFind = ['--finds', '1', '--for', searchFor]
-
-interface Searched {
-  readonly report: SearchReport
-  /** Until the first find was reported. */
-  readonly foundAfterSeconds: number | undefined
-  /** The numbers of faults of the finds, if it had time to shrink them. */
-  readonly sizes: readonly number[]
-}
 
 export const explore: Bench = async options => {
   const { only, long } = options
@@ -66,49 +59,12 @@ export const explore: Bench = async options => {
     ...bugRows('chain', searches.chain, '>= 80 %'),
     ...bugRows('race', searches.race, '>= 80 %'),
   ]
-  rows.push(...(await heldOutRows(options)), ...(await realRows(options)))
+  rows.push(...(await heldOutRows(options)), ...(await realRows(options)), ...(await lifeRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
   if (only.test('speed')) rows.push(await speed(options))
   return rows
-}
-
-async function withFile<T>(testnet: string, use: (file: string) => Promise<T>): Promise<T> {
-  const { root: folder, remove } = temporaryRoot()
-  const file = join(folder, 'net.json')
-  writeFileSync(file, testnet)
-  return await use(file).finally(remove)
-}
-
-async function search(
-  name: string,
-  args: readonly string[],
-  { say }: BenchOptions,
-  { launcher, shrinkMs }: { readonly launcher?: string | undefined; readonly shrinkMs?: number | undefined } = {},
-): Promise<Searched> {
-  const cli = commandLine(realNodes, launcher)
-  const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
-  const began = performance.now()
-  let foundAfterSeconds: number | undefined
-  try {
-    const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
-    child.stderr!.on('data', text => {
-      if (foundAfterSeconds !== undefined || !/^found /m.test(String(text))) return
-      foundAfterSeconds = (performance.now() - began) / 1_000
-      if (shrinkMs !== undefined) setTimeout(() => child.kill('SIGINT'), shrinkMs).unref()
-    })
-    const { stdout, stderr } = await ended
-    if (stdout === '') throw new Error(`${name}: no report:\n${stderr}`)
-    const report = JSON.parse(stdout) as SearchReport
-    say(
-      `${name}, ${Math.round(foundAfterSeconds ?? report.seconds)} s: ${report.reason}${report.finds.map(({ finding, faults }) => `; ${finding}: ${faults.join(' | ')}`).join('')}`,
-    )
-    const sizes = shrinkMs === 0 ? [] : report.finds.map(({ faults }) => faults.length)
-    return { report, foundAfterSeconds, sizes }
-  } finally {
-    await cli.remove()
-  }
 }
 
 async function repeated(name: string, args: readonly string[], options: BenchOptions, launcher?: string) {

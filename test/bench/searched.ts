@@ -1,0 +1,54 @@
+// One search for a benchmark, with the time until its first find.
+import { writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { SearchReport } from '../../api/search.ts'
+import { commandLine, realNodes } from '../local/command-line.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
+import type { BenchOptions } from './row.ts'
+
+export interface Searched {
+  readonly report: SearchReport
+  /** Until the first find was reported. */
+  readonly foundAfterSeconds: number | undefined
+  /** The numbers of faults of the finds, if it had time to shrink them. */
+  readonly sizes: readonly number[]
+}
+
+/** Calls `use` with a file that has this testnet. */
+export async function withFile<T>(testnet: string, use: (file: string) => Promise<T>): Promise<T> {
+  const { root: folder, remove } = temporaryRoot()
+  const file = join(folder, 'net.yaml')
+  writeFileSync(file, testnet)
+  return await use(file).finally(remove)
+}
+
+/** Runs `trellis explore` with `name` as its seed. With `shrinkMs` it is stopped that long after its first find. */
+export async function search(
+  name: string,
+  args: readonly string[],
+  { say }: BenchOptions,
+  { launcher, shrinkMs }: { readonly launcher?: string | undefined; readonly shrinkMs?: number | undefined } = {},
+): Promise<Searched> {
+  const cli = commandLine(realNodes, launcher)
+  const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
+  const began = performance.now()
+  let foundAfterSeconds: number | undefined
+  try {
+    const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
+    child.stderr!.on('data', text => {
+      if (foundAfterSeconds !== undefined || !/^found /m.test(String(text))) return
+      foundAfterSeconds = (performance.now() - began) / 1_000
+      if (shrinkMs !== undefined) setTimeout(() => child.kill('SIGINT'), shrinkMs).unref()
+    })
+    const { stdout, stderr } = await ended
+    if (stdout === '') throw new Error(`${name}: no report:\n${stderr}`)
+    const report = JSON.parse(stdout) as SearchReport
+    say(
+      `${name}, ${Math.round(foundAfterSeconds ?? report.seconds)} s: ${report.reason}${report.finds.map(({ finding, faults }) => `; ${finding}: ${faults.join(' | ')}`).join('')}`,
+    )
+    const sizes = shrinkMs === 0 ? [] : report.finds.map(({ faults }) => faults.length)
+    return { report, foundAfterSeconds, sizes }
+  } finally {
+    await cli.remove()
+  }
+}
