@@ -12,6 +12,7 @@ import type { ActionValues } from '../model/values.ts'
 import { type BlockHistory, lastChain } from './blocks.ts'
 import { CLOCK_MS, POLL_MS } from './constants.ts'
 import { type Halt, haltsOf } from './halts.ts'
+import { hasWaitedInVain } from './in-vain.ts'
 import { beganInRecord, interruptionStops, readInterruptions } from './interruptions.ts'
 import type { LaunchWait } from './launches.ts'
 import { findLaunches } from './launches.ts'
@@ -62,7 +63,7 @@ export interface RunHistory {
   /** What faults and the platform did to the processes of all nodes. */
   readonly stops: readonly ProcessStop[]
   readonly halts: readonly Halt[]
-  /** Start of the first fault, and start of the heal; null when no fault was injected. An experiment without faults has an empty span. */
+  /** Start of the first fault, and start of the heal; null when no fault was injected. A run that only observes has an empty span. */
   readonly faults: TimeSpan | null
   /** When the steady state began, when injecting began, when the nodes were last seen, and when the record ends. */
   readonly began: number
@@ -112,7 +113,7 @@ export function historyUnder(
   const lastRoundAt = rounds.reduce((latest, { at }) => Math.max(latest, at), began)
   const ended = enteredAt('done') ?? record.cutOffAt ?? lastRoundAt
   const windows = windowsOf(record, compiled, ended)
-  const injected = faultTime(record, windows, compiled.size === 0 ? enteredAt('inject') : undefined)
+  const injected = faultTime(record, windows, onlyObserves(record, all) ? enteredAt('inject') : undefined)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
   const injecting = enteredAt('inject') ?? injected?.from ?? Number.POSITIVE_INFINITY
   // A fault that could not be lifted ends with its lease.
@@ -184,6 +185,13 @@ export function historyUnder(
     nodeOf: peer => byPeer.get(peer),
   }
 }
+
+/**
+ * Whether the run has no faults, or has waited for them in vain. A chain that halts keeps a fault from beginning, and must not escape
+ * the judge that way. Only the halt of an upgrade is meant to come, and one that was not recognized looks like any other.
+ */
+const onlyObserves = (record: RunRecord, all: readonly CompiledFault[]): boolean =>
+  all.length === 0 || (hasWaitedInVain(record) && !all.some(({ traits }) => traits.halt))
 
 export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
   halts.flatMap(({ node, to }) => (to === Infinity ? node : []))

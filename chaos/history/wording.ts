@@ -6,6 +6,7 @@ import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import type { Experiment } from '../model/values.ts'
 import type { Halt } from './halts.ts'
+import { type BegunFaults, hasWaitedInVain } from './in-vain.ts'
 
 /** Returns a time as the logs of clients have it: `12:00:41.539 UTC`. */
 export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 23)} UTC`
@@ -13,7 +14,7 @@ export const clockText = (at: number): string => `${new Date(at).toISOString().s
 interface TimedRun {
   readonly faults: TimeSpan | null
   readonly began: number
-  readonly record: { readonly experiment: Pick<Experiment, 'faults'> }
+  readonly record: BegunFaults & { readonly experiment: Pick<Experiment, 'faults'> }
 }
 
 const timePhrases = {
@@ -33,7 +34,7 @@ const timePhrases = {
 
 /** Returns the phrases for the two parts of a run that findings compare. */
 export const timePhrasesOf = ({ record }: Pick<TimedRun, 'record'>) =>
-  timePhrases[record.experiment.faults.length > 0 ? 'withFaults' : 'withoutFaults']
+  timePhrases[hasFaults(record) ? 'withFaults' : 'withoutFaults']
 
 /** Returns the time limit of the heal, and says so if Trellis has raised it. */
 export const healLimitText = ({ heal: { withinMs, askedMs = withinMs } }: Pick<Experiment, 'heal'>): string =>
@@ -41,7 +42,7 @@ export const healLimitText = ({ heal: { withinMs, askedMs = withinMs } }: Pick<E
 
 /** Returns a time of the run as `3.2 s after the last fault`, or relative to the first, or without any to the start. */
 export function moment({ faults, began, record }: TimedRun, at: number): string {
-  if (record.experiment.faults.length === 0) return `${span(Math.max(0, at - began))} into the run`
+  if (!hasFaults(record)) return `${span(Math.max(0, at - began))} into the run`
   if (!faults || at < faults.from) return 'before the faults'
   const [since, what] = at < faults.to ? [faults.from, 'the first fault began'] : [faults.to, 'the last fault']
   return `${span(at - since)} after ${what}`
@@ -73,3 +74,6 @@ export function outsiders(groups: readonly (readonly string[])[]): string[] {
 /** Returns the finding as a sentence that stands by itself, which the value of a user's check does not. */
 export const sentenceOf = ({ id, title, value }: Finding): string =>
   id.startsWith('own-') ? `${title}: ${value}` : value
+
+const hasFaults = (record: TimedRun['record']): boolean =>
+  record.experiment.faults.length > 0 && !hasWaitedInVain(record)

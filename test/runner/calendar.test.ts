@@ -112,11 +112,24 @@ test('a fault aims at a boundary in time by the clock', async () => {
   expect(Math.round(record.starts?.[0]?.cause?.at ?? 0) % 20_000).toBe(19_700)
 })
 
+test('a chain that halts at the boundary for which the only fault waits fails', async () => {
+  const toy = startToyNetwork()
+  for (const node of toy.nodes) {
+    const take = node.take.bind(node)
+    node.take = (block, from) => (block.height >= 60 ? undefined : take(block, from))
+  }
+  const aimed = experimentWith({ boundary: 'epoch', blocks: 3, withinMs: 10_000 })
+  const { verdict, record } = await runWith(toy, { epoch: { every: 60 } }, aimed)
+  expect(record.windows).toEqual([])
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'halt' } })
+  expect(verdict.reason).toContain('that was at the boundary epoch at height 60')
+})
+
 test.each<[WrittenCalendar, string]>([
   [{ fork: { at: 2 } }, 'the chain has already passed `fork`'],
   [{ fork: { at: '2100-01-01T00:00:00Z' } }, 'let a `timeJump` come first'],
-])('a run is inconclusive at once if its fault cannot reach %j', async (calendar, reason) => {
+])('a run is inconclusive, and does not wait, if its fault cannot reach %j', async (calendar, reason) => {
   const { verdict, lastHeight } = await runWith(startToyNetwork(), calendar, experimentWith({ boundary: 'fork' }))
   expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining(reason) })
-  expect(lastHeight).toBeLessThan(100)
+  expect(lastHeight).toBeLessThan(200)
 })

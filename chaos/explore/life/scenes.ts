@@ -107,11 +107,18 @@ function drawDisturbance(
   choose: FaultChoices,
 ): EventStep {
   const draft = form.draw(choose)
-  const among = hits === 'spare' ? choose.unneeded() : hits && subject?.nodes
+  const among = hits === 'spare' ? spareNodes(choose) : hits && subject?.nodes
   const ms = blocks === 'period' ? periodMs + choose.blocks(PAST_PERIOD_BLOCKS) : blocks && choose.blocks(blocks)
   const nodes = among?.length && draft.nodes?.length === 1 ? [choose.chance.pick(among)] : draft.nodes
   const isAll = nodes?.length === choose.space.testnet.nodes.length
   return { kind: form.kind, action: draft.action, nodes: isAll ? undefined : nodes, durationMs: ms ?? draft.durationMs }
+}
+
+/** Returns the validators that the quorum can do without, or if there are none, the other nodes. */
+function spareNodes(choose: FaultChoices): string[] {
+  const spare = choose.unneeded()
+  const validators = spare.filter(node => choose.present.some(({ name, weight }) => name === node && weight > 0))
+  return validators.length > 0 ? validators : spare
 }
 
 function writtenFault(name: string, { action, nodes, durationMs }: EventStep, when: DrawnTrigger): WrittenFault {

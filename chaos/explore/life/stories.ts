@@ -14,7 +14,7 @@ const { upgradeSome, upgradeHalf, upgradeRest, downgradeHalf, downgradeRest, upg
 const { toBoundary, pastWaits, byDays } = timeEvents
 
 const crash: Disturbance = { form: crashes.killOne, blocks: 2 }
-const absence: Disturbance = { form: crashes.killOne, blocks: 'period' }
+const absence: Disturbance = { form: crashes.killOne, blocks: 'period', hits: 'spare' }
 const crashOfAll: Disturbance = { form: crashes.killAll }
 const restartOfAll: Disturbance = { form: crashes.restartAll }
 const noQuorum: Disturbance = { form: silences.cutHalf, blocks: 6 }
@@ -162,7 +162,7 @@ function drawScenes(name: LifeThemeName, allowed: readonly LifeEvent[], chance: 
     const disturbance = {
       ...chance.pick(disturbances),
       meets: chance.pick(meetings),
-      hits: chance.pick(['subject', undefined] as const),
+      hits: chance.pick(['subject', 'spare'] as const),
     }
     return {
       events,
