@@ -15,6 +15,8 @@ import { causeKinds, findingIds } from './verdict.ts'
 export const MAX_LISTED_HEADS = 16
 /** An experiment may have so many faults, and its status lists each. */
 export const MAX_FAULTS = 64
+/** Trellis may add an upgrade before the faults of a file, and one after each of them. */
+const MAX_PLANNED_FAULTS = 2 * MAX_FAULTS + 1
 export const MAX_LISTED_PICKS = 16
 export const MAX_EXTERNAL_ADDRESSES = 24
 const height = z.int().min(0)
@@ -198,7 +200,7 @@ export const experimentStatusSchema = z
           ),
         timetable: z
           .array(z.string().max(256))
-          .max(MAX_FAULTS)
+          .max(MAX_PLANNED_FAULTS)
           .optional()
           .describe(
             'A line for each fault, with its kind, its number of nodes, its earliest start, and the latest end of its last repetition. The times count from `startedAt`.',
@@ -229,7 +231,7 @@ export const experimentStatusSchema = z
           recovered: count.describe('Number of targets from which it has been lifted.'),
         }),
       )
-      .max(MAX_FAULTS)
+      .max(MAX_PLANNED_FAULTS)
       .optional()
       .describe(
         'Progress of each fault. After the run, only those remain that did not begin and end on all their targets.',

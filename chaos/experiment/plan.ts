@@ -389,6 +389,7 @@ function finalityWarnings(
   const quorum = (fault: PlannedFault): boolean => fault.sides.some(({ hasQuorum }) => hasQuorum)
   if (isFinalByVotes(testnet.finality)) {
     for (const [index, fault] of faults.entries()) {
+      if (compiled[index]?.fault.isImplied) continue
       const own = expected(writtenName(compiled[index]!.fault))
       if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
         warn('limit on finality: a side keeps the quorum, so it will continue to finalize', fault.name)

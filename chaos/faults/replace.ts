@@ -17,6 +17,7 @@ import {
 } from './families/builds.ts'
 import { processEffect } from './families/process-effect.ts'
 import { holdProcesses, type Stagger, stagger, staggered } from './families/processes.ts'
+import { canGetRelease, hasNodesToChange } from './families/releases.ts'
 import type { FaultType } from './fault-type.ts'
 
 const schema = z.strictObject({
@@ -47,6 +48,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     example: { fault: '{ name: roll, replace: { command: ./build/new, stagger: 10s } }' },
     notes: [
       'Without a `duration`, the nodes run the other build until the end of the run, so the verdict is about the upgraded network. If the other build exits, the run fails with its exit code and its last error.',
+      'With a `release` and no `duration`, nodes on one machine keep that release after the run.',
       'Write `command` for nodes that are processes, and `image` for containers and pods.',
       'For an upgrade at which the old release halts, use [`upgrade`](upgrade.md).',
     ],
@@ -87,6 +89,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
       'remove one of the two',
     ],
   ],
+  canSelect: canGetRelease,
+  testnetRules: (compiled, setting) => [hasNodesToChange(compiled, setting)],
   withPrograms: withBuildPrograms,
   act: (compiled, run) => {
     const { action } = compiled.fault

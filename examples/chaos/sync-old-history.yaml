@@ -9,6 +9,7 @@ spec:
   portable: true
   faults:
     - name: new
+      at: 15s
       select: { roles: [validator], count: 1, seed: newcomer }
       replace: { release: next }
     - name: lost

@@ -160,6 +160,7 @@ function planOn(
     ...chainPromises(testnet),
     blockIntervalMs: blockIntervalOf(testnet.spec),
     checkpointInterval,
+    releases: testnet.spec.releases,
     calendar,
   }
   const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }

@@ -1,9 +1,10 @@
 // An upgrade of the Cosmos example through its governance.
 // @module-tag full
 // @module-tag judging
+import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
+import { parseAllDocuments } from 'yaml'
 import type { Verdict } from '../../api/verdict.ts'
-import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { exampled, testnetYaml } from './cosmos.ts'
 import { expectVerdict, experimentFile, withoutWaiting } from './experiment.ts'
@@ -36,7 +37,8 @@ test.skipIf(!program)(
     expect(await reasonOf({ vote: 'reject' })).toMatch(/^inconclusive: .*was rejected.*\(0 for it, \d+ against\)$/)
     expect(await reasonOf({ height: 2 })).toMatch(/^inconclusive: .*but failed: .*cannot be scheduled in the past/)
 
-    const [first, late] = exampleOf('docs/guides/upgrades.md').yaml().faults
+    const [, experiment] = parseAllDocuments(readFileSync('examples/cosmos/upgrade.yaml', 'utf8'))
+    const [first, late] = experiment?.toJS().spec.faults ?? []
     const faults = [
       { ...first, select: { groups: ['big'] } },
       { ...late, when: { ...late.when, delay: '6s' }, select: { groups: ['small'] } },

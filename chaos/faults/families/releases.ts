@@ -1,9 +1,12 @@
 // Which release each node runs as the faults go by, and which changes the testnet's file does not promise (ADR 157). Pure.
 
+import type { OtherBuild } from '../../../api/node-action.ts'
 import type { ReleaseName } from '../../../api/releases.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
+import { matchingNodes, type SelectableNode } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import type { FaultRule, FaultSetting } from '../fault-type.ts'
 
 /** Whether the fault begins only when the earlier one is over, or has reached all its targets. */
 export function comesAfter(later: CompiledFault, earlier: CompiledFault, all: readonly CompiledFault[]): boolean {
@@ -31,6 +34,21 @@ export function targetsOn(
   })
 }
 
+/** A change to the next release leaves out the nodes that start with it. */
+export const canGetRelease = (node: SelectableNode, { release }: OtherBuild): boolean =>
+  release !== 'next' || node.release !== 'next'
+
+/** Explains a selection that `canGetRelease` has left empty. */
+export const hasNodesToChange = (
+  { fault: { action, select }, selected }: CompiledFault<OtherBuild>,
+  { nodes }: FaultSetting,
+): FaultRule => [
+  selected.size === 0 && matchingNodes(nodes, select).some(node => !canGetRelease(node, action)),
+  '',
+  'its nodes already run the next release',
+  'select other nodes, or start a new testnet',
+]
+
 /** Returns why the releases of the testnet rule out the fault, with the fix. */
 export function whyNotWithReleases(
   compiled: CompiledFault,
@@ -39,7 +57,7 @@ export function whyNotWithReleases(
 ): string | undefined {
   const { releases } = testnet
   const { release, halt, loses } = compiled.traits
-  if (loses === 'chain') return release ? undefined : whyNoWipe(compiled, all, testnet)
+  if (loses === 'chain') return release ? undefined : whyNoWipe(compiled, all)
   if (!release) return undefined
   if (!releases) return 'the testnet names no releases: add `spec.releases`'
   if (compiled.isOnServices) return 'a service has no releases: write its `command` or `image`'
@@ -59,7 +77,7 @@ export function whyNotWithReleases(
 }
 
 /** A wipe that Trellis follows with the upgrade of its targets never gets here (testnet/implied-upgrades.ts). */
-function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): string | undefined {
+function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[]): string | undefined {
   const upgrade = all.find(
     other =>
       other.traits.halt &&
@@ -68,7 +86,7 @@ function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], testnet: 
       (wipe.isTentative || other.targets.some(node => wipe.targets.includes(node))),
   )
   if (!upgrade) return undefined
-  return comesAfter(wipe, upgrade, all) || testnet.releases === undefined
+  return comesAfter(wipe, upgrade, all)
     ? 'after the upgrade, Trellis takes a wiped node through both releases only if it syncs all blocks and is wiped once: remove `repeat` and `pick`, and select nodes without `sync: snapshot`'
     : `it is not known which release a node needs that is wiped during ${upgrade.fault.name}: wipe it in another stage`
 }

@@ -106,6 +106,32 @@ describe('one node is late', () => {
   ])
 })
 
+describe('an upgraded node is wiped', () => {
+  const wiped = (fields: object): RecordChange =>
+    all(
+      anotherFault({ kind: 'kill', wipe: true, ...fields }, ['d'], 30_000),
+      run => void Object.assign(run.experiment.faults.at(-1) ?? {}, { name: 'lost' }),
+      lastWindow({ fault: 'lost', hits: [{ node: 'd', at: 30_000, until: 32_000, pid: 103 }], counters: [] }),
+      silent(30_000, 36_000, ['d']),
+    )
+  const upgraded = all(uncut, halted(names), upgrade(names))
+  const haltsAgain = withEvent('d', { kind: 'alarm', at: 34_000, name: 'panic', text: NEEDED, lines: [] })
+  const previous = wiped({ release: 'previous' })
+  testFinding('alarms', [
+    ['the previous release halts again', 'passed', '', upgraded, previous, upgrade(['d'], 35_000), haltsAgain],
+    ['the next one may not', 'proof', 'd logged a panic', upgraded, wiped({}), haltsAgain],
+    [
+      'nor after its second upgrade',
+      'proof',
+      'd logged a panic',
+      upgraded,
+      previous,
+      upgrade(['d'], 33_000),
+      haltsAgain,
+    ],
+  ])
+})
+
 describe('a node is not selected', () => {
   const without = all(uncut, halted(three), upgrade(three))
   testResult([

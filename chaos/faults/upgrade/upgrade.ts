@@ -8,6 +8,7 @@ import { listed } from '../../../foundation/listed.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { restartPromises } from '../../model/traits.ts'
 import { buildFields, namesBuild, needsOfBuild, withBuildPrograms } from '../families/builds.ts'
+import { canGetRelease, hasNodesToChange } from '../families/releases.ts'
 import type { FaultType } from '../fault-type.ts'
 import { beginUpgrade, runUpgrade } from './act.ts'
 import type { UpgradeAction } from './action.ts'
@@ -62,6 +63,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     example: { file: 'examples/cosmos/upgrade.yaml', on: 'examples/cosmos/upgrade.yaml' },
     notes: [
       'Trellis recognizes a halt by a clean exit at that height, or by a log message that names the halt and its height. Silence does not count, because a hang looks the same.',
+      'With `spec.releases`, a node that joins later or that a later stage wipes syncs with the previous release, and gets the next one at its halt.',
       'The nodes keep the next release after the run. For a rolling upgrade without a halt, use [`replace`](replace.md).',
     ],
     forms: { 'With `command`': { height: 9, command: 'new' }, 'With `image`': { height: 9, image: 'new' } },
@@ -75,7 +77,7 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
     if (usesReleases(written)) return { ...action, release: 'next' }
     return namesBuild(fields) ? action : { ...action, backWithinMs: milliseconds(backWithin) }
   },
-  canSelect: (node, { release }) => release === undefined || node.release !== release,
+  canSelect: canGetRelease,
   mayLast: true,
   traits: action => ({
     tests: restartPromises,
@@ -113,21 +115,26 @@ export const upgradeFault: FaultType<typeof schema, UpgradeAction> = {
       },
     ],
   },
-  testnetRules: ({ fault: { action, when } }, { earlier }) => [
-    [
-      !(action.height ?? action.plan ?? action.release) &&
-        !earlier.filter(isUpgrade).some(({ fault }) => fault.name === when?.after?.fault),
-      'when.after',
-      'names no upgrade above this fault, from which it could take its height',
-      'name that upgrade, or add `upgrade.height`',
-    ],
-    [
-      action.plan && earlier.filter(isUpgrade).some(({ fault }) => fault.action.plan === action.plan),
-      'upgrade.plan',
-      'is already proposed by a fault above',
-      'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
-    ],
-  ],
+  testnetRules: (compiled, setting) => {
+    const { action, when } = compiled.fault
+    const { earlier } = setting
+    return [
+      hasNodesToChange(compiled, setting),
+      [
+        !(action.height ?? action.plan ?? action.release) &&
+          !earlier.filter(isUpgrade).some(({ fault }) => fault.name === when?.after?.fault),
+        'when.after',
+        'names no upgrade above this fault, from which it could take its height',
+        'name that upgrade, or add `upgrade.height`',
+      ],
+      [
+        action.plan && earlier.filter(isUpgrade).some(({ fault }) => fault.action.plan === action.plan),
+        'upgrade.plan',
+        'is already proposed by a fault above',
+        'remove it; for a late node, write `when: { after: NAME }` with the name of that fault',
+      ],
+    ]
+  },
   whyNotOnChain: ({ fault }, testnet) =>
     scheduleOf(fault.action, testnet).plan && !testnet.takesProposals
       ? 'a `plan` needs the governance of a Cosmos SDK chain: write the `height` at which these clients halt'

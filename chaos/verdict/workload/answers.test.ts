@@ -481,6 +481,8 @@ testFindingAfter('reads', all(chain, declared), [
 const shutDown: RecordChange = run => {
   run.exits = [{ node: 'b', at: 30_600, askedBy: 'experiment', sent: ['SIGTERM'], code: 0, reason: '' }]
 }
+const wipedAt = (second: number) =>
+  all(stoppedBy({ kind: 'kill', wipe: true }, ['b'], 1_000 * second), restarted(['b'], 1_000 * second + 100))
 /** The node is killed, and first answers again at 35 s. */
 const downFrom = (at: number) =>
   all(hung(at, 35_000, ['b']), restarted(['b'], 34_000), run => {
@@ -503,6 +505,12 @@ test.each([
   ['the last block before a kill', ['index-lost-at-crash'], killed(30)],
   ['an older block', ['not-indexed'], killed(38)],
   ['a block that was indexed before', ['not-indexed'], all(killed(31), lookup(30, 't30', { height: 30 }))],
+  [
+    'a block that was indexed only before a wipe and a kill',
+    ['index-lost-at-crash'],
+    all(wipedAt(31), killed(32), lookup(30, 't30', { height: 30 })),
+  ],
+  ['a block that was synced after a wipe', ['not-indexed'], all(wipedAt(31), lookup(30, 't30', { height: 30 }))],
   ['the last block before a clean shutdown', ['not-indexed'], all(killed(30), shutDown)],
   ['that and another block', ['index-lost-at-crash', 'not-indexed'], all(killed(30), lookup(51, 't10'))],
 ])('the symptom of misses in %s', (_, symptoms, change) => {

@@ -93,7 +93,10 @@ export function checkLookups(history: RunHistory): CheckResult {
       for (const [found, alike] of Map.groupBy(overdue, ({ found }) => found)) {
         const last = alike.at(-1)!
         const count = new Set(alike.map(({ id }) => id)).size
-        const crashedAt = found === 'nowhere' && foundAt === -Infinity ? findCrashAt(history, node, block) : undefined
+        // What the node had indexed before a wipe says nothing about its new index.
+        const wipedAt = lastWipeBefore(history, node, last.start)
+        const isNew = found === 'nowhere' && foundAt <= wipedAt
+        const crashedAt = isNew ? findCrashAt(history, node, block, wipedAt) : undefined
         const describe = () => notFound(history, last, block, count, crashedAt)
         tally.wrong(last, `${found} ${crashedAt} ${foundAt > last.end}`, describe, count)
       }
@@ -231,17 +234,27 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
   })
 }
 
-/** Returns when a process of the node ended without a clean shutdown while this block was among its newest. */
-function findCrashAt(history: RunHistory, node: string, { height, results }: TreeBlock): number | undefined {
+const lastWipeBefore = (history: RunHistory, node: string, at: number): number =>
+  timelineOf(history, node).stops.findLast(({ data, to }) => data === 'lost' && to <= at)?.to ?? -Infinity
+
+/** Returns when, after `since`, a process of the node ended without a clean shutdown while this block was among its newest. */
+function findCrashAt(
+  history: RunHistory,
+  node: string,
+  { height, results }: TreeBlock,
+  since: number,
+): number | undefined {
   const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
   const { processes, stops } = timelineOf(history, node)
   for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
     const before = processes[index]!.answers.at(-1)!
     const after = answers[0]!
-    if (mayHaveLostData || height < before.chain.height - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue
-    const isBetween = (at: number): boolean => at >= before.at - POLL_MS && at <= after.at
+    // A wiped node may have synced and crashed without an answer in between.
+    const newest = (mayHaveLostData ? after : before).chain.height
+    if (after.at < since || height < newest - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue
+    const isBetween = (at: number): boolean => at >= Math.max(since, before.at - POLL_MS) && at <= after.at
     const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []
-    if (exits.length === 0) return stops.find(({ from }) => isBetween(from))?.from ?? before.at
+    if (exits.length === 0 && !mayHaveLostData) return stops.find(({ from }) => isBetween(from))?.from ?? before.at
     // The next process may have synced many blocks before its first answer.
     const crash = exits.find(exit => isUnclean(exit) && madeAt <= exit.at + SPELL_MS)
     if (crash) return crash.at

@@ -1774,8 +1774,8 @@ spec:
                           - uid
                           - name
                     timetable:
-                      description: A line for each fault, with its kind, its number of nodes, its earliest start, and the latest end of its last repetition. The times count from `startedAt`. At most 64 items.
-                      maxItems: 64
+                      description: A line for each fault, with its kind, its number of nodes, its earliest start, and the latest end of its last repetition. The times count from `startedAt`. At most 129 items.
+                      maxItems: 129
                       type: array
                       items:
                         type: string
@@ -1784,8 +1784,8 @@ spec:
                     - seed
                     - endsBy
                 faults:
-                  description: Progress of each fault. After the run, only those remain that did not begin and end on all their targets. At most 64 items.
-                  maxItems: 64
+                  description: Progress of each fault. After the run, only those remain that did not begin and end on all their targets. At most 129 items.
+                  maxItems: 129
                   type: array
                   items:
                     type: object

@@ -1,0 +1,59 @@
+// The two releases of a Testnet, as processes: side by side with CometBFT, and with a halt on a chain that tells them apart.
+// @module-tag full
+// @module-tag judging
+import { expect, onTestFinished, test } from 'vitest'
+import { exampleOf } from '../guide-examples.ts'
+import { commandLine } from '../local/command-line.ts'
+import { expectVerdict, experimentFile } from './experiment.ts'
+import { hasClient } from './testnet.ts'
+import { twoReleasesTestnet, upgradeAndWipe } from './two-releases.ts'
+
+test('a late and a wiped node sync with the previous release, halt, and go on with the next one', async () => {
+  const cli = commandLine()
+  onTestFinished(() => cli.remove())
+  await cli.up(twoReleasesTestnet(cli))
+  const { finding } = await expectVerdict(cli, 'passed', { faults: upgradeAndWipe })
+  expect(finding('effect').value).toMatch(
+    /late-0.* halted at height (\d+), .*wipe of full-0.*; full-0 halted at height \1, and went on with the next release/,
+  )
+
+  const refusalOf = async (fault: object) =>
+    (await cli.run('chaos', 'run', experimentFile(cli, { faults: [{ ...fault, stage: undefined }] }))).stderr
+  const [upgrade = {}, wipe = {}] = upgradeAndWipe
+  expect(await refusalOf(upgrade)).toContain('already run the next release')
+  expect(await refusalOf(wipe)).toContain('an earlier run has upgraded full-0')
+}, 240_000)
+
+test.skipIf(!(await hasClient('cometbft')))(
+  'an upgraded node keeps its release through a wipe, until a downgrade',
+  async () => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    const { releases } = exampleOf('docs/guides/upgrades.md').yaml()
+    const spec = {
+      chain: { protocol: 'cometbft', blockInterval: '500ms' },
+      releases,
+      groups: [
+        { name: 'validator', role: 'validator' },
+        { name: 'full', role: 'full' },
+      ],
+    }
+    await cli.up(
+      JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'net' }, spec }),
+    )
+    const select = { groups: ['full'] }
+    const faults = [
+      { name: 'up', select, replace: { release: 'next' } },
+      { name: 'lost', stage: 2, duration: '2s', select, kill: { wipe: true } },
+      { name: 'down', stage: 3, select, replace: { release: 'previous' } },
+    ]
+    const { record } = await expectVerdict(cli, 'passed', { faults })
+    const byProcess = new Map(
+      record.samples.flatMap(({ node, status }) => (node === 'full-0' && status ? [[status.startedAt, status]] : [])),
+    )
+    const previous = releases.previous.version.slice(1)
+    const next = releases.next.version.slice(1)
+    expect(Array.from(byProcess.values(), ({ version }) => version)).toEqual([previous, next, next, previous])
+  },
+  600_000,
+)
