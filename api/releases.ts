@@ -38,7 +38,7 @@ const halt = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      `A command that makes the chain halt at \`${HEIGHT_PLACEHOLDER}\`. An \`upgrade\` runs it once, in the node with the highest head. It may contain the placeholders of \`restart.run\`. The halt must become part of the chain, so that a node which syncs later halts there too.`,
+      `A command that makes the chain halt at \`${HEIGHT_PLACEHOLDER}\`. An \`upgrade\` runs it once, in the validator with the highest head. It may contain the placeholders of \`restart.run\`. The halt must become part of the chain, so that a node which syncs later halts there too.`,
     ),
 })
 

@@ -1850,7 +1850,7 @@ export interface TestnetDocument {
          */
         plan?: string
         /**
-         * A command that makes the chain halt at `{height}`. An `upgrade` runs it once, in the node with the highest head. It may contain the placeholders of `restart.run`. The halt must become part of the chain, so that a node which syncs later halts there too. From 1 to 64 items.
+         * A command that makes the chain halt at `{height}`. An `upgrade` runs it once, in the validator with the highest head. It may contain the placeholders of `restart.run`. The halt must become part of the chain, so that a node which syncs later halts there too. From 1 to 64 items.
          *
          * @minItems 1
          * @maxItems 64

@@ -34,7 +34,7 @@ test.skipIf(!(await hasClient('cometbft')))(
       chain: { protocol: 'cometbft', blockInterval: '500ms' },
       releases,
       groups: [
-        { name: 'validator', role: 'validator' },
+        { name: 'validator', role: 'validator', count: 2 },
         { name: 'full', role: 'full' },
       ],
     }

@@ -10,14 +10,14 @@ import { leadingView } from './proposal.ts'
 /** The command must end, and its order must reach all nodes, in the time until the halt. It is the longer of these two. */
 const LEAD = { blocks: 10, ms: 10_000 }
 
-/** Runs the command in the node with the highest head, and records the height. Resolves with the reason if it has failed. */
+/** Runs the command in the validator with the highest head, and records the height. Resolves with the reason if it has failed. */
 export async function runHaltCommand(
   net: LiveTestnet,
   command: readonly string[],
   start: FaultStart,
 ): Promise<string | undefined> {
-  const { blockIntervalMs } = net.testnet
-  const { name: node, height: head } = leadingView(net)
+  const { blockIntervalMs, nodes } = net.testnet
+  const { name: node, height: head } = leadingView(net, name => nodes.some(it => it.name === name && it.weight > 0))
   const blocks = Math.max(LEAD.blocks, Math.ceil(LEAD.ms / blockIntervalMs))
   const height = head + blocks
   const words = command.map(word => word.replaceAll(HEIGHT_PLACEHOLDER, String(height)))

@@ -77,9 +77,9 @@ const readProposal = async (net: LiveTestnet, sent: SentProposal): Promise<Propo
 const leadingClient = (net: LiveTestnet): NodeControls => net.clientOf(leadingView(net).name)
 
 /** Returns the running node with the highest head, which is the most likely to reach the quorum. */
-export function leadingView(net: LiveTestnet) {
+export function leadingView(net: LiveTestnet, isPreferred = (_node: string) => true) {
   const views = net.sampler.lastAnswered!.views
-  const running = views.filter(({ name }) => !net.isStopped(name))
+  const running = views.filter(({ name }) => !net.isStopped(name) && isPreferred(name))
   return highestOf(running.length > 0 ? running : views)
 }
 
