@@ -172,7 +172,17 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
   const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
   const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
   const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
-  const exec = given({ api: isFields(api) ? given({ ...api, url, startingBlocks: undefined }) : api, status, watch })
+  // A preset that changes the set knows its members by the names that it has given them.
+  const changesSet = isFields(client.exec) && client.exec.validators !== undefined
+  const head =
+    isFields(api) && isFields(api.head)
+      ? given({ ...api.head, ...(changesSet && { validators: undefined }) })
+      : undefined
+  const exec = given({
+    api: isFields(api) ? given({ ...api, url, head, startingBlocks: undefined }) : api,
+    status,
+    watch,
+  })
   // Commands would need the preset's own programs and files.
   if (mayWrite && isFields(submit)) Object.assign(exec, given({ submit, lookup, read }))
   // Such a lottery is the one that Trellis holds when it asks for the blocks.

@@ -9,9 +9,10 @@ export type ValidatorChange = z.infer<typeof validatorChange>
 
 /**
  * Which sidecar asks the chain for a change of a node. `itself`: that of the node. `another`: that of any node, and if possible
- * not of this one. `all`: each node votes for it, again and again until the set shows it.
+ * of another validator. `member`: only that of another validator, which repeats it until it is accepted, as `rejoinArgs` describes.
+ * `all`: each node votes for it, again and again until the set shows it.
  */
-const changeSender = z.enum(['itself', 'another', 'all'])
+const changeSender = z.enum(['itself', 'another', 'member', 'all'])
 export type ChangeSender = z.infer<typeof changeSender>
 
 /** The changes that a node can make, each with its sender. */
@@ -27,6 +28,8 @@ export const changeRequestSchema = z.object({
   node: z.string().regex(/^[a-z0-9][-a-z0-9.]{0,252}$/),
   /** Its weight after the change, in the units of the Testnet; 0 when it leaves. */
   weight: z.number().min(0).max(MAX_WEIGHT),
+  /** Only tells the node that its next wipe keeps nothing, if that comes within this time. */
+  wipesAllWithinMs: z.number().optional(),
   /** Takes back a vote that is no longer needed. */
   isWithdrawn: z.literal(true).optional(),
 })
@@ -36,11 +39,12 @@ export type ChangeRequest = z.infer<typeof changeRequestSchema>
 export const CHANGE_WITHIN_MS = 30_000
 
 /** What the commands and requests of `exec.validators` get, as `{name}`, and in expressions as `$name`. */
-export const changeVariables = ['weight'] as const
+export const changeVariables = ['weight', 'target'] as const
 
+const word = z.string().min(1).max(4_096)
 const changeAction = (description: string) =>
   z
-    .union([z.array(z.string().min(1).max(4_096)).min(1).max(64), z.strictObject(requestFields)], {
+    .union([z.array(word).min(1).max(64), z.strictObject(requestFields)], {
       error: 'expected a command as a list of words, or a request',
     })
     .optional()
@@ -49,9 +53,18 @@ const changeAction = (description: string) =>
 /** `client.exec.validators` */
 export const changeSettings = z.strictObject({
   join: changeAction('The command or request that makes this node a validator with `{weight}`.'),
-  leave: changeAction('The command or request that takes this node out of the set. The node must keep running.'),
+  leave: changeAction(
+    'The command or request that takes this node out of the set. Without `rejoinArgs`, the node must keep running.',
+  ),
   weight: changeAction('The command or request that gives this validator the new total `{weight}`.'),
   unjail: changeAction('The command or request that returns this validator from jail.'),
+  rejoinArgs: z
+    .array(word)
+    .max(64)
+    .optional()
+    .describe(
+      'For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments.',
+    ),
 })
 export type ChangeSettings = z.infer<typeof changeSettings>
 
@@ -65,7 +78,10 @@ export function changeSettingsOf(
   values: Parameters<typeof fill>[1],
   resolve: (command: string[]) => string[],
 ): ChangeSettings | undefined {
-  const filled = describedChanges(fill(settings, values, changeVariables))
-  const resolved = filled.map(({ change, action }) => [change, Array.isArray(action) ? resolve(action) : action])
-  return settings && Object.fromEntries(resolved)
+  const filled = fill(settings, values, changeVariables)
+  const resolved = describedChanges(filled).map(({ change, action }) => [
+    change,
+    Array.isArray(action) ? resolve(action) : action,
+  ])
+  return filled && { ...filled, ...Object.fromEntries(resolved) }
 }

@@ -57,22 +57,27 @@ function planOf(name: string, chain: Chain, testnet = chains[chain]) {
 
 const sideBySide = ['downgrade', 'mixed-releases', 'rolling-upgrade', 'sync-old-history']
 const coordinated = ['coordinated-upgrade', 'sync-across-upgrade']
+const changing = ['validator-joins', 'validator-leaves', 'weight-changes']
 const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
 
 test.each<[Chain, string[]]>([
-  ['quickstart', elsewhere],
-  ['cometbft', [...onClients, 'reorg-of-six']],
-  ['bitcoin', onClients],
-  ['two', [...onClients, ...needSpare, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
-  ['raft', [...onClients, 'reorg-of-six', 'majorities-ring', 'minority-third']],
+  ['quickstart', [...elsewhere, ...changing]],
+  ['cometbft', [...onClients, 'reorg-of-six', 'validator-joins']],
+  ['bitcoin', [...onClients, ...changing]],
+  [
+    'two',
+    [...onClients, ...needSpare, 'validator-joins', 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third'],
+  ],
+  ['raft', [...onClients, ...changing, 'reorg-of-six', 'majorities-ring', 'minority-third']],
   [
     'forgetful',
     [
       ...onClients,
       ...stopAll,
+      ...changing,
       'crash-after-signing',
       'reorg-of-six',
       'cut-while-syncing',
@@ -94,6 +99,8 @@ test.each<[Chain, string[]]>([
 
 test.each<[string, Chain, RegExp]>([
   ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
+  ['validator-joins', 'cometbft', /^the testnet has no role `full`$/],
+  ['weight-changes', 'quickstart', /^the validators of this chain are fixed/],
   ['reorg-of-six', 'cometbft', /^Trellis decides when blocks are produced only /],
   ['slow-best-miner', 'forgetful', /^64kbit\/s will have no effect: a link of this testnet needs about 5.6kbit\/s$/],
   ['stay-apart', 'cometbft', /^its quorum does not let two sides finalize different blocks$/],

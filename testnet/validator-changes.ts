@@ -17,12 +17,15 @@ export function changesOfGroup(
   { client, settings }: Partial<Pick<NonNullable<NodeSpec['client']>, 'client' | 'settings'>>,
   { validators }: Pick<ChainPromises, 'validators'>,
 ): ChangeSenders | undefined {
-  const mayValidate = isProducer(group) || group.role === 'full'
+  const hasMembers = settings?.exec?.validators?.rejoinArgs !== undefined
+  // In such a cluster a full node is a member from the start, whatever the file says.
+  const mayValidate = isProducer(group) || (group.role === 'full' && !hasMembers)
   if (!client || !settings || !mayValidate || validators === 'fixed') return undefined
   const ofFamily = hasOwnQuery(settings.exec)
     ? describeApi(apiSettingsOf(settings.exec?.api).standard).validatorChanges
     : client.validatorChanges?.(settings, hasStateSync(spec))
-  const own = describedChanges(settings.exec?.validators).map(({ change }) => [change, 'itself'])
+  const sender = hasMembers ? 'member' : 'itself'
+  const own = describedChanges(settings.exec?.validators).map(({ change }) => [change, sender])
   const changes: ChangeSenders = { ...ofFamily, ...Object.fromEntries(own) }
   return Object.keys(changes).length > 0 ? changes : undefined
 }

@@ -233,6 +233,7 @@ export function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViola
     ...check('status', [...ofNode, 'from']),
     ...check('watch'),
     ...check('stored'),
+    ...checkTexts(['exec', 'validators', 'rejoinArgs'], exec.validators?.rejoinArgs, ofNode),
     ...check('endpoints', ofUrl),
     ...check('peer', ofPeer),
     ...check('member', ofPeer),

@@ -29,7 +29,8 @@ export function compile(
   })
 }
 
-const describe = ({ action, when }: ExperimentFault): FaultTraits => faultTypeOf(action).traits(action, when)
+const describe = ({ action, when }: ExperimentFault, selected?: readonly SelectableNode[]): FaultTraits =>
+  faultTypeOf(action).traits(action, when, selected)
 
 function compileFault(
   fault: ExperimentFault,
@@ -42,7 +43,7 @@ function compileFault(
   const { canSelect, cut } = faultTypeOf(fault.action)
   if (servicesNamedBy(fault, nodes).length > 0) return compileOnServices(fault, nodes, rng)
   const chosen = selectNodes(canSelect ? nodes.filter(node => canSelect(node, fault.action)) : nodes, select, rng)
-  const traits = describe(fault)
+  const traits = describe(fault, chosen)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
   const { grudge, ...sides } = cut(fault.action, chosen, nodes, rng)

@@ -88,6 +88,8 @@ export interface LiveTestnet {
   isStopped(node: string): boolean
   /** Whether a fault keeps the node from having a process. */
   isDown(node: string): boolean
+  /** Tells the user something immediately, and keeps it in the record. */
+  note(text: string): void
   showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
   /** Returns how a fault began, as far as it has. */
   findStart(fault: string | undefined): Readonly<FaultStart> | undefined

@@ -36,8 +36,12 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   /** What it does to one process of a node, if it can name one. one-process.ts then replaces most of this module. */
   readonly onOneProcess?: ProcessFault['does']
 
-  /** Returns what the fault does, which is all that other code knows about it. */
-  traits(action: Action, when?: Trigger): FaultTraits & Required<Pick<FaultTraits, 'tests'>>
+  /** Returns what the fault does, which is all that other code knows about it. `selected` is absent where only a file is checked. */
+  traits(
+    action: Action,
+    when?: Trigger,
+    selected?: readonly SelectableNode[],
+  ): FaultTraits & Required<Pick<FaultTraits, 'tests'>>
   /** True when it needs nothing but a process or its links, so that it can hit a service too. */
   readonly suitsServices?: true
   /** Whether `select` may choose the node. Default: any node. */

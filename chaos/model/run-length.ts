@@ -108,6 +108,9 @@ function boundaryWithinMs({ boundary, blocks = 0 }: Trigger, pace: Pace): number
   return Math.min(MAX_FAULT_MS, usualWaitMs(pace) + (unit === 'blocks' ? LATE_HEIGHT_FACTOR : 1) * usualMs)
 }
 
+const extraMsOf = ({ traits: { extraMs = 0 } }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number =>
+  typeof extraMs === 'number' ? extraMs : extraMs(pace, endOf(all))
+
 /** Returns how long a fault waits for its height, its boundary or its event, in milliseconds. */
 export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
   const { after, height, event, withinMs } = fault.when ?? {}
@@ -117,7 +120,10 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   if (event === undefined) return 0
   // Other faults may have to cause the event.
   const timed = after ? [] : all.filter(other => !other.fault.when && other.fault.stage?.number === fault.stage?.number)
-  return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
+  // A chain may show a requested change only after its epochs.
+  const changes = all.filter(({ traits }) => event === 'validators-changed' && traits.changesValidators)
+  const usualMs = Math.max(usualWaitMs(pace), ...changes.map(each => extraMsOf(each, all, pace)))
+  return withinMs ?? usualMs + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
 }
 
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
@@ -135,8 +141,7 @@ export function latestStarts(
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
     const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
-    const { extraMs = 0 } = compiled.traits
-    const due = awaited + (typeof extraMs === 'number' ? extraMs : extraMs(pace, endOf(all)))
+    const due = awaited + extraMsOf(compiled, all, pace)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }

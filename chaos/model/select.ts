@@ -4,6 +4,7 @@ import type { Criteria } from '../../api/criteria.ts'
 import type { ReleaseName } from '../../api/releases.ts'
 import { roleWords } from '../../api/roles.ts'
 import { shareOf } from '../../api/shares.ts'
+import type { ChangeSenders } from '../../api/validator-changes.ts'
 import { type Rng, sampleInOrder } from '../../foundation/random.ts'
 
 /** A process of a node's client, with the TCP ports through which it talks to the others of that node. */
@@ -27,6 +28,8 @@ export interface SelectableNode {
   readonly services?:
     | readonly { readonly name: string; readonly uses: readonly string[]; readonly sharesNetwork?: boolean }[]
     | undefined
+  /** The changes of the validator set that it can make. Only the facts of a run have them. */
+  readonly changes?: ChangeSenders | undefined
   /** Absent for a node without a client. */
   readonly processes?: readonly NamedProcess[] | undefined
 }

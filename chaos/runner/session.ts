@@ -55,6 +55,8 @@ export class Session implements LiveTestnet {
   readonly now: () => number
   /** Lifts all faults and ends the run. */
   readonly abort: (reason: string) => void
+  /** By node, whether it has left a set whose members alone serve transactions and reads. */
+  readonly #isLearner = new Map<string, boolean>()
   /** What a lease needs to know of the nodes. */
   readonly nodeStates = {
     isStopped: (node: string): boolean => this.isStopped(node),
@@ -132,6 +134,7 @@ export class Session implements LiveTestnet {
     this.survey = new AnswerSurvey({ ...asUsers, rounds: () => this.sampler.rounds })
     this.workload = new Workload({
       ...asUsers,
+      isStopped: node => this.isStopped(node) || this.#isLearner.get(node) === true,
       setFacts: workload => this.recorder.set({ workload }),
       lastRound: () => this.sampler.rounds.at(-1),
       heightOf: hash => this.recorder.observations.readAll().blocks.heights.get(hash),
@@ -285,6 +288,10 @@ export class Session implements LiveTestnet {
     })
   }
 
+  note(text: string): void {
+    this.recorder.note(text)
+  }
+
   /** True while a fault keeps the node's process dead, or has stopped it for the rest of the run. */
   isDown(node: string): boolean {
     return this.compiled.some(compiled => {
@@ -303,6 +310,14 @@ export class Session implements LiveTestnet {
 
   /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
   sampled({ digests, silent }: RunRound): void {
+    for (const { name, validator, changes } of this.testnet.nodes) {
+      const members = changes?.leave === 'member' ? digests.get(name)?.validators?.members : undefined
+      if (members)
+        this.#isLearner.set(
+          name,
+          members.every(({ key }) => key !== validator),
+        )
+    }
     let isNew = false
     for (const [node, { startedAt }] of digests) {
       const known = this.#starts.get(node)

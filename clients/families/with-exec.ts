@@ -49,6 +49,8 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ...rest,
     ...(hasOtherApplication && !sendsTransactions(exec) && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
+    // Only another member changes such a set.
+    ...(exec.validators?.rejoinArgs && { keepsAbsentValidators: () => true }),
     ...(exec.produce && { isTriggered: true }),
     ...(hasCoins && { chainId: regtestCoins.chainId, accounts: regtestCoins.accounts }),
     program: exec.command?.[0] ?? base.program,

@@ -2,26 +2,30 @@
 import { fill } from '../../api/placeholders.ts'
 import { CHANGE_WITHIN_MS } from '../../api/validator-changes.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
+import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { ApiRequests } from './api-requests.ts'
 import { commandRunner } from './exec-commands.ts'
 
 /** Returns the function that makes the changes which the file describes, and leaves the others to the client's family. */
 export function execValidators(parts: ChainApiParts, usual: ChainApi['changeValidator']): ChainApi['changeValidator'] {
   const { client } = parts.config
+  const requests = new ApiRequests(client)
+  // A member never answers a request that it has passed to a leader which is gone. Such requests are repeated.
+  const withinMs = client.validators?.rejoinArgs ? QUERY_WITHIN_MS : CHANGE_WITHIN_MS
   return async request => {
-    const { change, weight } = request
+    const { change, weight, node: target } = request
     const action = client.validators?.[change]
     const field = `validators.${change}`
-    if (!action && usual) return await usual(request)
-    if (!action) throw new Error(`exec.${field} is missing`)
-    if (!Array.isArray(action))
-      return void (await new ApiRequests(client).send(field, action, {
-        variables: { weight },
-        withinMs: CHANGE_WITHIN_MS,
-      }))
-    const run = commandRunner(parts, CHANGE_WITHIN_MS)
-    await run(fill(action, { weight: String(weight) })).catch(({ message }: Error) => {
-      throw new Error(`exec.${field}: ${message}`)
-    })
+    if (Array.isArray(action)) {
+      const words = fill(action, { weight: String(weight), target })
+      await commandRunner(
+        parts,
+        CHANGE_WITHIN_MS,
+      )(words).catch(({ message }: Error) => {
+        throw new Error(`exec.${field}: ${message}`)
+      })
+    } else if (action) await requests.send(field, action, { variables: { weight, target }, withinMs })
+    else if (usual) await usual(request)
+    else throw new Error(`exec.${field} is missing`)
   }
 }

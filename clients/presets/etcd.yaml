@@ -32,6 +32,8 @@ spec:
           body: { key: Yi8=, range_end: YjA=, serializable: true, limit: 1, keys_only: true }
           height: $number(header.revision) - 1
           finalized: $number(header.revision) - 1
+          # A learner answers this only at its port for peers.
+          validators: "$merge([$get('http://{host}:{port.p2p}/members')[$not($exists(isLearner))].{ name: 1 }])"
         blocks:
           post: /v3/kv/range
           body: { key: Yi8=, range_end: YjA=, serializable: true, min_mod_revision: $from, max_mod_revision: $to + 1 }
@@ -65,6 +67,22 @@ spec:
         post: /v3/kv/range
         body: { key: $base64encode($key) }
         value: $base64decode(kvs.value) ?? null
+      # A member that leaves becomes a learner, which follows the log without a vote. It joins by its promotion.
+      validators:
+        rejoinArgs: [--initial-cluster-state=existing]
+        leave:
+          post: /v3/cluster/member/add
+          body:
+            isLearner: true
+            peerURLs: >-
+              $append([], (
+                $url := $substringAfter($split('{members}', ',')[$substringBefore($, '=') = $target], '=');
+                $post('/v3/cluster/member/list', {}).members[$url in peerURLs].$post('/v3/cluster/member/remove', { 'ID': ID });
+                [$url]
+              ))
+        join:
+          post: /v3/cluster/member/promote
+          body: { ID: "$post('/v3/cluster/member/list', {}).members[name = $target].ID" }
     files:
       stored.mjs: |
         // Counts the keys below b/ in a member's store (bbolt) and in its log. Entries above the commit index count too,

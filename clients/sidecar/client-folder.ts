@@ -11,6 +11,7 @@ import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import { hasInitialData, restoreInitialData } from '../../runtime/host/initial-data.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
+import { ReplacedMember } from './replaced-member.ts'
 
 /** Exists once the commands that prepare the client have run. */
 const PREPARED = '.prepared'
@@ -24,9 +25,11 @@ type FileChanges = NonNullable<Maintenance['files']>
 
 export class ClientFolder {
   readonly #config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>
+  readonly #member: ReplacedMember
 
   constructor(config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>) {
     this.#config = config
+    this.#member = new ReplacedMember(config.dataDir)
   }
 
   get isPrepared(): boolean {
@@ -45,12 +48,24 @@ export class ClientFolder {
     return existsSync(dataDir) && readdirSync(dataDir).some(isOfClient) ? 'kept' : 'none'
   }
 
+  /** The paths that the next wipe keeps. */
+  get keep(): string[] {
+    return this.#member.isAnnounced ? [] : this.#config.client.keep
+  }
+
+  /** The arguments that the client gets besides those of its command. */
+  get furtherArguments(): string[] {
+    return (this.#member.isReplaced && this.#config.client.validators?.rejoinArgs) || []
+  }
+
   /** Deletes all that the client has stored, apart from `keep`, if that was requested. */
   wipeIfAsked(): void {
-    const { dataDir, client } = this.#config
+    const { dataDir } = this.#config
     if (!this.#has(WIPE_FILE)) return
-    deleteAllBut(dataDir, [...readdirSync(dataDir).filter(name => !isOfClient(name)), ...client.keep])
-    restoreInitialData(this.#config, client.keep)
+    const { keep } = this
+    deleteAllBut(dataDir, [...readdirSync(dataDir).filter(name => !isOfClient(name)), ...keep])
+    restoreInitialData(this.#config, keep)
+    if (this.#member.isAnnounced) this.#member.complete()
     // Last: after a crash in between the wipe is repeated.
     rmSync(join(dataDir, WIPE_FILE))
   }

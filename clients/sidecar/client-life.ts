@@ -402,7 +402,7 @@ export class ClientLife {
     if (this.#parts.service) routes.use(this.#parts.service.routes())
     const { governance, changeValidator } = this.#observer.api
     if (governance) routes.use((await import('./governance.ts')).governanceRoutes(governance))
-    if (changeValidator) routes.use((await import('./governance.ts')).validatorRoutes(changeValidator))
+    if (changeValidator) routes.use((await import('./governance.ts')).validatorRoutes(changeValidator, config.dataDir))
     const { view, metrics } = this.#observer
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#events, startedAt: this.#observer.startedAt, onClients }

@@ -70,7 +70,9 @@ export class ClientProcess {
     const { processes, stopTimeoutMs } = config.client
     // The command of a service is complete only when its nodes have answered, and any other after the setup.
     const named = (name: string): Program =>
-      config.client.processes.find(each => each.name === name) ?? { command: config.client.command }
+      config.client.processes.find(each => each.name === name) ?? {
+        command: [...config.client.command, ...this.#folder.furtherArguments],
+      }
     this.programs = new NodePrograms({
       ...parts,
       names: [...processes.map(({ name }) => name), mainName],
@@ -92,7 +94,7 @@ export class ClientProcess {
   /** What the client has in its folder from earlier starts. Read it before `start`. */
   get data(): Pick<ClientStart, 'data' | 'kept'> {
     const data = this.#folder.content
-    return { data, ...(data === 'wiped' && { kept: this.#parts.config.client.keep }) }
+    return { data, ...(data === 'wiped' && { kept: this.#folder.keep }) }
   }
 
   /** The nice value of its main process, unless that is 0. */

@@ -6,6 +6,7 @@ import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from
 import { type ChangeRequest, changeRequestSchema } from '../../api/validator-changes.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Governance } from '../observer/chain-api.ts'
+import { ReplacedMember } from './replaced-member.ts'
 
 const body = json({ limit: 4_096 })
 const proposalId = z.coerce.number().int().min(0)
@@ -37,14 +38,16 @@ export const governanceRoutes = (load: () => Promise<Governance>): Router =>
       })),
     )
 
-export const validatorRoutes = (change: (request: ChangeRequest) => Promise<void>): Router =>
+export const validatorRoutes = (change: (request: ChangeRequest) => Promise<void>, dataDir: string): Router =>
   Router().post(
     '/v1/validators',
     body,
     answering(
       async () => change,
       async (send, { body }) => {
-        await send(changeRequestSchema.parse(body))
+        const request = changeRequestSchema.parse(body)
+        if (request.wipesAllWithinMs === undefined) await send(request)
+        else new ReplacedMember(dataDir).announce(request.wipesAllWithinMs)
         return {}
       },
     ),

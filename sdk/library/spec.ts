@@ -1565,7 +1565,7 @@ export interface TestnetDocument {
                  */
                 join?: string[] | SpecGroupsClientExecValidatorsJoin
                 /**
-                 * The command or request that takes this node out of the set. The node must keep running.
+                 * The command or request that takes this node out of the set. Without `rejoinArgs`, the node must keep running.
                  */
                 leave?: string[] | SpecGroupsClientExecValidatorsJoin
                 /**
@@ -1576,6 +1576,12 @@ export interface TestnetDocument {
                  * The command or request that returns this validator from jail.
                  */
                 unjail?: string[] | SpecGroupsClientExecValidatorsJoin
+                /**
+                 * For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments. At most 64 items.
+                 *
+                 * @maxItems 64
+                 */
+                rejoinArgs?: string[]
               }
               /**
                * How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.

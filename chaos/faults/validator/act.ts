@@ -1,18 +1,15 @@
 // Asks the chain for the change of each target, and waits until its set shows them all.
 
-import { REFUSED_FOR_NOW } from '../../../api/governance.ts'
-import { CHANGE_WITHIN_MS, type ChangeRequest } from '../../../api/validator-changes.ts'
 import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { POLL_MS } from '../../history/constants.ts'
-import { highestOf } from '../../model/convergence.ts'
 import { type CompiledFault, endOf } from '../../model/link-rules.ts'
-import { reasonOf } from '../../target/reason.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { askedWeight, changeWithinMs, type ValidatorAction } from './action.ts'
 import { changesSince } from './effect.ts'
 import { changeVerbs } from './refusals.ts'
+import { sendChange } from './send.ts'
 import { reportedSets } from './sets.ts'
 
 type Change = CompiledFault<ValidatorAction>
@@ -43,13 +40,16 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
     )
   const changes = targets.map(async node => {
     const request = { change: fault.action.change, node, weight: askedWeight(fault.action, node, net.testnet) }
-    const problem = await askUntilShown(request, () => isShown(node), deadline, run)
+    const sender = net.testnet.nodes.find(({ name }) => name === node)?.changes?.[request.change] ?? 'itself'
+    const problem = await sendChange({ request, sender, deadline, isShown: () => isShown(node) }, run)
+    if (problem !== undefined && !isShown(node)) net.note(`${fault.name}: ${node}: ${problem}`)
+    await net.sampler.until(() => isShown(node) || undefined, deadline, signal)
     busy.delete(node)
-    if (isShown(node) || signal.aborted) return
-    const limit = `the set did not show it within ${span(withinMs)} (\`validator.within\`)`
-    report({
-      failures: [{ node, message: problem ? `${problem}, and ${limit}` : `the change was sent, but ${limit}` }],
-    })
+    const late = `the set did not show the change within ${span(withinMs)} (\`validator.within\`)`
+    // The set also shows the leave of a member that could not be added again.
+    const isLeftDown = sender === 'member' && request.change === 'leave' && problem
+    const message = isShown(node) ? isLeftDown : `${problem ?? 'the request was accepted'}, and ${late}`
+    if (message && !signal.aborted) report({ failures: [{ node, message }] })
   })
   const what = `${listed(targets, 3)} to ${changeVerbs[fault.action.change]}`
   await net.showWait(what, deadline, Promise.all(changes))
@@ -67,44 +67,4 @@ function whyNotNow({ fault, targets }: Change, { sampler, testnet }: LiveTestnet
     return change === 'leave' && weights.size <= targets.length ? 'no validator would be left' : undefined
   if (change === 'unjail') return `${wrong} was not jailed within \`validator.within\``
   return mustBeIn ? `${wrong} is not in the validator set` : `${wrong} is already in the validator set`
-}
-
-/**
- * Sends the request, and resolves with its last error when the set shows the change or the time is over. A request that has failed
- * may still take effect, so only a vote and a request that was refused for now are sent again.
- */
-async function askUntilShown(request: ChangeRequest, isShown: () => boolean, deadline: number, run: FaultRun) {
-  const { net, signal, now } = run
-  const sender = net.testnet.nodes.find(({ name }) => name === request.node)?.changes?.[request.change]
-  const send = (node: string, sent = request, timeoutMs = CHANGE_WITHIN_MS + POLL_MS): Promise<string | undefined> =>
-    net
-      .clientOf(node)
-      .changeValidator(sent, { signal, timeoutMs })
-      .then(() => undefined, reasonOf)
-  let problem: string | undefined = 'no node that could send the change was running'
-  let dueAt = 0
-  while (!isShown() && now() < deadline && !signal.aborted) {
-    const senders = now() < dueAt ? [] : sendersOf(request.node, sender, net)
-    if (senders.length > 0) {
-      const errors = await Promise.all(senders.map(node => send(node, request, sender === 'all' ? POLL_MS : undefined)))
-      problem = errors.includes(undefined) ? undefined : errors[0]
-      const isRepeated = sender === 'all' || problem?.includes(REFUSED_FOR_NOW)
-      dueAt = isRepeated ? now() + Math.max(POLL_MS, net.testnet.blockIntervalMs) : Infinity
-    }
-    await pause(POLL_MS / 4, signal)
-  }
-  if (sender === 'all')
-    await Promise.all(
-      sendersOf(request.node, sender, net).map(node => send(node, { ...request, isWithdrawn: true }, POLL_MS)),
-    )
-  return problem
-}
-
-/** Returns the nodes that send the change of this one. They run, and have answered in the last round. */
-function sendersOf(node: string, sender: string | undefined, net: LiveTestnet): string[] {
-  const able = new Set(net.testnet.nodes.flatMap(({ name, changes }) => (changes ? name : [])))
-  const running = (net.sampler.rounds.at(-1)?.views ?? []).filter(({ name }) => able.has(name) && !net.isStopped(name))
-  const others = running.filter(({ name }) => name !== node)
-  if (sender === 'another' && others.length > 0) return [highestOf(others).name]
-  return running.flatMap(({ name }) => (sender === 'all' || name === node ? name : []))
 }

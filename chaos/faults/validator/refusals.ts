@@ -28,6 +28,9 @@ export function whyNoChange(
   const { change, weight } = compiled.fault.action
   const { validatorChanges = [], validators, unreported, nodes } = testnet
   const command = `write its command in \`client.exec.validators.${change}\``
+  // Only a client has a command.
+  if (nodes.every(({ processes }) => !processes))
+    return `the validators of this chain are fixed: run it on a client (${GUIDE})`
   if (validatorChanges.length === 0 && validators === 'fixed')
     return `the validators of this chain are fixed: if they can change, ${command}, or for Clique and QBFT set \`chain.promises.validators: changing\` (${GUIDE})`
   if (!validatorChanges.includes(change))
@@ -38,7 +41,10 @@ export function whyNoChange(
   const unable = targets.flatMap(({ name, changes }) => (changes?.[change] ? [] : name))
   if (unable.length > 0 && !compiled.isTentative)
     return `${listed(unable)} cannot ${changeVerbs[change]}: select other nodes, or ${command} of their group`
-  if (weight !== undefined && targets.some(({ changes }) => changes?.[change] === 'all'))
+  if (
+    weight !== undefined &&
+    targets.some(({ changes }) => changes?.[change] === 'all' || changes?.[change] === 'member')
+  )
     return 'each validator of this chain has one vote: remove `validator.weight`'
   return whyNotInTurn(compiled, testnet, all)
 }
@@ -57,6 +63,7 @@ function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly Com
       if (fault.action.change !== 'unjail') weights.set(node, asked)
     }
     if (!isOwn) continue
+    if (compiled.traits.process) return whyNoReplacement(weights, testnet)
     const isEmpty = weights.values().every(weight => weight === 0)
     return isEmpty ? 'no validator would be left: select fewer nodes, or let another one join first' : undefined
   }
@@ -71,5 +78,16 @@ function whyNotFrom(change: ValidatorChange, node: string, weight: number, asked
   if (weight === 0) return `${node} is no validator then: select one with \`roles: [validator]\`, or let it join first`
   return change === 'weight' && weight === asked
     ? `${node} already has the weight ${asked} then: write another \`validator.weight\``
+    : undefined
+}
+
+/** A member is killed before its removal, and then waits as a learner, of which etcd takes one. `weights`: those after the change. */
+function whyNoReplacement(weights: ReadonlyMap<string, number>, { nodes }: TestnetFacts): string | undefined {
+  const outside = nodes.flatMap(({ name, weight }) => (weight > 0 && weights.get(name) === 0 ? name : []))
+  if (outside.length > 1)
+    return `${listed(outside)} would be outside the set together, and this cluster takes one such node: select one, and let it join before the next leaves`
+  const left = weights.values().filter(weight => weight > 0)
+  return [...left].length < 2
+    ? 'the other members would have no quorum to remove it: use three validators or more'
     : undefined
 }

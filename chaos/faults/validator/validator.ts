@@ -5,7 +5,7 @@ import { isProducer } from '../../../api/roles.ts'
 import { duration, milliseconds } from '../../../api/units.ts'
 import { MAX_WEIGHT, validatorChange } from '../../../api/validator-changes.ts'
 import { listed } from '../../../foundation/listed.ts'
-import { consensusPromises } from '../../model/traits.ts'
+import { consensusPromises, resyncPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import { runChange } from './act.ts'
 import { changeWithinMs, type ValidatorAction } from './action.ts'
@@ -16,6 +16,8 @@ import { whyNoChange } from './refusals.ts'
 const USUAL_LENGTH = '10s'
 const NO_DURATION = 'does not apply to a change of the validators, which is not undone'
 const NO_WEIGHT = 'applies only to the changes `join` and `weight`'
+
+const REPLACES_MEMBER = { tests: resyncPromises, process: 'kill', loses: 'chain', standsAlone: true } as const
 
 const schema = z.strictObject({
   change: validatorChange.describe(
@@ -60,8 +62,9 @@ export const validatorFault: FaultType<typeof schema, ValidatorAction> = {
     ...(within && { withinMs: milliseconds(within) }),
   }),
   timeLimit: { of: () => USUAL_LENGTH, inCel: `'${USUAL_LENGTH}'` },
-  traits: action => ({
+  traits: (action, _, selected = []) => ({
     tests: consensusPromises,
+    ...(action.change === 'leave' && selected.some(({ changes }) => changes?.leave === 'member') && REPLACES_MEMBER),
     changesValidators: { change: action.change, weight: action.weight },
     searchKind: action.change,
     ends: 'when-done',

@@ -2280,7 +2280,7 @@ spec:
                                       body:
                                         description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                         x-kubernetes-preserve-unknown-fields: true
-                                    description: The command or request that takes this node out of the set. The node must keep running.
+                                    description: The command or request that takes this node out of the set. Without `rejoinArgs`, the node must keep running.
                                   weight:
                                     x-kubernetes-preserve-unknown-fields: true
                                     minItems: 1
@@ -2343,6 +2343,14 @@ spec:
                                         description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                         x-kubernetes-preserve-unknown-fields: true
                                     description: The command or request that returns this validator from jail.
+                                  rejoinArgs:
+                                    description: For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments. At most 64 items.
+                                    maxItems: 64
+                                    type: array
+                                    items:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 4096
                                 x-kubernetes-preserve-unknown-fields: true
                               peer:
                                 description: "How each peer is written in `{peers}` and `{peer}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{index}`, `{validator.index}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`."

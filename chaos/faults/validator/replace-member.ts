@@ -1,0 +1,46 @@
+// Takes a node out of a set whose removed members cannot run on, as in Raft: it is killed, removed, and started again as a new node.
+
+import type { ChangeRequest } from '../../../api/validator-changes.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { POLL_MS } from '../../history/constants.ts'
+import { ALLOWANCE_MS, LONGEST_OBSERVE_MS } from '../../model/run-length.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { FaultRun } from '../fault-run.ts'
+
+/**
+ * Keeps the node down while `remove` asks the others, and then starts it without any data. Both resolve with their problem, if any.
+ * After one, the node may no longer be a member and would only end at each start, so it stays down until the run is over.
+ */
+export async function replaceMember(
+  request: ChangeRequest,
+  remove: () => Promise<string | undefined>,
+  deadline: number,
+  { net, processes, report, now, signal, onLasting }: FaultRun,
+): Promise<string | undefined> {
+  const { node } = request
+  const until = deadline + ALLOWANCE_MS
+  const announce = () => net.clientOf(node).changeValidator({ ...request, wipesAllWithinMs: until - now() }, { signal })
+  try {
+    while (net.isStopped(node) && now() < deadline && !signal.aborted) await pause(POLL_MS, signal)
+    await announce()
+    const hit = { node, at: now(), until: null }
+    report({ hits: [hit] })
+    const { at = hit.at, pid } = await processes.kill(node, until)
+    report({ hits: [{ ...hit, at, pid }] })
+    const problem = await remove()
+    if (problem !== undefined) {
+      const end = now() + LONGEST_OBSERVE_MS
+      onLasting(() => processes.revive(node, end))
+      await processes.prolong(node, 'kill', until, end)
+      return problem
+    }
+    // The wipe is a second kill, which takes the place of the first.
+    await processes.kill(node, until + 1, { wipe: true })
+    await processes.revive(node, until)
+    await processes.revive(node, until + 1)
+    report({ hits: [{ node, at, pid, until: now() }] })
+    return undefined
+  } catch (error) {
+    return reasonOf(error)
+  }
+}

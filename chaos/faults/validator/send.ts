@@ -1,0 +1,77 @@
+// Sends the change of one node to the sidecars that can make it.
+
+import { REFUSED_FOR_NOW } from '../../../api/governance.ts'
+import { CHANGE_WITHIN_MS, type ChangeRequest, type ChangeSender } from '../../../api/validator-changes.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { POLL_MS } from '../../history/constants.ts'
+import { highestOf } from '../../model/convergence.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { FaultRun, LiveTestnet } from '../fault-run.ts'
+import { replaceMember } from './replace-member.ts'
+import { reportedSets } from './sets.ts'
+
+export interface Sending {
+  readonly request: ChangeRequest
+  readonly sender: ChangeSender
+  readonly deadline: number
+  readonly isShown: () => boolean
+}
+
+/** Resolves when there is nothing more to send, with the last error if the chain has not accepted the request. */
+export function sendChange(sending: Sending, run: FaultRun): Promise<string | undefined> {
+  const { request, sender, deadline } = sending
+  if (sender === 'all') return vote(sending, run)
+  if (sender !== 'member' || request.change !== 'leave') return sendOnce(sending, run)
+  // The set shows the removal before the others have made room for the new node.
+  return replaceMember(request, () => sendOnce({ ...sending, isShown: () => false }, run), deadline, run)
+}
+
+const NO_SENDER = 'no node that could send the change was running'
+
+/** A request that has failed may still take effect, so it is repeated only after a refusal for now, or if it is made for that. */
+async function sendOnce({ request, sender, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
+  const { net, signal, now } = run
+  let problem: string | undefined = NO_SENDER
+  for (; !isShown() && now() < deadline && !signal.aborted; await pause(POLL_MS, signal)) {
+    const node = findSender(request.node, sender, net)
+    if (node === undefined) continue
+    problem = await ask(node, request, run, CHANGE_WITHIN_MS + POLL_MS)
+    if (problem === undefined || !(sender === 'member' || problem.includes(REFUSED_FOR_NOW))) break
+  }
+  return problem
+}
+
+/** A node forgets its votes in a restart, so all get the request again and again. It is withdrawn in the end, or it would undo a later change. */
+async function vote({ request, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
+  const { net, signal, now } = run
+  const askAll = (sent: ChangeRequest) => Promise.all(runningSenders(net).map(({ name }) => ask(name, sent, run)))
+  let problem: string | undefined = NO_SENDER
+  for (; !isShown() && now() < deadline && !signal.aborted; await pause(POLL_MS, signal)) {
+    const errors = await askAll(request)
+    if (errors.length > 0) problem = errors.find(error => error !== undefined)
+  }
+  await askAll({ ...request, isWithdrawn: true })
+  return problem
+}
+
+/** Resolves with the error, if there is one. */
+const ask = (node: string, request: ChangeRequest, { net, signal }: FaultRun, timeoutMs?: number) =>
+  net
+    .clientOf(node)
+    .changeValidator(request, { signal, timeoutMs })
+    .then(() => undefined, reasonOf)
+
+/** Returns the nodes that can send changes, run, and have answered in the last round. */
+function runningSenders(net: LiveTestnet) {
+  const able = new Set(net.testnet.nodes.flatMap(({ name, changes }) => (changes ? name : [])))
+  return (net.sampler.rounds.at(-1)?.views ?? []).filter(({ name }) => able.has(name) && !net.isStopped(name))
+}
+
+/** Of the other validators, that with the highest head is the most likely to reach the quorum. */
+function findSender(node: string, sender: ChangeSender, net: LiveTestnet): string | undefined {
+  const running = runningSenders(net)
+  const set = reportedSets(net.sampler.rounds, net.testnet).at(-1)
+  const others = running.filter(({ name }) => name !== node && set?.weights.has(name))
+  if (sender !== 'itself' && others.length > 0) return highestOf(others).name
+  return sender === 'member' ? undefined : running.find(({ name }) => name === node)?.name
+}
