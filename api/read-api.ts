@@ -44,6 +44,8 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' 
   readonly group: string
   readonly region: string
   readonly state: NodeViewState
+  /** The chain's validator set. It is long, so only one of the nodes with the highest head has it. */
+  readonly validators?: NonNullable<NodeStatus['validators']>
   readonly height: number | null
   readonly head: string | null
   /** The age of its head when it answered, by its own clock; absent before its first block. */

@@ -7,6 +7,7 @@ export type ReportedView = Pick<
   | 'head'
   | 'headAgeMs'
   | 'consensus'
+  | 'validators'
   | 'finalized'
   | 'inbound'
   | 'outbound'
@@ -21,12 +22,17 @@ export type ReportedView = Pick<
   | 'parameters'
 >
 
-/** What of a view the node says itself, wherever it runs; nothing when it says nothing. */
-export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
+/** Returns the first of the statuses that have a validator set and the highest head among those. */
+export const withNewestSet = (statuses: readonly (NodeStatus | null | undefined)[]): NodeStatus | undefined =>
+  statuses.flatMap(status => (status?.validators ? status : [])).sort((a, b) => b.head.height - a.head.height)[0]
+
+/** What of a view the node says itself, wherever it runs; nothing when it says nothing. `newest`: from `withNewestSet`. */
+export const reportedView = (status: NodeStatus | undefined, newest: NodeStatus | undefined): ReportedView => ({
   height: status?.head.height ?? null,
   head: status?.head.hash ?? null,
   ...(status && status.head.height > 0 && { headAgeMs: Math.max(0, status.now - status.head.timestamp) }),
   ...(status?.consensus && { consensus: status.consensus }),
+  ...(status === newest && newest?.validators && { validators: newest.validators }),
   finalized: status?.finalized.height ?? null,
   inbound: status?.peers?.inbound ?? null,
   outbound: status?.peers?.outbound ?? null,

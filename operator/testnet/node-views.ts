@@ -3,7 +3,7 @@
 import { type JoinTime, joinText } from '../../api/join-time.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
 import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
-import { reportedView } from '../../testnet/reported-view.ts'
+import { reportedView, withNewestSet } from '../../testnet/reported-view.ts'
 import type { ProcessSpec } from '../../testnet/spec.ts'
 import { nodeContainerName } from '../attach/members.ts'
 import { podOfNode, ports } from '../build/names.ts'
@@ -28,6 +28,7 @@ export function nodeViews(
   const { testnet, pods, rounds } = world
   const byName = new Map(pods.map(pod => [pod.metadata.name, pod]))
   const findings = findingsByPod(world, now)
+  const newest = withNewestSet([...rounds.latest.values()].map(({ status }) => status))
   return nodes.map(node => {
     const { name, role, group, region, peerId } = node
     const pod = byName.get(podOfNode(testnet.metadata.name, node))
@@ -46,7 +47,7 @@ export function nodeViews(
       group,
       region,
       state,
-      ...reportedView(status),
+      ...reportedView(status, newest),
       restarts: (pod && nodeContainer(pod)?.restartCount) ?? 0,
       peerId,
       url: ip ? `http://${ip.includes(':') ? `[${ip}]` : ip}:${ports.http}` : '',

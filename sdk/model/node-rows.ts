@@ -3,7 +3,7 @@ import type { NodeStatus } from '../../api/observation.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
 import { followsChain, isTwin, TWIN_NOTE } from '../../api/roles.ts'
 import type { NodeRecord, NodeState } from '../../local/record.ts'
-import { reportedView } from '../../testnet/reported-view.ts'
+import { reportedView, withNewestSet } from '../../testnet/reported-view.ts'
 
 /** The fields of the operator's read API, so that programs read both alike. */
 export interface NodeRow extends Omit<NodeView, 'state'> {
@@ -14,6 +14,7 @@ export interface NodeRow extends Omit<NodeView, 'state'> {
 }
 
 export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<string, NodeStatus | null>): NodeRow[] {
+  const newest = withNewestSet([...statuses.values()])
   return nodes.map(node => {
     const status = statuses.get(node.name) ?? undefined
     // The record may lag behind the node's own status.
@@ -29,7 +30,7 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
         : node.state === 'ready' && status === undefined && followsChain(node)
           ? 'silent'
           : node.state,
-      ...reportedView(status),
+      ...reportedView(status, newest),
       restarts: node.restarts,
       peerId: node.peerId,
       url: `http://${node.address.host}:${node.address.http}`,

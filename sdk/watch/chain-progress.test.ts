@@ -11,7 +11,12 @@ const bft = {
   finality: 'instant',
   emptyBlocks: true,
   quorum: { numerator: 2, denominator: 3 },
-  nodes: names.map(name => ({ name, weight: 1, ...(name === 'a' && { twin: { name: 'twin' } }) })),
+  nodes: names.map(name => ({
+    name,
+    weight: 1,
+    validator: `key-${name}`,
+    ...(name === 'a' && { twin: { name: 'twin' } }),
+  })),
 } as TestnetFacts
 const lottery = { blocks: 'lottery', finality: 'none' } as const
 const unmeasured = { blocks: 'unknown', finality: 'reported', blockIntervalFrom: 'measurement' } as const
@@ -24,18 +29,23 @@ interface Moment {
   readonly answering?: readonly string[]
   /** Each side as the names of its nodes with spaces. */
   readonly cut?: readonly string[]
+  /** The validators that the nodes report, each with the same weight. */
+  readonly set?: readonly string[]
 }
 
 /** Returns the progress after the last of the moments. */
 function progressAfter(facts: Partial<TestnetFacts>, ...moments: Moment[]): ChainProgress {
   const follower = new ChainFollower({ ...bft, ...facts })
-  const pictures = moments.map(({ at = 0, age = 0, height = 6, answering = names, cut = [] }) => {
+  const pictures = moments.map(({ at = 0, age = 0, height = 6, answering = names, cut = [], set }) => {
+    const reported = set && {
+      validators: { fromHeight: 1, members: set.map(name => ({ key: `key-${name}`, weight: 1 })) },
+    }
     const faults = [{ state: 'active', members: cut.map(side => side.split(' ')) }]
     const base = picture([answering], [{ over: false, faults } as unknown as WatchedExperiment])
     return follower.withProgress({
       ...base,
       at: NOW + 1_000 * at,
-      nodes: answering.map(name => node(name, { height, headAgeMs: 1_000 * age })),
+      nodes: answering.map(name => node(name, { height, headAgeMs: 1_000 * age, ...reported })),
       report: { ...base.report, height: { min: height, max: height } },
     })
   })
@@ -79,6 +89,8 @@ describe('a halt', () => {
 test.each<[string, Partial<TestnetFacts>, Moment, string]>([
   ['halves', {}, { cut: ['a b', 'c d'] }, '0.5 false, 0.5 false'],
   ['one node alone', {}, { cut: ['a b c', 'd'] }, '0.75 true, 0.25 false'],
+  ['a validator without a node', {}, { cut: ['a b c', 'd'], set: [...names, 'x'] }, '0.6 false, 0.2 false'],
+  ['validators that have left', {}, { cut: ['a b', 'c d'], set: ['a', 'b'] }, '1 true, 0 false'],
   ['a silent node', {}, { cut: ['a b c', 'd'], answering: ['a', 'b', 'd'] }, '0.5 false, 0.25 false'],
   ['a twin', {}, { cut: ['a b', 'twin c d'], answering: [...names, 'twin'] }, '0.5 false, 0.75 true'],
   ['a bridge', {}, { cut: ['a b', 'b c d'] }, '0.5 null, 0.75 true'],

@@ -11,7 +11,7 @@ import {
   lastBoundary,
   nextBoundaries,
 } from '../../chaos/model/calendar.ts'
-import { votingPower } from '../../chaos/model/quorum.ts'
+import { votingPower, type Weights, weightsOf } from '../../chaos/model/quorum.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { blockWithinMs } from '../../chaos/verdict/liveness/halt.ts'
 import { age, percentText } from '../../foundation/format.ts'
@@ -38,6 +38,8 @@ interface Arrival {
 export class ChainFollower {
   readonly #facts: TestnetFacts
   readonly #names: ReadonlyMap<string | undefined, string>
+  /** The last set that a node reported, or else that of the file. */
+  #weights: Weights
   /** The greatest height so far. */
   #height: number | undefined
   /** The first and the last time that it rose. */
@@ -50,6 +52,7 @@ export class ChainFollower {
     validators: readonly { name: string; validator?: string | undefined }[] = facts.nodes,
   ) {
     this.#facts = facts
+    this.#weights = weightsOf(facts.nodes)
     this.#names = new Map(validators.map(({ name, validator }) => [validator, name]))
   }
 
@@ -75,6 +78,8 @@ export class ChainFollower {
   withProgress(picture: TestnetPicture): TestnetPicture {
     const { at, nodes, report } = picture
     this.#see(report.height?.max, at)
+    const members = nodes.find(({ validators }) => validators)?.validators?.members
+    if (members) this.#weights = new Map(members.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
     const answering = nodes.filter(({ head }) => head !== null)
     const blockAgeMs = this.#blockAgeMs(answering, at)
     const sides = this.#sides(picture, answering)
@@ -128,10 +133,10 @@ export class ChainFollower {
     const names = nodes.map(({ name }) => name)
     const able = this.#validators(answering, sides.find(({ hasQuorum }) => hasQuorum)?.members)
     // Missing validators slow a chain. Where the others cannot make blocks at all, more time would not help.
-    const { weight, hasQuorum } = votingPower(able, this.#facts)
+    const { weight, hasQuorum } = votingPower(able, this.#facts, this.#weights)
     const canGrow = this.#needsQuorum ? hasQuorum : weight > 0
     const testnet = { ...this.#facts, blockIntervalMs }
-    return blockWithinMs(testnet, undefined, canGrow ? able : new Set(names))
+    return blockWithinMs(testnet, this.#weights, canGrow ? able : new Set(names))
   }
 
   #measuredIntervalMs(): number | undefined {
@@ -163,7 +168,7 @@ export class ChainFollower {
     const isClosed = answering.every(({ name }) => counts.get(name)?.length === 1)
     const hasVotes = !other && (this.#needsQuorum || isFinalByVotes(this.#facts.finality))
     return sides.map(members => {
-      const { weight, hasQuorum } = votingPower(this.#validators(answering, members), this.#facts)
+      const { weight, hasQuorum } = votingPower(this.#validators(answering, members), this.#facts, this.#weights)
       const own = answering.filter(({ name }) => members.includes(name))
       return {
         members,
@@ -177,7 +182,7 @@ export class ChainFollower {
   /** Returns a clause to append; empty where the weights explain nothing. */
   #cause(answering: readonly WatchedNode[], sides: readonly CutSide[]): string {
     if (!this.#needsQuorum) return ''
-    const { weight, hasQuorum } = votingPower(this.#validators(answering), this.#facts)
+    const { weight, hasQuorum } = votingPower(this.#validators(answering), this.#facts, this.#weights)
     if (!hasQuorum) return `; only ${percentText(weight)} of the voting power answers`
     return sides.length > 0 && sides.every(side => side.hasQuorum === false) ? '; no side has the quorum' : ''
   }
