@@ -96,12 +96,14 @@ function durabilityRow(draft: ChainDraft, kind: Kind): CheckRow {
   )
 }
 
-/** Whether blocks need a quorum that the other validators lack without one of them. It takes their weights as equal. */
+/** Whether blocks need a quorum that the other validators lack without one of them. Unless all weights are known, they count as equal. */
 function needsAllValidators(draft: ChainDraft): boolean {
   if (promiseOf(draft, 'finality').value !== 'instant') return false
-  const count = draft.validators.value.length
+  const known = draft.nodes.flatMap(({ name, weight = 0 }) => (draft.validators.value.includes(name) ? weight : []))
+  const weights = known.includes(0) ? known.map(() => 1) : known
+  const total = weights.reduce((sum, weight) => sum + weight, 0)
   const quorum = fractionParts(String(draft.settings.get('finality.quorum')?.value ?? '2/3'))
-  return count > 0 && !hasQuorum(count - 1, count, { finality: 'instant', quorum })
+  return total > 0 && !hasQuorum(total - Math.min(...weights), total, { finality: 'instant', quorum })
 }
 
 function wipeRow(draft: ChainDraft, kind: Kind): CheckRow {

@@ -28,8 +28,11 @@ export async function studyChain(chain: FoundChain, source: NodeSource, terms: W
   terms.signal.throwIfAborted()
   const { nodes = chain.nodes, signs } = seen
   const validators = signs?.validators ?? signs?.producers ?? []
-  const validatorIn = (text: string) => validators.find(each => each && each === study?.validatorIn?.(text))
-  const hasSilentNodes = validators.some(Boolean) && nodes.some(node => !('validator' in node))
+  // A client with two keys may name the one for its peers, and so seem to be no validator.
+  const unclaimed = validators.filter(each => each && !nodes.some((node: StudiedNode) => node.validator === each))
+  const validatorIn = (text: string) => unclaimed.find(each => each === study?.validatorIn?.(text))
+  const mayHideKey = ({ validator, weight }: StudiedNode): boolean => !validator || weight === 0
+  const hasSilentNodes = unclaimed.length > 0 && nodes.some(mayHideKey)
   const mayWipe = source.selection.kind === 'compose'
   // By now each node has opened the files of its chain.
   const files = mayWipe || hasSilentNodes ? await findFiles(chain, source) : new Map<string, UsedFiles>()
@@ -40,7 +43,7 @@ export async function studyChain(chain: FoundChain, source: NodeSource, terms: W
     if (!own) return { ...node, weight }
     const others = [...files.values()].filter(each => each !== own)
     const otherMounts = source.members.flatMap(({ name, mounts = [] }) => (name === node.name ? [] : mounts))
-    const key = node.validator ? undefined : findKeyFile(own, others, validatorIn)
+    const key = mayHideKey(node) ? findKeyFile(own, others, validatorIn) : undefined
     return {
       ...node,
       weight,

@@ -20,7 +20,8 @@ const BROKEN_QUORUM = '1'
 
 /**
  * Returns a project with two chains of the stand-in. The first has a broken quorum, its blocks name no producer, and
- * `watcher` says that it is mining. The second has the headers of QBFT, and only a file shows which node validates.
+ * `watcher` says that it is mining. The second has the headers of QBFT. Its nodes have another key for their peers, so only
+ * a file shows which one validates.
  */
 function twoChains(image: string, program: string) {
   const recorded = JSON.parse(readFileSync(join(repository, 'test/fixtures/sealed-headers.json'), 'utf8'))
@@ -34,7 +35,7 @@ function twoChains(image: string, program: string) {
       return [name, { ...common, entrypoint, ...settingsOf(name) }]
     })
   const sealed = (name: string) => ({
-    environment: { HEADER, KEY_FILE: `/keys/${name}` },
+    environment: { HEADER, KEY_FILE: `/keys/${name}`, NODE_ADDRESS: `0x${name.slice(-1).repeat(40)}` },
     depends_on: { setup: { condition: 'service_completed_successfully' } },
   })
   const writeKeys = `echo ${'12'.repeat(32)} > /keys/root1; echo ${validator} > /keys/root2`
