@@ -19,6 +19,10 @@ test('finds one mishandled transaction among thousands, and takes no odd answer 
   expect(explainDisagreements(1, 30, 'mishandles-one')).toEqual([])
 })
 
+test('blames a chain with silent stake only for the halts in which it has a quorum', () => {
+  expect(explainDisagreements(1, 60, 'has-silent-stake')).toEqual([])
+})
+
 test.for(regressions)('judges %s, seed %i, correctly; once it %s', ([kind, seed, , chain = 'lottery-checkpoints']) => {
   const tried = trial(seed, kind, chain)
   expect(tried.allowed, explained(tried).join('\n')).toContain(tried.result)

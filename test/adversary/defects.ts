@@ -7,6 +7,7 @@ import { ancestorAt } from './ledger.ts'
 import { setHeal } from './limits.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import { aimedStory, anytime, bystander, during, hasFinality, story, trouble } from './plot.ts'
+import { totalWeight } from './schedule.ts'
 import type { Simulation, Story } from './simulation.ts'
 import { quorumWeight } from './testnet.ts'
 import { trafficStory } from './traffic.ts'
@@ -17,6 +18,7 @@ const setRules = ['forbidden', 'allowed', 'expected'] as const
 /** Blocks after the heal in which every transaction has plainly had its chance. */
 const INCLUDING_BLOCKS = 25
 const HANG_PERIOD_MS = 6_000
+const STAKE_WITHIN_MS = 4_000
 /** Samples show what happened this long before the last round. */
 const SEEN_MS = 2_000
 
@@ -40,6 +42,31 @@ function crash(chance: Chance, isOfAll: boolean): Story {
   const drawn = story(chance, { acts: { heal }, promises }, { faults: ['kill'] })
   const action = { kind: 'kill' } as const
   const faults = drawn.experiment.faults.map(fault => ({ ...fault, action, ...(isOfAll && { select: {} }) }))
+  return { ...drawn, experiment: { ...drawn.experiment, faults } }
+}
+
+/**
+ * Stake without a node leaves the others a quorum also without the target of the fault, or only with it, or not at all. Where the
+ * others have it, a chain that waits for the target is broken.
+ */
+function silentStake(chance: Chance): Story {
+  const share = chance.pick([0.02, 0.05, 0.2, 0.25, 0.4])
+  const waitsForProposer = chance.is(0.5)
+  const stake = ({ network, record }: Simulation): void => {
+    const weight = Math.ceil((totalWeight(network.nodes) * share) / (1 - share))
+    const { numerator, denominator } = record.testnet.quorum
+    network.addSilentStake(weight, ((totalWeight(network.nodes) + weight) * numerator) / denominator)
+  }
+  const inject = (simulation: Simulation): void => {
+    simulation.network.schedule.waitsForProposer = waitsForProposer
+    // The last block before the fault may be the one that announces the stake.
+    simulation.agenda.after(chance.between(0, STAKE_WITHIN_MS), () => stake(simulation))
+  }
+  const drawn = aimedStory(chance, chance.whole(25_000, 55_000), {
+    acts: { inject },
+    fits: ({ validators }) => validators === 'changing',
+  })
+  const faults = drawn.experiment.faults.map(fault => ({ ...fault, atMs: STAKE_WITHIN_MS }))
   return { ...drawn, experiment: { ...drawn.experiment, faults } }
 }
 
@@ -287,6 +314,7 @@ export const defects = {
       { fewest: 5 },
     ),
   'changes-validators': changeValidators,
+  'has-silent-stake': silentStake,
   // Also a target of a fault, whose restarts alone would not show it.
   exits: chance =>
     story(

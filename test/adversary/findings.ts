@@ -49,10 +49,18 @@ export function* findingsOf(simulation: Simulation): Generator<TrueFinding> {
   }
   yield* gaps(simulation)
   yield* silences(simulation)
+  if (!hasQuorumOf(simulation, simulation.network.nodes)) {
+    yield { says: 'obstacle', certainty: 'plain', why: 'silent stake has taken the quorum for good' }
+    return
+  }
   yield* halts(simulation)
   yield* idleValidators(simulation)
   yield* chain(simulation)
 }
+
+/** Whether these nodes can make blocks beside the stake that has no node. */
+const hasQuorumOf = ({ network: { schedule, nodes } }: Simulation, some: readonly SimulatedNode[]): boolean =>
+  schedule.silentShare === 0 || nodes.every(({ ledger }) => totalWeight(some) > ledger.rules.quorum)
 
 /** Conditions under which the record does not show the whole truth. */
 function* gaps({ record, machine, watcher, rounds, disturbedAt, enteredAt }: Simulation): Generator<TrueFinding> {
@@ -113,16 +121,21 @@ function* halts(simulation: Simulation): Generator<TrueFinding> {
   const { network, record, story, healedAt, enteredAt } = simulation
   const { waitsForProposer } = network.schedule
   if (!waitsForProposer && !(story.cutsSecretly && record.testnet.finality === 'instant')) return
+  // The fault of these stories is aimed at the first node.
+  if (!hasQuorumOf(simulation, network.nodes.slice(1))) return
+  // Each missing validator may cost a timeout.
+  const limitMs = BLOCK_WITHIN_MS * (network.schedule.silentShare > 0 ? 2 : 1)
   const from = enteredAt('inject')
   const to = waitsForProposer ? healedAt : enteredAt('done')
   const times = [from, ...network.blocks.flatMap(({ madeAt }) => (madeAt > from && madeAt < to ? madeAt : [])), to]
   for (const [index, end] of times.slice(1).entries()) {
-    const miss = { from: times[index]!, to: end, missedMs: end - times[index]! - BLOCK_WITHIN_MS }
+    const miss = { from: times[index]!, to: end, missedMs: end - times[index]! - limitMs }
     const why = `no block for ${Math.round(end - miss.from)} ms`
     const isPlain = waitsForProposer && miss.missedMs > 2 * CLOSE_MS && !isNearIdleFault(simulation, miss)
     if (miss.missedMs > -CLOSE_MS) yield { says: 'broken', certainty: isPlain ? 'plain' : 'maybe', why, miss }
     // It may have ended only with the fault.
-    else if (miss.missedMs > -BLOCK_WITHIN_MS / 2 - CLOSE_MS) yield { says: 'obstacle', certainty: 'maybe', why }
+    else if (miss.missedMs > BLOCK_WITHIN_MS / 2 - limitMs - CLOSE_MS)
+      yield { says: 'obstacle', certainty: 'maybe', why }
   }
 }
 

@@ -83,6 +83,8 @@ export class SimulatedNetwork {
   readonly #losses: Float64Array
   /** Those of the next block, if they have changed. */
   #validators: ValidatorSet | undefined
+  /** Runs when the next block has been made. */
+  #afterBlock: (() => void) | undefined
 
   constructor(parts: NetworkParts) {
     const { nodes, pairs, chance } = parts
@@ -161,6 +163,16 @@ export class SimulatedNetwork {
   changeValidators(quorum: number): void {
     this.#validators = validatorSetOf(this.nodes, this.blocks.at(-1)!.height + 1)
     for (const { ledger } of this.nodes) ledger.rules = { ...ledger.rules, quorum }
+  }
+
+  /** Lets the next block announce a validator without a node, which counts from the block after it. `quorum` includes its weight. */
+  addSilentStake(weight: number, quorum: number): void {
+    const { fromHeight, members } = validatorSetOf(this.nodes, this.blocks.at(-1)!.height + 2)
+    this.#validators = { fromHeight, members: [...members, { key: 'silent', weight }] }
+    this.#afterBlock = () => {
+      this.schedule.silentShare = weight / (weight + totalWeight(this.nodes))
+      for (const { ledger } of this.nodes) ledger.rules = { ...ledger.rules, quorum }
+    }
   }
 
   /** Nodes that it can be connected to. */
@@ -409,6 +421,8 @@ export class SimulatedNetwork {
       unsigned,
     }
     this.blocks.push(block)
+    this.#afterBlock?.()
+    this.#afterBlock = undefined
     this.#insert(node, block, 'self', agenda.now)
     for (const [signer, { from, ms }] of signers ?? []) {
       signer.lastVote = { by: signer.index, weight: signer.weight, source: parent, target: block }

@@ -32,6 +32,9 @@ export class Schedule {
     []
   /** With this defect nobody steps in for a missing proposer or leader. */
   waitsForProposer = false
+  /** The share of the turns that belong to a validator without a node, 0..1. */
+  silentShare = 0
+  #silentPriority = 0
   /** The validator that had the last turn. */
   last: SimulatedNode | undefined
   readonly #parts: ScheduleParts
@@ -46,6 +49,11 @@ export class Schedule {
   #next(wasMissed: boolean): void {
     const { kind, agenda, chance, machine, produce } = this.#parts
     agenda.after(this.#waitMs(wasMissed), () => {
+      this.#silentPriority += this.silentShare
+      if (this.#silentPriority >= 1) {
+        this.#silentPriority--
+        return this.#next(true)
+      }
       let block: SimulatedBlock | undefined
       // A slot passes in true time, and a late proposer misses it.
       const isTooLate = kind === 'slots' && chance.is(machine.share)

@@ -77,6 +77,7 @@ const purposes: Record<TrialKind, string> = {
   'stops-proposing': 'failed',
   'stops-signing': 'failed',
   'changes-validators': 'failed',
+  'has-silent-stake': 'failed',
   exits: 'failed',
   damaged: 'failed,inconclusive',
 }
@@ -99,6 +100,7 @@ test.each([
   'hangs',
   'includes-nothing',
   'changes-validators',
+  'has-silent-stake',
   'breaks-a-limit',
 ] as const)('%s: some runs are innocent, and must pass', kind => {
   const seeds = Array.from({ length: 60 }, (_, index) => index + 1)

@@ -26,8 +26,8 @@ export type TrialKind = (typeof trialKinds)[number]
 
 export const disagrees = ({ allowed, result }: Pick<Trial, 'allowed' | 'result'>): boolean => !allowed.includes(result)
 
-/** The story with thousands of transactions has seeds of its own, so that the others keep their kinds. */
-const kindsInTurn = trialKinds.filter(kind => kind !== 'mishandles-one')
+/** Two later stories have seeds of their own, so that the others keep their kinds. */
+const kindsInTurn = trialKinds.filter(kind => kind !== 'mishandles-one' && kind !== 'has-silent-stake')
 
 /** The default kind of a seed. */
 export const kindOf = (seed: number): TrialKind => kindsInTurn[seed % kindsInTurn.length]!
