@@ -334,7 +334,7 @@ function conclude(
     // The finding for which the run was aborted says more than the abort.
     ...unknown.filter(({ value }) => value === history.record.aborted),
     ...unknown.filter(({ group }) => group === 'validity'),
-    ...unknown.filter(({ cause }) => cause === 'no-quorum'),
+    ...unknown.filter(({ id, cause }) => id === 'halt' && cause === 'no-quorum'),
     ...unknown.filter(({ cause }) => cause !== 'untested'),
     ...unknown,
   ]

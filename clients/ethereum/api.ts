@@ -76,10 +76,12 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
 
   async function followValidators({ raw, hash, number }: Block): Promise<void> {
     if (hash === known?.hash || number === 0) return
-    const keys = (await validators.listAt(raw))?.map(address => findValidator(address) ?? address).sort()
+    // A chain that halts right after a vote shows the new set in no header.
+    const next = await validators.listAfter(raw)
+    const keys = (next ?? (await validators.listAt(raw)))?.map(address => findValidator(address) ?? address).sort()
     const members = keys?.map(key => ({ key, weight: VOTE_WEIGHT }))
     const isNew = members && !isDeepStrictEqual(members, known?.set?.members)
-    known = { set: isNew ? { fromHeight: number, members } : known?.set, hash }
+    known = { set: isNew ? { fromHeight: next ? number + 1 : number, members } : known?.set, hash }
     const hasAllOfFile = config.genesis.validators.every(({ publicKey }) => keys?.includes(publicKey))
     areKeysOurs ||= hasAllOfFile || keys?.every(key => findValidator(key) !== undefined) === true
   }

@@ -62,15 +62,20 @@ export class EthereumValidators {
     const seal = await this.sealOf(block)
     if (!seal) return undefined
     // Clique lists its signers only at checkpoints. A node that missed one would seem to keep an old set.
-    if (seal.consensus !== 'Clique' && seal.validators.length > 0) return seal.validators
-    for (const method of listingMethods[seal.consensus]) {
+    return seal.consensus !== 'Clique' && seal.validators.length > 0 ? seal.validators : await this.listAfter(block)
+  }
+
+  /** Returns the validators that the API lists for a block. Unlike its header, they may include the change that its vote has decided. */
+  async listAfter(block: RawBlock): Promise<readonly string[] | undefined> {
+    const seal = await this.sealOf(block)
+    for (const method of seal ? listingMethods[seal.consensus] : []) {
       const listed = await this.#askIfServed(z.array(addressSchema).max(MAX_VALIDATORS), method, block.hash)
       if (listed?.length) return listed
     }
     return undefined
   }
 
-  /** Returns the same, or else the signers in the genesis of a Clique chain. */
+  /** Returns the validators at a block, or else the signers in the genesis of a Clique chain. */
   async listAtOrBefore(block: RawBlock): Promise<readonly string[] | undefined> {
     const listed = await this.listAt(block)
     if (listed || (await this.sealOf(block))?.consensus !== 'Clique') return listed

@@ -120,18 +120,20 @@ type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 const healthyAt = (health: ReadonlyMap<string, readonly TimeSpan[]>, at: number): Set<string> =>
   new Set([...health].flatMap(([name, spans]) => (isWithin(spans, at) ? name : [])))
 
-/** Returns the times in which blocks were owed, with the nodes that were healthy in each. The validators change only between two. */
+/** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
 export function coresOf(history: RunHistory, health = healthOf(history)): Core[] {
   const { expected, faults, terms } = history
   const times = [...health.values()].flatMap(spans => spans.flatMap(({ from, to }) => [from, to]))
-  const changes = terms.slice(1).map(({ from }) => from)
-  const edges = [...new Set([...times, ...changes, faults!.to])].sort((a, b) => a - b)
+  const edges = [...new Set([...times, faults!.to])].sort((a, b) => a - b)
   const lostAt = lostQuorumOf(history)?.at ?? Infinity
   return edges.slice(1).flatMap((to, before) => {
     const from = edges[before]!
     const healthy = healthyAt(health, from)
-    const isHealed = from >= faults!.to && from < lostAt && expected.every(name => healthy.has(name))
-    return isHealed || owesBlocks(history, healthy, from) ? { from, to, healthy } : []
+    const isHealed = from >= faults!.to && expected.every(name => healthy.has(name))
+    const owed = partsInside(terms, { from, to }).filter(
+      part => (isHealed && part.from < lostAt) || owesBlocks(history, healthy, part),
+    )
+    return unionOf(owed).map(time => ({ ...time, healthy }))
   })
 }
 

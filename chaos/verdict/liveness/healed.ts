@@ -123,9 +123,11 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
   const { faults, deadline, after, rounds } = history
   const state = stateOf(history, last)
   const said = { ...state, text: `the network had not healed ${moment(history, last.at)}: ${state.text}` }
-  // Without a quorum there is no leader either, who may be needed for an answer.
   const lost = lostQuorumOf(history)
-  if (lost && (isOneHead(last) || history.record.testnet.blocks === 'leader')) return lost.answer
+  const { testnet } = history.record
+  // One answer may be missing by chance. Without a quorum there is no leader either, who may be needed for any answer.
+  const agree = (round: RunRound): boolean => round.at >= last.at - followsWithinMs(testnet) && isOneHead(round)
+  if (lost && (testnet.blocks === 'leader' || after.some(agree))) return lost.answer
   // Nodes that agree wait for the block that shows that their chain grows. If none comes, that is a halt.
   if (isOneHead(last)) {
     const candidates = roundsOfHeal(history)

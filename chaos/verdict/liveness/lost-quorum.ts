@@ -36,7 +36,8 @@ export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answ
   const { testnet } = record
   const running = new Set(history.expected)
   if (!faults || holdsQuorum(history, running, Infinity) || !votingPower(running, testnet).hasQuorum) return undefined
-  const changedAt = terms.findLast(term => holdsQuorum(history, running, term))?.to ?? -Infinity
+  const suffices = (weights: Weights): boolean => votingPower(running, testnet, weights).hasQuorum
+  const changedAt = terms.findLast(term => validatorSetsIn(history, term).some(suffices))?.to ?? -Infinity
   // Nodes that a fault keeps down may have voted until then.
   const at = holdsQuorum(history, new Set(history.names), Infinity) ? Math.max(changedAt, faults.to) : changedAt
   const progressAt = (time: number): number =>
@@ -57,5 +58,7 @@ export const whileQuorumLasts =
     const lost = lostQuorumOf(history)
     if (!lost) return result
     const needsProgress = ({ holds, cause }: Answer) => cause === 'too-short' || (holds === false && cause !== 'proof')
-    return { ...result, answers: result.answers.map(answer => (needsProgress(answer) ? lost.answer : answer)) }
+    // No longer observation can change the others either.
+    const answers = result.answers.map(answer => (needsProgress(answer) ? lost.answer : { ...answer, isOpen: false }))
+    return { ...result, answers }
   }

@@ -120,15 +120,14 @@ function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs
 
 /** Returns the least share of the weight that had to make blocks in this time, 0..1. */
 function workingShare(history: RunHistory, time: TimeSpan): number {
-  const { expected, newcomers, injecting } = history
+  const { expected, newcomers, began, injecting } = history
   // Validators that are gone for good, or have only just joined, make no blocks.
   const working = new Set(expected.filter(name => (newcomers.get(name)?.followsAt ?? 0) <= time.from))
   const shareWithoutNode = (weights: Weights): number =>
     weightIn(validatorsWithoutNode(history, weights)) / weightIn(weights) || 0
   // Nor do those without a node. If some of them may, the pace before the faults includes the part that they had then.
-  const asBefore = keptBlocks(history).some(({ maker }) => !maker)
-    ? shareWithoutNode(validatorsAt(history, injecting))
-    : 0
+  const earlier = validatorSetsIn(history, { from: began, to: injecting }).map(shareWithoutNode)
+  const asBefore = keptBlocks(history).some(({ maker }) => !maker) ? Math.min(...earlier) : 0
   const shareIn = (weights: Weights): number =>
     (weightIn(weights, working) / weightIn(weights) || 0) + Math.min(asBefore, shareWithoutNode(weights))
   return Math.min(1, ...validatorSetsIn(history, time).map(shareIn))

@@ -1,7 +1,7 @@
 // The quorum comes from the chain's own validator set. The file gives a, b, c and d the same weight, and the fault lasts from 20 s to 40 s.
 
-import { describe } from 'vitest'
-import { grows, paused, pausing, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { describe, expect, test } from 'vitest'
+import { grows, paused, pausing, staysOpen, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   heal,
@@ -184,6 +184,9 @@ describe('a chain that stands still for good', () =>
     ],
   ]))
 
+test('the runner does not wait for the pace of a chain that has lost its quorum', () =>
+  expect(staysOpen('pace', all(endsAt(43), announced(44, heavyStranger)))).toBe(false))
+
 const dead = all(endsAt(29), killedForGood(['d']))
 
 describe('a chain that stands still after a node was killed for good', () =>
@@ -209,7 +212,6 @@ describe('a chain that is slower after the fault', () =>
       'comparison',
       '',
       halfRate,
-      heal({ validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }),
       validatorsFrom(25, withStranger),
       validatorsFrom(30, [1, 1, 1, 1]),
     ],

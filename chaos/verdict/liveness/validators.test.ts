@@ -54,6 +54,7 @@ const jailed = all(equal, validatorsFrom(44, [2, 2, 2]))
 const joins = (height: number) => all(validatorsFrom(0, [2, 2, 2]), validatorsFrom(height, [2, 2, 2, 2]))
 /** A validator without a node joins and leaves every four blocks. */
 const churn = all(...Array.from({ length: 17 }, (_, turn) => validatorsFrom(4 * turn, [2, 2, 2, 2, turn % 2])))
+const strangerLeaves = all(validatorsFrom(0, [2, 2, 2, 2, 2]), validatorsFrom(44, [2, 2, 2, 2]))
 const rule = (changed: object) =>
   heal({ validators: { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed', ...changed } })
 const mayLeave = rule({ leave: 'allowed' })
@@ -112,6 +113,14 @@ describe('in a rotation', () =>
 
 describe('the validator set', () =>
   testFindingAfter('validators', all(grows(), turns), [
+    ['loses one that has no node', 'passed', 'key-x4 left', strangerLeaves],
+    [
+      'loses one that has no node, but may have made blocks',
+      'promise',
+      'key-x4 left',
+      strangerLeaves,
+      anonymous(69_000),
+    ],
     ['loses one', 'promise', 'd left the validator set at height 44', jailed],
     ['does so although it is promised to be fixed', 'promise', 'd left', jailed, testnet({ validators: 'fixed' })],
     ['does so in a network that never heals', 'promise', 'd left', jailed, hung(times.gone, Infinity, ['b'])],

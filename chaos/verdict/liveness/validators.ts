@@ -152,12 +152,14 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   const asked = askedChanges(history, changes)
   // The chain may punish a validator whose twin ran, and may punish downtime long after it.
   const twinned = twinnedSince(history)
+  // So it may one that has no node, unless the blocks show that such validators are at work.
+  const isSilent = (name: string): boolean => !history.nodeOf(name) && keptBlocks(history).every(({ maker }) => maker)
   return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
     const own = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
     if (rule !== 'expected' || own.length > 0)
       return own.map(({ name, at, fromHeight: height, text }) => {
-        if (rule !== 'forbidden' || twinned.has(name)) return passes(text)
+        if (rule !== 'forbidden' || twinned.has(name) || (kind !== 'join' && isSilent(name))) return passes(text)
         const failure = { text: `${text} ${field}`, at, nodes: [name], arose: { from: history.began, to: at } }
         return kind === 'join' ? fails('promise', failure) : judgePunishment(history, { name, height, text, failure })
       })
@@ -268,7 +270,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
-    const joinedAt = validatorSince(history, name)
+    const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
     const owed = calm.filter(({ madeAt }) => isValidatorIn(history, name, madeAt - POLL_MS))
     const usualShare = owed.length > 0 ? owed.filter(isSigned).length / owed.length : 1

@@ -140,8 +140,7 @@ const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
 })
 
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */
-const mayRelay = (history: RunHistory, node: string): boolean =>
-  !isValidatorIn(history, node, { from: history.began, to: Infinity })
+const mayRelay = oncePerNode((history, node) => !isValidatorIn(history, node, { from: history.began, to: Infinity }))
 
 /** Returns when each thing was seen that may cost the node's waiting transactions, by the chain's promises. */
 const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
