@@ -56,9 +56,10 @@ function planOf(name: string, chain: Chain, testnet = chains[chain]) {
 }
 
 const sideBySide = ['downgrade', 'mixed-releases', 'rolling-upgrade', 'sync-old-history']
-const coordinated = ['coordinated-upgrade', 'sync-across-upgrade']
-const changing = ['validator-joins', 'validator-leaves', 'weight-changes']
-const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated]
+const coordinated = ['coordinated-upgrade', 'sync-across-upgrade', 'join-during-upgrade']
+const atEpochs = ['restart-in-epoch', 'crash-at-boundary', 'miss-an-epoch']
+const changing = ['validator-joins', 'validator-leaves', 'weight-changes', 'unbonding-ends']
+const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated, ...atEpochs]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
@@ -97,7 +98,14 @@ test.each<[Chain, string[]]>([
   },
 )
 
+test('a fault at the end of an epoch takes the longest period that the chain has, whatever its name', () => {
+  const calendar = { slot: { every: 4 }, session: { every: 30 }, era: { every: 9_000 } }
+  const plan = planOf('restart-in-epoch', 'cometbft', testnetOf({ protocol: 'cometbft', calendar }, 4))
+  expect(plan).toMatchObject({ faults: [{ when: 'when the chain is 3 blocks past the next boundary of session' }] })
+})
+
 test.each<[string, Chain, RegExp]>([
+  ['miss-an-epoch', 'cometbft', /^the calendar of the testnet has no `epoch`/],
   ['bootstrap-gone', 'cometbft', /^the testnet has no role `bootstrap`$/],
   ['validator-joins', 'cometbft', /^the testnet has no role `full`$/],
   ['weight-changes', 'quickstart', /^the validators of this chain are fixed/],

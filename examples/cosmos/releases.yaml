@@ -13,3 +13,4 @@ spec:
     halt: { plan: v2 }
   groups:
     - { name: validator, role: validator, count: 4 }
+    - { name: full, role: full }

@@ -19,13 +19,10 @@ const EXIT_REFUSED = 3
 const lifeExperiments = [
   'restart-in-epoch',
   'crash-at-boundary',
-  'cut-at-boundary',
   'miss-an-epoch',
   'validator-joins',
   'validator-leaves',
   'weight-changes',
-  'two-changes',
-  'crash-at-set-change',
   'days-pass',
   'unbonding-ends',
   'rolling-upgrade',

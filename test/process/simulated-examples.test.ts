@@ -21,8 +21,9 @@ const read = (file: string) => parse(readFileSync(file, 'utf8'))
 const testnets = examplesOf('Testnet').map(file => ({ file, testnet: read(file) }))
 const experiments = examplesOf('ChaosExperiment')
   .map(file => ({ file, experiment: read(file) }))
-  // Only clients have releases, so test/clients/releases.test.ts runs those experiments.
-  .filter(({ experiment }) => !experiment.spec.variations && !experiment.spec.testnet.endsWith('releases'))
+  .filter(({ experiment }) => !experiment.spec.variations)
+  // Only clients have releases and changing validators, so test/clients runs those experiments.
+  .filter(({ experiment }) => testnets.some(({ testnet }) => testnet.metadata.name === experiment.spec.testnet))
 
 /** These have settings of their own stack, or are its only run with lossy links or with a snapshot. */
 const keepingTheirStack = ['weights', 'random-mesh', 'ordinary-lines', 'snapshot-join']

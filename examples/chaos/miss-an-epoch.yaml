@@ -1,0 +1,17 @@
+# A validator makes no block in a whole epoch, if that has at most 40 blocks. It must then catch up across the boundaries.
+#   trellis chaos run miss-an-epoch --on examples/epochs.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: miss-an-epoch
+spec:
+  testnet: epochs
+  portable: true
+  faults:
+    - name: away
+      when: { boundary: epoch, blocks: -2 }
+      duration: 50s
+      select: { roles: [validator], count: 1 }
+      kill: {}
+  heal:
+    within: 30s
