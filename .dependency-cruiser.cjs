@@ -34,6 +34,7 @@ const layers = {
   'chaos/workload': [...recorded, 'chaos/target/reason', 'runtime/observe'],
   'chaos/runner': [...judged, 'chaos/(target|experiment|progress|workload)'],
   'chaos/report': judged,
+  'chaos/soak': [...judged, 'chaos/(experiment|report)'],
   'chaos/explore': [...judged, 'chaos/(experiment|report)'],
 
   'clients/spec': [],
@@ -79,7 +80,7 @@ const pure = within([
   'api',
   'testnet',
   'node/(chain|gossip|sync|peers)',
-  'chaos/(model|history|faults|experiment|progress|verdict|explore)',
+  'chaos/(model|history|faults|experiment|progress|verdict|soak|explore)',
   'chaos/target/(target|processes|reason)',
   'clients/(spec|presets|families)',
   `${family}/(spec|preset)`,

@@ -1,6 +1,7 @@
 // The verdict on a recorded run.
 
 import type { Operation } from './operations.ts'
+import type { SoakSummary } from './soak.ts'
 import type { Waits } from './traffic.ts'
 
 /** In the order of the report. */
@@ -64,8 +65,15 @@ export const causeKinds = [...grounds, ...doubtKinds] as const
 export type FindingCause = Ground | Doubt
 
 export interface Finding {
-  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`; `bridge-NAME`. */
-  readonly id: FindingId | 'workload' | `own-${number}` | `${'step' | 'check' | 'service' | 'bridge'}-${string}`
+  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`; `bridge-NAME`; `continuity`, `drift` and `rounds` in a soak. */
+  readonly id:
+    | FindingId
+    | 'workload'
+    | 'continuity'
+    | 'drift'
+    | 'rounds'
+    | `own-${number}`
+    | `${'step' | 'check' | 'service' | 'bridge'}-${string}`
   readonly group: FindingGroup
   readonly title: string
   /** What was measured, for people. Of a finding that has not passed, it is one sentence, and `evidence` has the rest. */
@@ -252,6 +260,8 @@ export interface Verdict {
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
   readonly known?: readonly KnownFind[] | undefined
   readonly remarks: readonly Remark[]
+  /** Present for a soak test, whose findings are those of all its rounds. */
+  readonly soak?: SoakSummary | undefined
 }
 
 /** The runs of a matrix or of a folder, for comparison. */

@@ -6,6 +6,7 @@ import { checkAmong } from '../api/check/several-testnets.ts'
 import { InputError, type RuleViolation } from '../api/errors.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { joinTestnets } from '../api/several-testnets.ts'
+import { soakSchema } from '../api/soak.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
 import { parseResources, type Resource } from '../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
@@ -111,6 +112,22 @@ export function readExperimentFile(
   return { parsed, written: { metadata, spec } }
 }
 
+/** Returns the soak with this length, as if its file had it. @throws UsageError for another experiment, or a wrong length */
+export function withSoakLength({ parsed, written }: ExperimentFile, length: string): ExperimentFile {
+  const { value } = parsed
+  if (!value.spec.soak)
+    throw new UsageError(
+      `--for is only for a soak test, and ${value.metadata.name} is none`,
+      'run `soak`, or leave it out',
+    )
+  const { data: soak, error } = soakSchema.safeParse({ for: length })
+  if (!soak) throw new UsageError(`--for ${length}: ${error.issues[0]?.message}`, 'write a time such as `30m` or `8h`')
+  return {
+    parsed: { ...parsed, value: { ...value, spec: { ...value.spec, soak } } },
+    written: { ...written, spec: { ...(written.spec as object), soak } },
+  }
+}
+
 /** Returns the YAML files in a folder, sorted by name; undefined when the path is no folder. @throws UsageError */
 export function filesInFolder(path: string): string[] | undefined {
   if (!existsSync(path) || !statSync(path).isDirectory()) return undefined
@@ -132,11 +149,13 @@ export const libraryFiles = (): string[] => filesInFolder(libraryFolder()) ?? []
 export function experimentPath(given: string): string {
   if (!/^[a-z][a-z0-9-]*$/.test(given) || existsSync(given)) return given
   if (given === 'all') return libraryFolder()
+  // It takes hours, so it is not among `all`.
+  if (given === 'soak') return join(packageFolder(), 'examples/soak.yaml')
   const names = libraryFiles().map(file => basename(file, '.yaml'))
   if (names.includes(given)) return join(libraryFolder(), `${given}.yaml`)
   throw new UsageError(
     `${given} does not exist`,
-    `name a file, or an experiment of the library: ${names.join(', ')}`,
+    `name a file, or an experiment of the library: ${[...names, 'soak'].join(', ')}`,
     'not-found',
   )
 }

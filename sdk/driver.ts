@@ -12,7 +12,7 @@ import type { ThreadDump } from '../api/thread-dump.ts'
 import type { Verdict } from '../api/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { JournalSink } from '../chaos/journal/entries.ts'
-import type { RunRecord } from '../chaos/journal/record.ts'
+import type { PreviousRound, RunRecord } from '../chaos/journal/record.ts'
 import type { RunProgress } from '../chaos/progress/progress.ts'
 import type { WorkloadProgram } from '../chaos/target/target.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
@@ -181,9 +181,16 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */
-  readonly openJournal?: (origin: RunOrigin) => JournalSink & { readonly paths: RunPaths | undefined }
+  readonly openJournal?: (
+    origin: RunOrigin,
+    copy?: (line: string) => void,
+  ) => JournalSink & { readonly paths: RunPaths | undefined }
   /** The same for a runner in another process that has no secrets. Returns the function that appends its text. */
   readonly openJournalFile?: () => (text: string) => void
+  /** Puts the verdict so far of a soak into the run's folder, and returns that. `run` provides it too. */
+  readonly keepSoFar?: (recording: Recording) => Promise<string | undefined>
+  /** In a later round of a soak: how the one before has ended. */
+  readonly previous?: PreviousRound | undefined
   /** Where a copy of the record is stored. */
   readonly recordFile?: string | undefined
   /** In the simulator all random choices follow from it. It is that of the testnet by default. */

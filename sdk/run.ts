@@ -29,19 +29,23 @@ export interface EndedRun extends RunResult {
  * @throws what the driver throws when the run cannot begin, and as `concludeRun`
  */
 export async function run(
-  driver: RunDriver,
+  driver: Pick<RunDriver, 'runsFolder' | 'record'>,
   request: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<EndedRun> {
   const keeper = new EvidenceKeeper(driver.runsFolder, request, progress)
-  const openJournal = (origin: RunOrigin) => keeper.openJournal(origin)
+  const openJournal = (origin: RunOrigin, copy?: (line: string) => void) => keeper.openJournal(origin, copy)
   const openJournalFile = () => keeper.openJournalFile()
-  const recording = await driver.record({ ...request, openJournal, openJournalFile }, progress, signal).catch(error => {
-    keeper.closeJournal()
-    if (error instanceof PreflightFailed || error?.cause instanceof PreflightFailed) keeper.discard()
-    throw error
-  })
+  const keepSoFar = async (soFar: Recording) =>
+    (await concludeRun(driver.runsFolder, request, soFar, progress, keeper)).folder
+  const recording = await driver
+    .record({ ...request, openJournal, openJournalFile, keepSoFar }, progress, signal)
+    .catch(error => {
+      keeper.closeJournal()
+      if (error instanceof PreflightFailed || error?.cause instanceof PreflightFailed) keeper.discard()
+      throw error
+    })
   try {
     return await concludeRun(driver.runsFolder, request, recording, progress, keeper)
   } finally {
@@ -88,6 +92,12 @@ export async function concludeRun(
 /** Returns the verdict on a recording: that of the judge, unless its world has reported a worse one. */
 export function judgeRecording(recording: Recording, progress: StepListener): RunResult {
   const { record, reported, seconds = 0, whyNoRecord } = recording
+  if (!record && reported.soak)
+    return {
+      verdict: reported,
+      seconds: reported.soak.elapsedMs / 1_000,
+      whyNoRecord: 'each round of a soak has its own',
+    }
   if (!record) return { verdict: reported, seconds, whyNoRecord }
   return { record, verdict: worseOf(judge(record), reported, progress), seconds: secondsOf(record.phases) }
 }

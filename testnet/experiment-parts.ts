@@ -6,6 +6,7 @@ import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
+import { checkSoakOn } from '../chaos/experiment/check-soak.ts'
 import { checkAbilities } from '../chaos/experiment/obstacles.ts'
 import type { ChaosExperiment, FaultSpec } from '../chaos/experiment/schema.ts'
 import { compile } from '../chaos/faults/compile.ts'
@@ -63,10 +64,12 @@ export function intendedRun({ experiment, testnet }: ExperimentPart, world: Worl
 /** Returns what is wrong with a single run on this testnet. A wrong file gets no plan, so what its site refuses comes along. */
 export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation[] {
   const { experiment, testnet, others } = part
+  const expanded = expand(testnet)
   const violations = [
     ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
     ...checkClientArguments(experiment, testnet),
-    ...checkLossLimit(experiment, expand(testnet)),
+    ...checkLossLimit(experiment, expanded),
+    ...checkSoakOn(experiment, expanded.load, others),
   ]
   return violations.length > 0 ? [...violations, ...checkAbilities(intendedRun(part, world))] : []
 }

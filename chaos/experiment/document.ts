@@ -25,6 +25,7 @@ import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
 import { checkSeries } from './check-series.ts'
+import { checkSoak } from './check-soak.ts'
 import { checkUserCheckFields } from './check-user-checks.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 import { formerFields } from './server-rules.ts'
@@ -40,6 +41,7 @@ export interface MatrixRun {
 /** Rules between fields that a schema cannot express. */
 export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] => [
   ...checkSeries(experiment),
+  ...checkSoak(experiment),
   ...checkFaults(experiment),
   ...checkLimits(experiment.spec),
   ...checkApart(experiment),

@@ -48,6 +48,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
       ...(observe !== undefined && { observeMs: milliseconds(observe) }),
     },
     injector: spec.injector,
+    ...(spec.soak && { soakMs: milliseconds(spec.soak.for) }),
   }
 }
 

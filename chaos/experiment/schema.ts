@@ -7,6 +7,7 @@ import { criteriaFields } from '../../api/criteria.ts'
 import { failpointFields } from '../../api/failpoints.ts'
 import { documentHeader } from '../../api/metadata.ts'
 import { ownWorkloadFields } from '../../api/own-workload.ts'
+import { soakSchema } from '../../api/soak.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { MAX_CHECKS, userCheckFields } from '../../api/user-checks.ts'
@@ -239,6 +240,11 @@ export const experimentSpecSchema = z.strictObject({
     .max(MAX_FAULTS)
     .describe(
       `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}. With an empty list the run only observes the testnet, and judges it as after a heal.`,
+    ),
+  soak: soakSchema
+    .optional()
+    .describe(
+      'Makes this a soak test: rounds of a few minutes on one chain under load, each with a mild fault that Trellis chooses (docs/guides/soak.md). `faults` must be empty. Limits, checks and the workload apply to each round.',
     ),
   limits: limitListSchema,
   checks: z

@@ -23,6 +23,7 @@ const factsSchema = runRecordSchema
     testnet: true,
     injector: true,
     simulation: true,
+    previous: true,
     sampleMs: true,
     steady: true,
     aborted: true,

@@ -278,6 +278,17 @@ export function pageStarts(top: number): number[] {
   return Array.from({ length: pages }, (_, page) => 1 + Math.round(page * step))
 }
 
+/** How the round before has ended, in a soak. The interval is that of the first round. */
+const previousRoundSchema = z.object({
+  endedAt: millis,
+  blockIntervalMs: z.number().positive(),
+  blockIntervalError: z.number().min(0).optional(),
+  /** Whether a node has accepted a transaction in any round so far. */
+  hadLoad: z.boolean(),
+  /** The last answer of each node whose process ran on. */
+  nodes: z.array(z.object({ node, startedAt: millis, finalized: ref })).max(MAX_RUN_NODES),
+})
+
 const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })
 
 const nodeRecordSchema = z.object({
@@ -287,6 +298,7 @@ const nodeRecordSchema = z.object({
   injector: z.enum(['kernel', 'userspace', 'simulated', 'commands']),
   /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
   simulation: z.object({ seed: text, hash: text }).optional(),
+  previous: previousRoundSchema.optional(),
   /** In a cluster: all images that the pods ran. */
   images: ranImagesSchema.optional(),
   /** What one client of each group did to its disk while its writes were watched. */
@@ -449,6 +461,7 @@ export type StatusDigest = z.infer<typeof digestSchema>
 export type Sample = z.infer<typeof sampleSchema>
 export type FaultWindow = z.infer<typeof windowSchema>
 export type FaultStart = z.infer<typeof startSchema>
+export type PreviousRound = z.infer<typeof previousRoundSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type WorkloadFacts = z.infer<typeof workloadSchema>
 export type Interruption = z.infer<typeof interruptionSchema>

@@ -89,6 +89,8 @@ export interface Experiment {
   }
   /** The longest wait after a stage for the other testnets of the run, and for the transfers between them. */
   readonly othersMs?: number | undefined
+  /** For a soak test: how long it goes on. Its rounds are other experiments. */
+  readonly soakMs?: number | undefined
   readonly injector: 'auto' | 'kernel' | 'userspace'
 }
 

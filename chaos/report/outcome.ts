@@ -11,6 +11,10 @@ export const resultWords: Readonly<Record<Result, string>> = {
   inconclusive: '○ Inconclusive',
 }
 
+/** Returns the word for the result. A soak that still runs has none yet. */
+export const resultText = ({ result, soak }: Pick<Verdict, 'result' | 'soak'>): string =>
+  soak?.isRunning ? '○ Running' : resultWords[result]
+
 /** In the order of the reports. */
 const groupTitles: Readonly<Record<FindingGroup, string>> = {
   safety: 'Safety',

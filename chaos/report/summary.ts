@@ -11,11 +11,12 @@ import { clockText, sentenceOf } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { gapNames } from '../verdict/gaps.ts'
 import { failedFindings } from '../verdict/judge.ts'
+import { driftTable, soakFacts } from './drift-text.ts'
 import { fidelityDetails } from './fidelity.ts'
-import { type LineOptions, page, resultTones } from './lines.ts'
+import { aligned, type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
 import { proofLines } from './operation-text.ts'
-import { crossedTexts, groupedFindings, resultWords, unjudgedClause } from './outcome.ts'
+import { crossedTexts, groupedFindings, resultText, unjudgedClause } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { RESTORE_NOTE, type ShownScene } from './scene.ts'
 import { tellingLines } from './telling-lines.ts'
@@ -69,14 +70,14 @@ const attachedAdvice: typeof advice = {
 /** A label, its texts, and how many lines they may take. Each text begins a line. */
 type Row = readonly [label: string, texts: readonly string[], most: number]
 
-/** Returns at most 22 lines for a pass, and 30 for any other result. */
+/** Returns at most 22 lines for a pass, and 30 for any other result. A soak has its own lines besides. */
 export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
   const { paint, columns } = page(options)
-  const { result, reason, experiment, testnet, simulation, cause } = verdict
+  const { result, reason, experiment, testnet, simulation, cause, soak } = verdict
   const { folder, report, more, threads = [], restore } = options
   const linesOf = (rows: readonly Row[]): string[] =>
     rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
-  const word = resultWords[result]
+  const word = resultText(verdict)
   const [first = '', ...rest] = fitted([`${word}: ${reason}`], columns, result === 'passed' ? 3 : 6)
   const lead = verdict.findings.find(({ id }) => id === cause?.finding)
   const isAborted = cause?.kind === 'aborted'
@@ -93,7 +94,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     ...linesOf([
       ['Run', [`${experiment} on ${testnet}`], 1],
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
-      ['Faults', isAborted ? [] : [targetTexts(verdict).join('; ')], 1],
+      ['Faults', isAborted || soak ? [] : [targetTexts(verdict).join('; ')], 1],
       ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
       ['Not reached', verdict.result === 'passed' ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],
@@ -101,6 +102,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     ]),
     ...linesOf([['Threads', threads[0] ? [threadsText(threads)] : [], 1]]),
     ...labelled('Data', restore ? [restore, ...fitted([RESTORE_NOTE], columns - LABEL_COLUMNS, 2)] : []),
+    ...labelled('Round', soak?.decidingRound ? [`${folder ?? '.'}/${soak.decidingRound}`] : []),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
@@ -112,7 +114,15 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     result === 'passed'
       ? linesOf([['Remarks', remarksOf(verdict), Math.min(2, left)]])
       : logLines(verdict, lead, options, left)
-  return [...head, ...middle, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
+  const ofSoak = soak
+    ? [
+        ...linesOf(soakFacts(soak).map(([label, text]) => [label, [text], 2])),
+        '',
+        ...aligned(driftTable(soak.drift, false)),
+        '',
+      ]
+    : []
+  return [...head, ...middle, ...ofSoak, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
 }
 
 const labelled = (label: string, lines: readonly string[]): string[] =>
@@ -164,6 +174,8 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   const toDo: Row = ['To do', result === 'inconclusive' && cause ? [fixes[cause.kind as Doubt] ?? ''] : [], 3]
   // What else is open in a run that was no test at all only follows from that.
   if (!lead || lead.id === 'conditions') return [toDo]
+  if (lead.id === 'rounds' && (verdict.soak?.isRunning || cause?.kind === 'aborted'))
+    return [['Doubts', lead.evidence, 4]]
   const { at, nodes = [], evidence, limit } = lead
   // A step that fails leaves the effect of the faults unknown, and has a finding of its own.
   const { output } = findings.find(({ value, output }) => output && value === lead.value) ?? lead

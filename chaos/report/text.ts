@@ -3,6 +3,7 @@
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { clockText } from '../history/wording.ts'
+import { DRIFT_NOTE, driftTable } from './drift-text.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
 import { imageLines } from './image-lines.ts'
 import { aligned, type LineOptions, page, type ResultTone } from './lines.ts'
@@ -55,7 +56,9 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks] : []),
     '',
     ...[...targetTexts(verdict), ...(verdict.processes ?? [])].flatMap(text => wrap(text, columns)),
-    ...figures(verdict, columns),
+    ...(verdict.soak
+      ? [...aligned(driftTable(verdict.soak.drift, true)), ...wrap(DRIFT_NOTE, columns)]
+      : figures(verdict, columns)),
     '',
     ...wrap(`${fidelityLines[verdict.fidelity]}${fidelityDetails(verdict)}`, columns),
     ...imageLines(verdict),

@@ -120,6 +120,8 @@ async function inspect(session: Session, gaps: readonly string[]): Promise<Inspe
     }),
   )
   problems.push(...(await runProblems(session)))
+  // In a later round of a soak, a node that does not answer is a matter for the judge.
+  if (session.record.previous) return { problems, awaited: [], mayPass: false }
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
   return {
     problems: [...problems, ...closedPorts.values(), ...(missing.length > 0 ? [silenceText(missing)] : [])],

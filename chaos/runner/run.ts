@@ -1,7 +1,7 @@
 // The phases of a run on one of its chains: preflight, steady state, faults, heal. chains/run.ts starts them for each chain.
 
 import type { JournalSink } from '../journal/entries.ts'
-import type { RunRecord } from '../journal/record.ts'
+import type { PreviousRound, RunRecord } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -38,6 +38,8 @@ export interface ChainOptions {
   readonly endsBy?: number | undefined
   /** True for a run whose purpose is to show the gaps, so that none keeps it from beginning. */
   readonly showsGaps?: boolean | undefined
+  /** In a later round of a soak: how the one before has ended. What has happened to the nodes since then is judged too. */
+  readonly previous?: PreviousRound | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
@@ -64,8 +66,12 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
     join: options.join,
   })
   const { shared } = session
+  const { previous } = options
+  if (previous) session.recorder.set({ previous })
+  // A refusal would hide why a chain that was well is no longer.
+  const refusesGaps = !options.showsGaps && !previous
   session.enter('preflight', 'every node to answer', null)
-  await preflight(session, options.showsGaps ? [] : gapProblems(session))
+  await preflight(session, refusesGaps ? gapProblems(session) : [])
   await prepareCommands(session, shared.playScript !== undefined)
   let endRepeatedChecks = async (): Promise<void> => {}
   const services = new ServiceWatch(session)
@@ -77,7 +83,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
       const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
-      if (isReady && !options.showsGaps) await refuseUnlessFailed(session, gapProblems(session, session.history()))
+      if (isReady && refusesGaps) await refuseUnlessFailed(session, gapProblems(session, session.history()))
       const steady = await shared.steady(isReady)
       session.recorder.set({ steady })
       await session.flush()

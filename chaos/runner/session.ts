@@ -349,10 +349,10 @@ export class Session implements LiveTestnet {
     this.noteExits()
   }
 
-  /** Records the ends of processes and the interruptions, from the wait for a steady state until the end of the record. */
+  /** Records the ends of processes and the interruptions, from the wait for a steady state, or the end of the round before, until the end of the record. */
   noteExits(): void {
     this.#exitsAt = this.now()
-    const since = this.enteredAt('steady-state') ?? this.#exitsAt
+    const since = this.record.previous?.endedAt ?? this.enteredAt('steady-state') ?? this.#exitsAt
     try {
       const until = this.enteredAt('done') ?? Infinity
       // The user's last checks run after that, and an interruption can explain their failure.

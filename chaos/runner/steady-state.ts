@@ -90,6 +90,13 @@ async function awaitFinalBlock({ sampler, signal }: Session, deadline: number): 
 async function settleInterval(session: Session, begun: number): Promise<boolean> {
   const { testnet, experiment, sampler, signal, now } = session
   const { withinMs } = experiment.steadyState
+  const { previous } = session.record
+  if (previous) {
+    // A chain that has become slower must be compared with its start.
+    if (previous.blockIntervalError !== undefined)
+      session.setMeasuredInterval(previous.blockIntervalMs, previous.blockIntervalError)
+    return true
+  }
   const measure = (): MeasuredInterval | undefined => measureInterval(sampler.rounds, testnet)
   if (testnet.blockIntervalFrom === 'file') {
     const declaredMs = testnet.blockIntervalMs

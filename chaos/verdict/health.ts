@@ -26,6 +26,7 @@ interface Disturbance extends TimeSpan {
 
 /** Returns when the start of the testnet was over: all nodes had followed the chain with a new block, or the faults began. */
 export const startedUpAt = oncePerHistory(history => {
+  if (history.record.previous) return history.began
   // A chain that depends on another may have to wait for the start of that one too.
   if (history.record.upstream) return history.injecting
   const first = history.names.filter(name => !history.newcomers.has(name))

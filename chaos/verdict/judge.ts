@@ -42,6 +42,7 @@ import { assertionsOf } from './liveness/alarm-text.ts'
 import { checkAlarms } from './liveness/alarms.ts'
 import { checkHealedOrApart, onEachSide, onOneChain } from './liveness/apart.ts'
 import { checkAttack } from './liveness/attack.ts'
+import { checkContinuity } from './liveness/continuity.ts'
 import { checkCrash } from './liveness/crash.ts'
 import { checkFinalizing } from './liveness/finalizing.ts'
 import { checkHalt } from './liveness/halt.ts'
@@ -216,6 +217,7 @@ export function judgeChain(
   const results = [
     ...findingIds.map(id => ({ id, ...checks[id], ...resultOf(history, id) })),
     ...checkServices(history),
+    ...checkContinuity(history),
     ...checkOwnWorkload(history),
     ...[...checkSteps(history), ...checkUserChecks(history)].map(result => ({
       ...result,

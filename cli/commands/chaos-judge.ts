@@ -24,7 +24,7 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
   add(
     'report',
     'find or write the HTML report of a finished run',
-    'Prints the verdict of a finished run and the path of its report. --report writes it to a file of your choice, also for a run without a folder. The exit code is 0 whatever the result.',
+    'Prints the verdict of a finished run, or that of a soak test so far, and the path of its report. --report writes it to a file of your choice, also for a run without a folder. The exit code is 0 whatever the result.',
   ).action(async (run: string | undefined, options: JudgeOptions) => {
     checkReports(options)
     const found = findRun(run, options, terminal)
@@ -44,9 +44,12 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
 function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: Terminal): boolean {
   const { folder, record, verdict } = found
   const file = folder && join(folder, runFiles.report)
-  if (!record || !verdict || !file || !existsSync(file)) return false
-  if (options.record) storeRecord(record, options.record, notesTo(terminal))
-  report({ ...found, verdict, seconds: secondsOf(record.phases) }, options, terminal, () => {})
+  if (!verdict || !file || !existsSync(file)) return false
+  if (record && options.record) storeRecord(record, options.record, notesTo(terminal))
+  const times = record
+    ? { seconds: secondsOf(record.phases) }
+    : judgeRecording({ reported: verdict }, notesTo(terminal))
+  report({ ...found, ...times, verdict }, options, terminal, () => {})
   return true
 }
 

@@ -6,7 +6,6 @@ import type { Command } from 'commander'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
-import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
@@ -16,7 +15,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { plain } from '../../foundation/theme.ts'
 import { assertWritable, writeReport } from '../../sdk/output-file.ts'
 import type { RunResult } from '../../sdk/run.ts'
-import { shownScene } from '../../sdk/run-folder/files.ts'
+import { reportOf, shownScene } from '../../sdk/run-folder/files.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
@@ -50,14 +49,15 @@ export function report(
 ): void {
   const { record, verdict, seconds, whyNoRecord, folder, logs, source } = result
   const scene = shownScene(result, (...words) => pastableCommand(terminal, ...words))
-  const missing = record ? [] : [options.report && '--report', options.record && '--record'].filter(Boolean)
+  const hasReport = record !== undefined || verdict.soak !== undefined
+  const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict, logs, scene))
+  if (hasReport && options.report) writeReport(options.report, reportOf(result, scene) ?? '')
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   // A run that was killed has left no report in its folder.
-  const report = record && (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync)))
+  const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   const stored = results.folder ?? source ?? (record && options.record)
   const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined

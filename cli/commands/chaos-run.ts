@@ -15,6 +15,7 @@ import {
   readDocuments,
   readExperimentFile,
   readTestnetOrName,
+  withSoakLength,
 } from '../../sdk/documents.ts'
 import type { RunDriver, RunRequest, StepListener } from '../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../sdk/errors.ts'
@@ -42,6 +43,7 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
   readonly from?: string
+  readonly for?: string
   readonly keepRunning?: boolean
   readonly simulated?: boolean
   readonly seed?: string
@@ -73,7 +75,11 @@ export async function chaosRun(
   checkWorld(options, chosen !== undefined)
   const file = experimentPath(given)
   const inFolder = filesInFolder(file)
-  const sources = inFolder ? await readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
+  const found = inFolder ? await readFolder(file, inFolder) : [{ file, ...readExperimentFile(file) }]
+  const sources = found.map(source => ({
+    ...source,
+    ...(options.for !== undefined && withSoakLength(source, options.for)),
+  }))
   const document = sources[0]!
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)

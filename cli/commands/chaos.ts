@@ -17,7 +17,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .command('run <file>')
     .summary('run a ChaosExperiment on the testnet it names, or all those in a folder')
     .description(
-      'Runs the ChaosExperiment of a file, or all those in a folder. In place of a file, name an experiment of the library, such as `halves`, or write `all`.',
+      'Runs the ChaosExperiment of a file, or all those in a folder. In place of a file, name an experiment of the library, such as `halves`, or write `all`. `soak` keeps the chain under load for hours, and reports what drifts.',
     )
   addReportOptions(addPlaceOptions(run))
     .option('--on <testnet>', 'use this testnet: a file, which is started for the run, or the name of one that runs')
@@ -32,6 +32,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
         'simulated',
       ),
     )
+    .option('--for <time>', 'how long a soak test runs, such as 8h')
     .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
     .option('--seed <seed>', 'seed of all random choices of a simulated run')
     .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))

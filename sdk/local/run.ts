@@ -5,6 +5,7 @@ import { setFlagsFromString } from 'node:v8'
 import { joinLogs } from '../../api/log-line.ts'
 import { joinTestnets, testnetsIn, withoutOthers } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { buildImagesOf } from '../../chaos/faults/families/builds.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -37,6 +38,7 @@ import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { type FailureStore, pruneFailureData } from '../run-folder/failure-data.ts'
+import { runSoak } from '../soak.ts'
 import { bridgeCommandsHere, variablesOfChains } from './bridges.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
@@ -162,11 +164,6 @@ export async function recordHere(
     signal.throwIfAborted()
     // They may have changed while the run waited for its turn.
     const all = names.map(name => requireRunning(root, name))
-    const { record, targets } = await recordOnClaimed(all, request, progress, signal)
-    const records = testnetsIn(record)
-    const readers = all.map((each, index) => logsOfRun(each.folder, each.record, records[index]!))
-    const logs = async () => joinLogs(names, await Promise.all(readers.map(read => read())))
-    const stop = request.force ?? signal
     // A check of the library's user can fail a run later, when another one may have the testnet.
     const whileClaimed = async <T>(work: () => Promise<T>): Promise<T> => {
       const again = new DisposableStack()
@@ -177,13 +174,24 @@ export async function recordHere(
         again.dispose()
       }
     }
-    return {
-      record,
-      logs,
-      saveData: () => whileClaimed(() => saveFailedTestnets(all, failures, request, progress, stop)),
-      threads: verdict => takeThreadDumps(targets, verdict, { mayEnd: request.endsTestnet === true }, stop),
-      close: () => claims.dispose(),
+    const recordOne = async (one: RunRequest): Promise<Recording> => {
+      const { record, targets } = await recordOnClaimed(all, one, progress, signal)
+      const records = testnetsIn(record)
+      const readers = all.map((each, index) => logsOfRun(each.folder, each.record, records[index]!))
+      const stop = one.force ?? signal
+      return {
+        record,
+        logs: async () => joinLogs(names, await Promise.all(readers.map(read => read()))),
+        saveData: () => whileClaimed(() => saveFailedTestnets(all, failures, one, progress, stop)),
+        threads: verdict => takeThreadDumps(targets, verdict, { mayEnd: one.endsTestnet === true }, stop),
+      }
     }
+    const close = (): void => claims.dispose()
+    const [first] = all
+    if (!request.experiment.spec.soak || !first) return { ...(await recordOne(request)), close }
+    const origin = { secrets: secretsOf(first), testnetFolder: dirname(first.record.file) }
+    const keep = async (reported: Verdict) => await request.keepSoFar?.({ reported, ...origin })
+    return { reported: await runSoak({ world: 'local', record: recordOne, keep }, request, progress, signal), close }
   } catch (error) {
     claims.dispose()
     throw error
@@ -192,7 +200,7 @@ export async function recordHere(
 
 async function recordOnClaimed(
   all: readonly Running[],
-  { testnet, experiment, script, ownWorkload, endsBy, showsGaps, onProgress, openJournal }: RunRequest,
+  { testnet, experiment, script, ownWorkload, endsBy, showsGaps, previous, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<{ record: RunRecord; targets: ChaosTarget[] }> {
@@ -230,6 +238,7 @@ async function recordOnClaimed(
     journal,
     endsBy,
     showsGaps,
+    previous,
     signal,
     onProgress: now => {
       onProgress?.(now)

@@ -69,13 +69,13 @@ export const localRow = (
 /** A run that has left a folder. Its age counts from its end. */
 export const pastRow = (
   { name, folder, endedAt }: Omit<PastRun, 'verdict'>,
-  { testnet, result, reason, cause, fidelity }: Verdict,
+  { testnet, result, reason, cause, fidelity, soak }: Verdict,
   now: number,
 ): ExperimentRow => ({
   name,
   namespace: '',
   testnet,
-  phase: result.replace(/^./, letter => letter.toUpperCase()),
+  phase: soak?.isRunning ? 'Running' : result.replace(/^./, letter => letter.toUpperCase()),
   reason: cause?.finding ?? '',
   message: reason,
   healTime: null,

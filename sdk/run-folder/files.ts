@@ -1,6 +1,6 @@
 // The files in the folder of a run (docs/guides/reports.md). A find of a search has the same.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
@@ -11,6 +11,7 @@ import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
+import { soakHtml } from '../../chaos/report/html/soak-page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import type { ShownScene } from '../../chaos/report/scene.ts'
 import { verdictText } from '../../chaos/report/text.ts'
@@ -27,6 +28,8 @@ export const runFiles = {
   record: 'run.json',
   logs: 'logs',
   threads: 'threads',
+  /** A soak has this in place of a journal: the folders of its latest rounds. */
+  rounds: 'rounds',
   /** It has the path of the file with the data of the nodes. */
   dataPath: 'data-path.txt',
   report: 'report.html',
@@ -73,6 +76,10 @@ export function writeRecording(folder: string, documents: Candidate, { record, j
   else if (record) writeRun(join(folder, runFiles.record), record)
 }
 
+/** Returns the HTML report; undefined for a run without a record, unless it is a soak. */
+export const reportOf = ({ record, verdict, logs }: RunEvidence, scene: ShownScene): string | undefined =>
+  verdict.soak ? soakHtml(verdict, verdict.soak) : record && verdictHtml(record, verdict, logs, scene)
+
 /** Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
 export function writeEvidence(folder: string, evidence: RunEvidence): void {
   const { verdict, record, logs = [], threads = [], dataFile } = evidence
@@ -82,13 +89,17 @@ export function writeEvidence(folder: string, evidence: RunEvidence): void {
     if (threads.length > 0) mkdirSync(join(folder, runFiles.threads), { recursive: true })
     for (const { node, text } of threads) writeFileSync(join(folder, runFiles.threads, fileOfNode(node, '.txt')), text)
     if (dataFile) writeFileSync(join(folder, runFiles.dataPath), `${dataFile}\n`)
-    if (record) writeFileSync(join(folder, runFiles.report), verdictHtml(record, verdict, logs, scene))
+    const report = reportOf(evidence, scene)
+    if (report) writeFileSync(join(folder, runFiles.report), report)
   } finally {
     writeFileSync(
       join(folder, runFiles.text),
       verdictText(verdict, { color: false, verbose: true, record, logs, ...scene }),
     )
-    writeFileSync(join(folder, runFiles.verdict), verdictJson(verdict))
+    // Another process may be reading the verdict so far of a soak.
+    const draft = join(folder, `.${runFiles.verdict}`)
+    writeFileSync(draft, verdictJson(verdict))
+    renameSync(draft, join(folder, runFiles.verdict))
   }
 }
 

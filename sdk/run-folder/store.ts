@@ -18,7 +18,7 @@ const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
 export interface PastRun {
   readonly name: string
   readonly folder: string
-  /** The time of the last entry of its journal, in milliseconds since the epoch. */
+  /** The time of the last entry of its journal, or that of the last round of a soak, in milliseconds since the epoch. */
   readonly endedAt: number
   /** Undefined while the folder is being written, and when its process was killed meanwhile. */
   readonly verdict: Verdict | undefined
@@ -58,6 +58,7 @@ export function pastRuns(root: string): PastRun[] {
       folder: join(root, name),
       endedAt:
         statSync(join(root, name, runFiles.journal), { throwIfNoEntry: false })?.mtimeMs ??
+        statSync(join(root, name, runFiles.rounds), { throwIfNoEntry: false })?.mtimeMs ??
         Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z')),
       verdict: readRunVerdict(join(root, name)),
     }))
@@ -70,7 +71,7 @@ export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean
 /** Deletes the oldest folders beyond the bound, but never `own` or one that is being written. Other processes may do the same. */
 export function pruneRunFolders(root: string, own: string, now: number, kept = KEPT): void {
   const runs = pastRuns(root)
-    .filter(({ verdict, endedAt }) => verdict || now - endedAt > WRITING_MS)
+    .filter(({ verdict, endedAt }) => (verdict && !verdict.soak?.isRunning) || now - endedAt > WRITING_MS)
     .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'unjudged', bytes: bytesIn(folder) }))
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
   const remove = (run: (typeof runs)[number]): void => {

@@ -35,6 +35,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
     },
     plan: async ({ document, file, on }) => {
       assertNotAborted(document.value)
+      if (document.value.spec.soak) throw new UsageError('a soak test cannot be simulated', 'leave out --simulated')
       const testnet = typeof on === 'string' ? findSimulatedTestnet(on, file, env) : on
       assertNoNamespace(document.value, testnet)
       assertSimulated(testnet)

@@ -6,7 +6,7 @@ import { fidelityDetails } from '../fidelity.ts'
 import { resultWords } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
-import { element, textElement } from './markup.ts'
+import { element, tableOf, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { section } from './sections.ts'
 
@@ -30,22 +30,7 @@ export function comparisonHtml(comparison: Comparison): string {
 function table(comparison: Comparison): string {
   const [head = [], ...rows] = comparisonTable(comparison)
   const reasons = comparison.runs.map(({ verdict }) => (verdict.result === 'passed' ? '' : verdict.reason))
-  return element(
-    'table',
-    {},
-    element(
-      'thead',
-      {},
-      element('tr', {}, ...[...head, 'reason'].map(cell => textElement('th', { scope: 'col' }, cell))),
-    ),
-    element(
-      'tbody',
-      {},
-      ...rows.map((cells, index) =>
-        element('tr', {}, ...[...cells, reasons[index] ?? ''].map(cell => textElement('td', {}, cell))),
-      ),
-    ),
-  )
+  return tableOf([[...head, 'reason'], ...rows.map((cells, index) => [...cells, reasons[index] ?? ''])])
 }
 
 /** Collapsed when the run passed. */

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import type { Verdict } from '../../../api/verdict.ts'
-import { resultWords } from '../outcome.ts'
+import { resultText } from '../outcome.ts'
 import { textElement } from './markup.ts'
 import { STYLE } from './style.ts'
 import { TIMELINE_SCRIPT } from './timeline-script.ts'
@@ -11,7 +11,7 @@ const allowed = (text: string): string => `'sha256-${createHash('sha256').update
 
 /** `body`: elements, each on its own lines. */
 export function htmlDocument(
-  { result, experiment, testnet }: Pick<Verdict, 'result' | 'experiment' | 'testnet'>,
+  about: Pick<Verdict, 'result' | 'experiment' | 'testnet' | 'soak'>,
   ...body: readonly string[]
 ): string {
   const policy = `default-src 'none'; style-src ${allowed(STYLE)}; script-src ${allowed(TIMELINE_SCRIPT)}; base-uri 'none'; form-action 'none'`
@@ -22,7 +22,7 @@ export function htmlDocument(
     '<meta charset="utf-8">',
     `<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
-    textElement('title', {}, `${resultWords[result]}: ${experiment} on ${testnet}`),
+    textElement('title', {}, `${resultText(about)}: ${about.experiment} on ${about.testnet}`),
     `<style>${STYLE}</style>`,
     '</head>',
     '<body>',

@@ -1,0 +1,26 @@
+// The times of a soak test, which is a series of ordinary runs on one testnet. They are called its rounds.
+
+import type { Pace } from './testnet-facts.ts'
+
+/** A soak has about so many rounds, so that each kind of fault comes often enough for a trend. */
+const USUAL_ROUNDS = 24
+/** A shorter round would be mostly its start and its end. A longer one takes more memory, and delays the verdict so far. */
+const ROUND_MS = { least: 15_000, most: 300_000 }
+/** A round of a slow chain needs so many blocks for a block time, but `heal.observe` ends at an hour. */
+const LEAST_ROUND_BLOCKS = 20
+const MAX_OBSERVE_MS = 2_400_000
+
+/** A soak that is over makes up to so many more rounds, until one has a clear result. */
+export const CLOSING_ROUNDS = 2
+/** A node is wiped only while its sync is expected to take at most this long. It may take so many times as long. */
+export const SOAK_SYNC = { expectedMs: 300_000, factor: 4 }
+
+/** Returns for how long a round observes the chain after its fault, in milliseconds. */
+export function soakRoundMs(soakMs: number, { blockIntervalMs }: Pick<Pace, 'blockIntervalMs'>): number {
+  const wantedMs = Math.min(ROUND_MS.most, Math.max(ROUND_MS.least, soakMs / USUAL_ROUNDS))
+  return Math.min(MAX_OBSERVE_MS, Math.max(wantedMs, LEAST_ROUND_BLOCKS * blockIntervalMs))
+}
+
+/** Returns the longest time that a soak can take. `runMs` is that of one run without faults. */
+export const longestSoakMs = (soakMs: number, runMs: number, pace: Pace): number =>
+  soakMs + SOAK_SYNC.factor * SOAK_SYNC.expectedMs + (1 + CLOSING_ROUNDS) * (runMs + soakRoundMs(soakMs, pace))

@@ -1,0 +1,89 @@
+// The words and the table for what drifts in a soak.
+
+import type { Drift, DriftFigure, SoakSummary } from '../../api/soak.ts'
+import { age, byteText, plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+
+const fineSpan = (ms: number): string =>
+  ms < 10 ? `${ms.toFixed(1)} ms` : ms < 10_000 ? `${Math.round(ms)} ms` : span(ms)
+
+/** `format` takes a value that is not negative. A chart shows the figure in `unit`, of which one is `unitSize`. */
+export const driftFigures: Readonly<
+  Record<DriftFigure, { title: string; format: (value: number) => string; unit: string; unitSize: number }>
+> = {
+  memory: { title: 'memory', format: byteText, unit: 'MB', unitSize: 1e6 },
+  openFiles: { title: 'open files', format: count => `${Math.round(count)}`, unit: 'files', unitSize: 1 },
+  diskPerBlock: { title: 'disk for each block', format: byteText, unit: 'kB', unitSize: 1e3 },
+  blockTime: { title: 'block time', format: fineSpan, unit: 'ms', unitSize: 1 },
+  restartTime: { title: 'time to restart', format: fineSpan, unit: 'ms', unitSize: 1 },
+  syncPerBlock: { title: 'time to sync a block', format: fineSpan, unit: 'ms', unitSize: 1 },
+}
+
+const courseWords: Readonly<Record<Drift['course'], string>> = {
+  grows: '▲ keeps growing',
+  rose: 'rose',
+  steady: 'steady',
+  fell: 'fell',
+  'too-few-rounds': 'too few rounds',
+}
+
+export const DRIFT_NOTE =
+  'The change in an hour leaves out the first third of the soak. Its range is the 95 % confidence interval.'
+
+const valueText = (figure: DriftFigure, value: number, plus = ''): string =>
+  `${value < 0 ? '-' : plus}${driftFigures[figure].format(Math.abs(value))}`
+
+const nameOf = ({ figure, node }: Drift): string => `${driftFigures[figure].title}${node ? ` of ${node}` : ''}`
+
+/** Returns the drifts of each figure, the one that needs most attention first. */
+function byFigure(drift: readonly Drift[]): Drift[][] {
+  const rank = ({ course }: Drift): number => Object.keys(courseWords).indexOf(course)
+  const growth = ({ perHour, first, last }: Drift): number => perHour?.slope ?? last - first
+  return [...Map.groupBy(drift, ({ figure }) => figure).values()].map(own =>
+    own.toSorted((a, b) => rank(a) - rank(b) || growth(b) - growth(a)),
+  )
+}
+
+/** Returns a sentence for each figure that keeps growing. */
+export const growthTexts = (drift: readonly Drift[]): string[] =>
+  byFigure(drift.filter(({ course }) => course === 'grows')).flatMap(([worst, ...others]) => {
+    if (!worst?.perHour) return []
+    const { figure, first, last, perHour } = worst
+    const also =
+      others.length > 0
+        ? `, and so on ${listed(
+            others.flatMap(({ node }) => node ?? []),
+            3,
+          )}`
+        : ''
+    const range = `from ${valueText(figure, first)} to ${valueText(figure, last)}`
+    return `the ${nameOf(worst)} ${figure === 'openFiles' ? 'keep' : 'keeps'} growing: ${range}, by ${valueText(figure, perHour.slope)} an hour${also}`
+  })
+
+/** Returns the head and the rows of the table; nothing without a figure. Unless `isWhole`, each figure has only its worst node. */
+export function driftTable(drift: readonly Drift[], isWhole: boolean): string[][] {
+  const rows = byFigure(drift)
+    .flatMap(own => (isWhole ? own : own.slice(0, 1)))
+    .map(each => {
+      const { figure, first, last, perHour, course } = each
+      const signed = (value: number): string => valueText(figure, value, '+')
+      const change = perHour ? `${signed(perHour.slope)} (${signed(perHour.low)} to ${signed(perHour.high)})` : ''
+      return [nameOf(each), valueText(figure, first), valueText(figure, last), change, courseWords[course]]
+    })
+  return rows.length > 0 ? [['Drift', 'at first', 'at last', 'in an hour', ''], ...rows] : []
+}
+
+/** Returns a label and a text for the rounds, the faults and the calendar. The text is empty where there is nothing to say. */
+export function soakFacts(soak: SoakSummary): (readonly [label: string, text: string])[] {
+  const { rounds, faults, spareNode, calendar, elapsedMs, plannedMs } = soak
+  const results = Object.entries(rounds).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
+  const made = Object.entries(faults).map(([fault, count]) => `${count} x ${fault}`)
+  const crossed = calendar.flatMap(({ name, times }) => (times > 0 ? `${name} (${plural(times, 'time')})` : []))
+  const missed = calendar.flatMap(({ name, times }) => (times > 0 ? [] : name))
+  return [
+    ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}`],
+    ['Faults', made.length > 0 ? `${made.join(', ')}${spareNode ? `; the spare node is ${spareNode}` : ''}` : ''],
+    ['Crossed', crossed.join(', ')],
+    ['Not crossed', missed.join(', ')],
+  ]
+}

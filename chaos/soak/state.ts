@@ -1,0 +1,112 @@
+// All that a soak remembers of its rounds. Its size does not depend on their number.
+
+import type { SoakSummary } from '../../api/soak.ts'
+import type { Finding, Remark, Result, Verdict } from '../../api/verdict.ts'
+import type { RunHistory } from '../history/history.ts'
+import type { PreviousRound } from '../journal/record.ts'
+import { highestHead } from '../model/convergence.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { type SoakSeries, withMeasures } from './drift.ts'
+import { endOfRound, measureRound } from './measure.ts'
+
+/** Of each list that rounds add to, so many different entries are kept. */
+const MAX_KEPT = 8
+
+export interface JudgedRound {
+  /** From 1. */
+  readonly number: number
+  readonly verdict: Verdict
+  /** Relative to the folder of the soak. */
+  readonly folder?: string | undefined
+}
+
+export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' | 'rounds' | 'spareNode' | 'faults'> {
+  readonly experiment: string
+  /** With the block interval that the first round has measured. */
+  readonly testnet: TestnetFacts
+  readonly last?: JudgedRound | undefined
+  /** The latest rounds that were inconclusive. */
+  readonly doubted: readonly JudgedRound[]
+  /** For each check its latest pass, with all that it has checked. */
+  readonly passes: readonly Finding[]
+  readonly kept: Required<Pick<Verdict, 'remarks' | 'gaps' | 'known' | 'payers'>>
+  /** Why a fault is not made, by its name. */
+  readonly skipped: Readonly<Record<string, string>>
+  readonly series: readonly SoakSeries[]
+  readonly previous?: PreviousRound | undefined
+  /** The highest head so far. */
+  readonly height: number
+  /** Why it has ended before its time, if not because of a failure. */
+  readonly aborted?: string | undefined
+}
+
+export const startOfSoak = (
+  about: Pick<SoakState, 'experiment' | 'testnet' | 'startedAt' | 'plannedMs' | 'spareNode'>,
+): SoakState => ({
+  ...about,
+  rounds: { passed: 0, failed: 0, inconclusive: 0 },
+  faults: {},
+  doubted: [],
+  passes: [],
+  kept: { remarks: [], gaps: [], known: [], payers: [] },
+  skipped: {},
+  series: [],
+  height: 0,
+})
+
+export const countRounds = ({ rounds }: Pick<SoakState, 'rounds'>): number =>
+  rounds.passed + rounds.failed + rounds.inconclusive
+
+/** Returns the state after a round. A round that was aborted counts only if it has failed. */
+export function afterRound(state: SoakState, round: JudgedRound, history: RunHistory): SoakState {
+  const { number, verdict } = round
+  const { record } = history
+  if (record.aborted !== null && verdict.result !== 'failed') return { ...state, aborted: record.aborted }
+  const { kept } = state
+  const remarks = verdict.remarks.map(({ id, text }): Remark => ({ id, text: `round ${number}: ${text}` }))
+  return {
+    ...state,
+    testnet: record.testnet,
+    last: round,
+    rounds: counted<Result>(state.rounds, [verdict.result]),
+    faults: counted(state.faults, verdict.result === 'passed' ? record.windows.map(({ fault }) => fault) : []),
+    doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
+    passes: withPasses(state.passes, verdict.findings),
+    kept: {
+      remarks: different([...kept.remarks, ...remarks], ({ text }) => text),
+      gaps: different([...(kept.gaps ?? []), ...(verdict.gaps ?? [])], ({ id, status }) => `${id} ${status}`, Infinity),
+      known: different([...(kept.known ?? []), ...(verdict.known ?? [])], ({ symptom }) => symptom),
+      payers: [...new Set([...(kept.payers ?? []), ...(verdict.payers ?? [])])].slice(0, MAX_KEPT),
+    },
+    series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
+    previous: endOfRound(history),
+    height: Math.max(state.height, highestHead(history.rounds.at(-1))),
+  }
+}
+
+function counted<Key extends string>(counts: Readonly<Record<Key, number>>, keys: readonly Key[]): Record<Key, number> {
+  const sums: Record<Key, number> = { ...counts }
+  for (const key of keys) sums[key] = (sums[key] ?? 0) + 1
+  return sums
+}
+
+/** Keeps the latest of the items whose texts differ only in their numbers. */
+function different<Item>(items: readonly Item[], textOf: (item: Item) => string, most = MAX_KEPT): Item[] {
+  const byText = new Map(items.map(item => [textOf(item).replace(/[\d.]+/g, ''), item]))
+  return [...byText.values()].slice(-most)
+}
+
+function withPasses(before: readonly Finding[], findings: readonly Finding[]): Finding[] {
+  const byId = new Map(before.map(finding => [finding.id, finding]))
+  for (const finding of findings.filter(({ passed }) => passed)) {
+    const { checked } = finding
+    const earlier = byId.get(finding.id)?.checked
+    const count = (checked?.count ?? 0) + (earlier?.count ?? 0)
+    const unjudged = (checked?.unjudged ?? 0) + (earlier?.unjudged ?? 0)
+    // A check may count something else after another fault, and then its first unit stays.
+    if (earlier && checked?.unit !== earlier.unit) continue
+    const sum = checked && { checked: { unit: checked.unit, count, ...(unjudged > 0 && { unjudged }) } }
+    byId.set(finding.id, { ...finding, value: `most recently: ${finding.value}`, figures: {}, evidence: [], ...sum })
+  }
+  return [...byId.values()]
+}

@@ -1,0 +1,124 @@
+// The verdict on a soak, at its end or so far. docs/guides/soak.md defines what it means.
+
+import type { DriftPoint, SoakSummary } from '../../api/soak.ts'
+import type { Finding, Verdict } from '../../api/verdict.ts'
+import { age, percentText, plural, span } from '../../foundation/format.ts'
+import { meanOf, ratioTest } from '../../foundation/significance.ts'
+import { FAILS_BELOW, USUAL_PACE } from '../history/constants.ts'
+import { CLOSING_ROUNDS } from '../model/soak.ts'
+import { growthTexts } from '../report/drift-text.ts'
+import { caveatsOf } from '../verdict/caveats.ts'
+import { driftOf, MIN_DRIFT_POINTS, thirdsOf } from './drift.ts'
+import type { SoakFigure } from './measure.ts'
+import { countRounds, type SoakState } from './state.ts'
+
+/** A soak can pass if at most this share of its rounds was inconclusive. */
+const DOUBTED_SHARE = 1 / 4
+
+/** Returns whether another round is to begin. `closing` counts those that have begun after the planned time. */
+export function goesOn(state: SoakState, now: number, closing: number): boolean {
+  const { last, aborted, startedAt, plannedMs } = state
+  if (aborted !== undefined || last?.verdict.result === 'failed' || checkBlockTime(state)?.passed === false)
+    return false
+  // There is no start with which later rounds could be compared.
+  if (last?.number === 1 && last.verdict.cause?.kind === 'no-steady-state') return false
+  if (now < startedAt + plannedMs) return true
+  return last?.verdict.result !== 'passed' && closing < CLOSING_ROUNDS
+}
+
+/** Returns the verdict at this time. A soak that still runs, or was aborted, has not passed. */
+export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Verdict {
+  const { last, kept, startedAt, plannedMs, rounds, spareNode, faults } = state
+  const drift = driftOf(state.series)
+  const elapsedMs = now - startedAt
+  const failed = last?.verdict.result === 'failed' ? last : undefined
+  const failures = failed?.verdict.findings.filter(({ passed }) => passed === false) ?? []
+  const ofRounds = failed ? undefined : checkRounds(state, elapsedMs, isRunning)
+  const own = [checkBlockTime(state), ofRounds].flatMap(finding => finding ?? [])
+  const findings = [...state.passes.filter(({ id }) => failures.every(other => other.id !== id)), ...failures, ...own]
+  const growth = growthTexts(drift)
+  const gaps = kept.gaps?.filter(({ id, status }) => status === 'accepted' || findings.every(other => other.id !== id))
+  const remarks = [
+    ...growth.map(text => ({ id: 'drift' as const, text })),
+    ...Object.entries(state.skipped).map(([fault, why]) => ({ id: 'rounds' as const, text: `no ${fault}: ${why}` })),
+    ...kept.remarks,
+  ]
+  const deciding =
+    failed ?? (ofRounds?.passed === null && !isRunning && !state.aborted ? state.doubted.at(-1) : undefined)
+  const about = { isRunning, startedAt, elapsedMs, plannedMs, rounds, spareNode, faults }
+  const soak: SoakSummary = { ...about, calendar: [], drift, decidingRound: deciding?.folder }
+  const { fidelity = 'userspace', images } = last?.verdict ?? {}
+  const whole = { experiment: state.experiment, testnet: state.testnet.name, fidelity, images }
+  const rest = { targets: failed?.verdict.targets ?? [], phases: [], findings, ...kept, gaps, remarks, soak }
+  if (failed) {
+    const reason = `after ${age(elapsedMs)}, in round ${failed.number}: ${failed.verdict.reason}`
+    return { ...whole, result: 'failed', reason, cause: failed.verdict.cause, ...rest }
+  }
+  const but = growth[0] ? `, but ${growth[0]}` : ''
+  const lead = own.find(({ passed }) => passed === false) ?? own.findLast(({ passed }) => passed === null)
+  if (!lead?.cause) {
+    const count = Object.values(faults).reduce((sum, each) => sum + each, 0)
+    const reason = `the chain ran for ${age(elapsedMs)} with ${plural(count, 'mild fault')} and no failure${but}`
+    return { ...whole, result: 'passed', reason: reason + caveatsOf({ known: kept.known, gaps }), ...rest }
+  }
+  const cause = { finding: lead.id, kind: lead.cause }
+  if (lead.passed === false) return { ...whole, result: 'failed', reason: lead.value, cause, ...rest }
+  return { ...whole, result: 'inconclusive', reason: lead.value + (lead.id === 'rounds' ? but : ''), cause, ...rest }
+}
+
+/** A doubt in one round is local: a later round that passes shows that the chain was well, or has recovered. */
+function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): Finding {
+  const { rounds, doubted, aborted, last, plannedMs } = state
+  const count = countRounds(state)
+  const finding = {
+    id: 'rounds',
+    group: 'validity',
+    title: 'Rounds judged',
+    limit: `at most ${percentText(DOUBTED_SHARE)} of the rounds are inconclusive, and not the last`,
+    figures: rounds,
+    evidence: doubted.map(({ number, verdict }) => `round ${number}: ${verdict.reason}`),
+  } as const
+  const soFar = `nothing has failed in ${age(elapsedMs)} of ${age(plannedMs)}`
+  if (isRunning) return { ...finding, passed: null, cause: 'too-short', value: `so far ${soFar}` }
+  if (aborted !== undefined)
+    return { ...finding, passed: null, cause: 'aborted', value: `aborted (${aborted}); ${soFar}` }
+  const doubt = doubted.at(-1)
+  if (doubt && (doubt === last || rounds.inconclusive > DOUBTED_SHARE * count)) {
+    const value = `${rounds.inconclusive} of ${plural(count, 'round')} had no clear result; in round ${doubt.number}: ${doubt.verdict.reason}`
+    return { ...finding, passed: null, cause: doubt.verdict.cause?.kind ?? 'missing-data', value }
+  }
+  const checked = { count: rounds.passed, unit: 'round', ...(doubt && { unjudged: rounds.inconclusive }) }
+  return { ...finding, passed: true, value: `${rounds.passed} of ${plural(count, 'round')} passed`, checked }
+}
+
+/**
+ * Compares the last third of the rounds with the first, as `pace` compares the two ends of one run. A chain that makes blocks
+ * only for transactions has no block time of its own.
+ */
+function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
+  const pointsOf = (figure: SoakFigure) => series.find(each => each.figure === figure)?.points ?? []
+  const valuesOf = (points: readonly DriftPoint[]) => points.map(({ value }) => value)
+  const points = pointsOf('blockTime')
+  if (points.length < MIN_DRIFT_POINTS || !testnet.emptyBlocks || testnet.blocks === 'leader') return undefined
+  const early = valuesOf(thirdsOf(points).early)
+  const late = valuesOf(thirdsOf(points).late)
+  // A young chain may be faster than its interval.
+  const allowedMs = Math.max(meanOf(early), testnet.blockIntervalMs) / USUAL_PACE
+  const isSlower = (times: readonly number[]): boolean =>
+    ratioTest(meanOf(times) / allowedMs, early, times) < FAILS_BELOW
+  const text = `a block came every ${span(meanOf(late))} in the last third of the soak, and every ${span(meanOf(early))} in the first`
+  const finding = {
+    id: 'drift',
+    group: 'liveness',
+    title: 'Block rate as at the start',
+    limit: `at least ${percentText(USUAL_PACE)} of the rate at the start`,
+    figures: { earlyMs: Math.round(meanOf(early)), lateMs: Math.round(meanOf(late)) },
+    evidence: [],
+  } as const
+  const slower = `the chain has become slower: ${text}`
+  if (meanOf(late) <= allowedMs) return { ...finding, passed: true, value: text }
+  if (!isSlower(late)) return undefined
+  return isSlower(valuesOf(thirdsOf(pointsOf('ownBlockTime')).late))
+    ? { ...finding, passed: false, cause: 'comparison', value: slower }
+    : { ...finding, passed: null, cause: 'late-machine', value: `${slower}, but the machine was late` }
+}

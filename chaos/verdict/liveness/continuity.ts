@@ -1,0 +1,76 @@
+// Finding: a round of a soak goes on where the one before has ended. The other checks judge the exits in between too.
+
+import { can } from '../../../api/abilities.ts'
+import { shortHash } from '../../../api/hash.ts'
+import { span } from '../../../foundation/format.ts'
+import { chainContains } from '../../history/chains.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { timelineOf } from '../../history/timeline.ts'
+import type { PreviousRound, RunRecord } from '../../journal/record.ts'
+import { type Answer, doubts, fails, missedLimit, type NamedResult, orPasses, unlessExcused } from '../answer.ts'
+
+/** A chain that has lost less than this share of the time for its steady state had enough. */
+const NEEDED_SHARE = 1 / 2
+
+/** Returns nothing for a run that is no later round of a soak. */
+export function checkContinuity(history: RunHistory): NamedResult[] {
+  const { previous } = history.record
+  if (!previous) return []
+  const answers = [
+    ...previous.nodes.flatMap(node => changeOf(history, node, previous.endedAt)),
+    ...lostSteadyState(history),
+    ...lostLoad(history.record, previous),
+  ].map(answer => unlessExcused(history, answer))
+  const betweenMs = Math.round(history.began - previous.endedAt)
+  return [
+    {
+      id: 'continuity',
+      group: 'liveness',
+      title: 'Same chain in each round',
+      answers: orPasses(
+        answers,
+        `no node lost its process or a final block in the ${span(betweenMs)} between two rounds`,
+      ),
+      limit: 'each round of a soak finds the chain as the one before has left it',
+      checked: { count: 1, unit: 'round' },
+      figures: { betweenMs },
+    },
+  ]
+}
+
+/** Returns whether a node has accepted a transaction in this run. */
+export const hadLoad = ({ operations = [] }: RunRecord): boolean =>
+  operations.some(({ kind, outcome }) => kind === 'send' && outcome === 'ok')
+
+function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], from: number): Answer[] {
+  const { node, startedAt, finalized } = before
+  const [first] = timelineOf(history, node).answers
+  if (!first) return []
+  const { exits = [], testnet } = history.record
+  const said = { at: first.at, nodes: [node], arose: { from, to: first.at } }
+  if (first.status.startedAt !== startedAt) {
+    if (exits.some(exit => exit.node === node && exit.at <= first.at)) return []
+    const text = `${node} got a new process between two rounds, without a fault`
+    return can(testnet, 'starts')
+      ? [fails('proof', { ...said, text, premises: ['start'] })]
+      : [doubts('interrupted', { ...said, text: `${text}; its log shows whether it crashed` })]
+  }
+  if (finalized.height === 0 || chainContains(history, first.chain, finalized) !== false) return []
+  const text = `${node} no longer has block ${shortHash(finalized.hash)} at height ${finalized.height}, which it had finalized in the round before`
+  return [fails('proof', { ...said, text, premises: ['chain'] })]
+}
+
+/** In a first run this only makes the test invalid. But this chain has had a steady state. */
+function lostSteadyState(history: RunHistory): Answer[] {
+  const { record, began: from, lastRoundAt: to } = history
+  if (record.steady || record.aborted !== null) return []
+  const text = `the chain has not returned to its steady state in ${span(to - from)}: ${record.notes.at(-1)}`
+  const limit = 'a steady state within `steadyState.within`, as in the first round'
+  return [missedLimit(history, { from, to, missedMs: NEEDED_SHARE * (to - from) }, { text, limit })]
+}
+
+function lostLoad(record: RunRecord, previous: PreviousRound): Answer[] {
+  if (!previous.hadLoad || !record.steady || hadLoad(record)) return []
+  const why = record.workload?.whyNoSending ?? record.workload?.whyUnsent ?? 'no node accepted a transaction'
+  return [doubts('missing-data', `the load has stopped: ${why}`)]
+}

@@ -1,0 +1,92 @@
+// The loop of a soak test: one ordinary run after the other on one testnet, until the time is over or one fails (ADR 158).
+
+import { join, relative } from 'node:path'
+import { milliseconds } from '../api/units.ts'
+import type { Verdict } from '../api/verdict.ts'
+import { historyOf } from '../chaos/faults/history-of.ts'
+import type { RunProgress } from '../chaos/progress/progress.ts'
+import { PreflightFailed } from '../chaos/runner/preflight.ts'
+import { afterRound, countRounds, type SoakState, startOfSoak } from '../chaos/soak/state.ts'
+import { goesOn, judgeSoak } from '../chaos/soak/verdict.ts'
+import { reasonOf } from '../chaos/target/reason.ts'
+import { age } from '../foundation/format.ts'
+import { plannedFacts } from '../testnet/facts.ts'
+import { type PlannedRound, planRound, type SoakSubject, spareNodeOf } from '../testnet/soak-rounds.ts'
+import type { RunDriver, RunRequest, StepListener } from './driver.ts'
+import { run } from './run.ts'
+import { runFiles } from './run-folder/files.ts'
+import { pruneRunFolders } from './run-folder/store.ts'
+
+/** The folders of the latest rounds stay. The round that fails is the last. */
+const KEPT_ROUNDS = { ofEachResult: 3, bytes: 256 * 1024 ** 2 }
+
+/** What a world does for a soak. It holds the testnet for all rounds. */
+export interface SoakWorld extends Pick<SoakSubject, 'world'>, Pick<RunDriver, 'record'> {
+  /** Puts the verdict so far into the folder of the soak, and returns that; undefined when it cannot be written. */
+  keep(verdict: Verdict): Promise<string | undefined>
+}
+
+/** Returns the state of a soak that begins now. */
+export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt: number): SoakState {
+  const facts = plannedFacts(testnet, world)
+  const plannedMs = milliseconds(experiment.spec.soak?.for ?? '0s')
+  const spareNode = spareNodeOf(facts)
+  return startOfSoak({ experiment: experiment.metadata.name, testnet: facts, startedAt, plannedMs, spareNode })
+}
+
+/**
+ * Runs the rounds, and returns the verdict on all of them. When the signal aborts, that is the verdict so far.
+ * @throws what the first round throws when it cannot begin. A later error only ends the soak.
+ */
+export async function runSoak(
+  world: SoakWorld,
+  request: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<Verdict> {
+  const subject = { experiment: request.experiment, testnet: request.testnet, world: world.world }
+  let state = beginSoak(subject, Date.now())
+  for (let closing = 0; goesOn(state, Date.now(), closing); ) {
+    const folder = await world.keep(judgeSoak(state, Date.now(), true))
+    if (Date.now() >= state.startedAt + state.plannedMs) closing++
+    const round = planRound(subject, state, Date.now())
+    state = { ...state, skipped: { ...state.skipped, ...round.skipped } }
+    try {
+      signal.throwIfAborted()
+      if (folder === undefined) throw new Error('the folder of the soak cannot be written')
+      state = await runRound({ world, request, folder, progress, signal }, round, state)
+    } catch (error) {
+      // Only the nodes know what their machines allow.
+      const skipped = error instanceof PreflightFailed && round.fault && { [round.fault]: error.message }
+      if (!state.last) throw error
+      state = skipped ? { ...state, skipped: { ...state.skipped, ...skipped } } : { ...state, aborted: reasonOf(error) }
+    }
+  }
+  return judgeSoak(state, Date.now(), false)
+}
+
+interface SoakContext {
+  readonly world: SoakWorld
+  readonly request: RunRequest
+  readonly folder: string
+  readonly progress: StepListener
+  readonly signal: AbortSignal
+}
+
+async function runRound(context: SoakContext, planned: PlannedRound, state: SoakState): Promise<SoakState> {
+  const { world, request, folder, progress, signal } = context
+  const { testnet, ownWorkload, keepsLogs, endsTestnet, force } = request
+  const number = countRounds(state) + 1
+  const runsFolder = join(folder, runFiles.rounds)
+  const onProgress = (now: RunProgress): void => request.onProgress?.({ ...now, notes: [] })
+  const shared = { testnet, ownWorkload, keepsLogs, endsTestnet, onProgress, ...(force && { force }) }
+  const ofRound = { ...shared, experiment: planned.experiment, previous: state.previous }
+  const { record, verdict, folder: own } = await run({ runsFolder, record: world.record }, ofRound, progress, signal)
+  if (!record) throw new Error(verdict.reason)
+  if (own) pruneRunFolders(runsFolder, own, Date.now(), KEPT_ROUNDS)
+  const time = `${age(Date.now() - state.startedAt)} of ${age(state.plannedMs)}`
+  progress.line(
+    `round ${number} ${verdict.result === 'inconclusive' ? 'was ' : ''}${verdict.result} after ${time}: ${verdict.reason}`,
+  )
+  return afterRound(state, { number, verdict, folder: own && relative(folder, own) }, historyOf(record))
+}
