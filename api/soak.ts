@@ -31,13 +31,6 @@ export interface Drift {
   readonly points: readonly DriftPoint[]
 }
 
-/** An entry of the chain's calendar. */
-export interface SoakedEntry {
-  readonly name: string
-  /** How many of its boundaries the chain has crossed, or how often a waiting time has fitted into the soak. */
-  readonly times: number
-}
-
 export interface SoakSummary {
   /** Whether this is only the verdict so far. */
   readonly isRunning: boolean
@@ -49,7 +42,6 @@ export interface SoakSummary {
   /** The node that the faults hit, and how many of each name there were. */
   readonly spareNode?: string | undefined
   readonly faults: Readonly<Record<string, number>>
-  readonly calendar: readonly SoakedEntry[]
   readonly drift: readonly Drift[]
   /** The folder of the round that decided a soak which has not passed, relative to that of the soak. */
   readonly decidingRound?: string | undefined

@@ -22,6 +22,7 @@ import { unsupportedHere } from '../local/program.ts'
 import { lacksOf, type WorldName } from '../testnet/abilities.ts'
 import { checkPart, type ExperimentPart, experimentParts, intendedRun } from '../testnet/experiment-parts.ts'
 import { whyUnfit } from '../testnet/portable.ts'
+import { describeSoak } from '../testnet/soak-rounds.ts'
 import { assertAlone, refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
 import { unusedFieldsText } from './model/unused-fields.ts'
@@ -208,7 +209,8 @@ function planPart(
     ...leftOut(part.experiment, experiment),
     ...unused(part.experiment, place),
   ]
-  return { plan: { ...plan, warnings }, unfitReasons }
+  const soak = written.spec.soak && { soak: describeSoak({ ...part, world: place.world }) }
+  return { plan: { ...plan, ...soak, warnings }, unfitReasons }
 }
 
 /** Returns the plan of the whole run, in which each fault is described by the testnet that it hits. */

@@ -1,17 +1,15 @@
 // The loop of a soak test: one ordinary run after the other on one testnet, until the time is over or one fails (ADR 158).
 
 import { join, relative } from 'node:path'
-import { milliseconds } from '../api/units.ts'
 import type { Verdict } from '../api/verdict.ts'
 import { historyOf } from '../chaos/faults/history-of.ts'
 import type { RunProgress } from '../chaos/progress/progress.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
-import { afterRound, countRounds, type SoakState, startOfSoak } from '../chaos/soak/state.ts'
+import { afterRound, countRounds, type SoakState } from '../chaos/soak/state.ts'
 import { goesOn, judgeSoak } from '../chaos/soak/verdict.ts'
 import { reasonOf } from '../chaos/target/reason.ts'
 import { age } from '../foundation/format.ts'
-import { plannedFacts } from '../testnet/facts.ts'
-import { type PlannedRound, planRound, type SoakSubject, spareNodeOf } from '../testnet/soak-rounds.ts'
+import { beginSoak, type PlannedRound, planRound, type SoakSubject } from '../testnet/soak-rounds.ts'
 import type { RunDriver, RunRequest, StepListener } from './driver.ts'
 import { run } from './run.ts'
 import { runFiles } from './run-folder/files.ts'
@@ -24,14 +22,6 @@ const KEPT_ROUNDS = { ofEachResult: 3, bytes: 256 * 1024 ** 2 }
 export interface SoakWorld extends Pick<SoakSubject, 'world'>, Pick<RunDriver, 'record'> {
   /** Puts the verdict so far into the folder of the soak, and returns that; undefined when it cannot be written. */
   keep(verdict: Verdict): Promise<string | undefined>
-}
-
-/** Returns the state of a soak that begins now. */
-export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt: number): SoakState {
-  const facts = plannedFacts(testnet, world)
-  const plannedMs = milliseconds(experiment.spec.soak?.for ?? '0s')
-  const spareNode = spareNodeOf(facts)
-  return startOfSoak({ experiment: experiment.metadata.name, testnet: facts, startedAt, plannedMs, spareNode })
 }
 
 /**

@@ -11,11 +11,13 @@ import { SHORTEST_MS, tenthsText } from '../chaos/faults/choices.ts'
 import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
 import { SOAK_SYNC, soakRoundMs } from '../chaos/model/soak.ts'
 import type { RunNode, TestnetFacts } from '../chaos/model/testnet-facts.ts'
-import { countRounds, type SoakState } from '../chaos/soak/state.ts'
+import { countRounds, type SoakState, startOfSoak } from '../chaos/soak/state.ts'
 import { findGapObstacles } from '../chaos/verdict/foresight.ts'
 import { Chance } from '../foundation/chance.ts'
+import { age } from '../foundation/format.ts'
 import type { WorldName } from './abilities.ts'
 import { checkPart, intendedRun } from './experiment-parts.ts'
+import { plannedFacts } from './facts.ts'
 import { whyUnfit } from './portable.ts'
 
 /** A pause, a cut and a wipe last so many block intervals. */
@@ -53,7 +55,7 @@ const mildFaults = {
   restart: ({ select }) => ({ faults: [{ name: 'restart', select, duration: '1s', restart: {} }] }),
   wipe: (hit, state) => {
     const syncMs = expectedSyncMs(state)
-    if (syncMs > SOAK_SYNC.expectedMs) return `from height ${state.height} on, a sync would take too long`
+    if (syncMs > SOAK_SYNC.expectedMs) return `from height ${state.way?.to.height} on, a sync would take too long`
     return { faults: [{ name: 'wipe', ...hit, kill: { wipe: true } }], syncMs: SOAK_SYNC.factor * syncMs }
   },
   pause: hit => ({ faults: [{ name: 'pause', ...hit, pause: {} }] }),
@@ -68,16 +70,16 @@ function faultDueIn(number: number): MildFaultName | undefined {
   return number < 2 ? undefined : (['restart', 'wipe', others[turn % others.length]] as const)[(number - 2) % 3]
 }
 
-function expectedSyncMs({ series, height, testnet }: SoakState): number {
+function expectedSyncMs({ series, way, testnet }: SoakState): number {
   const measured = series.find(({ figure }) => figure === 'syncPerBlock')?.points.at(-1)?.value
-  return height * (measured ?? testnet.blockIntervalMs / ASSUMED_SYNC_SPEED)
+  return (way?.to.height ?? 0) * (measured ?? testnet.blockIntervalMs / ASSUMED_SYNC_SPEED)
 }
 
 /**
  * Returns the node that all faults hit: the last full node, or else the last of the lightest validators. So the other nodes keep
  * their processes and their leaks, and the times of its restarts and syncs are comparable. Undefined for a single node.
  */
-export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
+function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
   const present = nodes.filter(({ joins }) => !joins)
   const isFit = ({ role, weight }: RunNode): boolean => weight > 0 || role === 'full'
   const [spare] = present
@@ -85,6 +87,14 @@ export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
     .toReversed()
     .toSorted((a, b) => a.weight - b.weight)
   return present.length > 1 ? spare?.name : undefined
+}
+
+/** Returns the state of a soak that begins now. */
+export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt: number): SoakState {
+  const facts = plannedFacts(testnet, world)
+  const plannedMs = milliseconds(experiment.spec.soak?.for ?? '0s')
+  const spareNode = spareNodeOf(facts)
+  return startOfSoak({ experiment: experiment.metadata.name, testnet: facts, startedAt, plannedMs, spareNode })
 }
 
 /** Returns the next round. `now` is in milliseconds since the epoch. */
@@ -99,13 +109,20 @@ export function planRound(subject: SoakSubject, state: SoakState, now: number): 
     : { experiment: round, fault: name }
 }
 
-/** Returns for each fault why the soak leaves it out from the start, or undefined if it makes it. */
-export function foreseeFaults(subject: SoakSubject, state: SoakState): Map<string, string | undefined> {
-  const rounds = (Object.keys(mildFaults) as MildFaultName[]).map(name => {
-    const round = roundWith(name, subject, state, state.plannedMs)
-    return [name, typeof round === 'string' ? round : undefined] as const
-  })
-  return new Map(rounds)
+/** Returns the lines of the plan: the rounds, the faults, and why some of those are left out. */
+export function describeSoak(subject: SoakSubject): string[] {
+  const state = beginSoak(subject, 0)
+  const { plannedMs, spareNode, testnet } = state
+  const rounds = (Object.keys(mildFaults) as MildFaultName[]).map(name => ({
+    name,
+    round: roundWith(name, subject, state, plannedMs),
+  }))
+  const made = rounds.flatMap(({ name, round }) => (typeof round === 'string' ? [] : name))
+  return [
+    `rounds: about ${age(soakRoundMs(plannedMs, testnet))} each, for ${age(plannedMs)}`,
+    `faults: ${made.length > 0 ? `one in each round, on ${spareNode}: ${made.join(', ')}` : 'none'}`,
+    ...rounds.flatMap(({ name, round }) => (typeof round === 'string' ? `no ${name}: ${round}` : [])),
+  ]
 }
 
 /** Returns the round with this fault, or why a sound chain might not pass it. */

@@ -30,6 +30,7 @@ import { votingPower } from '../model/quorum.ts'
 import { healLimitMs, observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import type { TargetPick } from '../model/select.ts'
 import { matchingNodes } from '../model/select.ts'
+import { withSoakMs } from '../model/soak.ts'
 import { timeInStage } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from '../model/timeline.ts'
@@ -94,6 +95,8 @@ export interface ExperimentPlan {
   readonly payers: readonly string[]
   /** The time limit of the heal, for people; present where Trellis raises it. */
   readonly heal?: string
+  /** What a soak test will do, for people. */
+  readonly soak?: readonly string[]
   readonly warnings: readonly Warning[]
   /** The whole run at the longest, milliseconds. */
   readonly longestMs: number
@@ -109,6 +112,7 @@ export function planExperiment(
   const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
   const obstacles = findObstacles({ experiment, compiled, testnet, lacksOf: around.lacksOf })
   const load = describeLoad(testnet, steadyMs + restMs)
+  const longestMs = withSoakMs(experiment, steadyMs + restMs, testnet)
   return {
     experiment: experiment.name,
     testnet: testnet.name,
@@ -132,9 +136,9 @@ export function planExperiment(
         ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
       ...chanceWarnings(experiment, faults, testnet),
-      ...endWarnings(endOf(compiled), steadyMs + restMs, around.endsInMs),
+      ...endWarnings(experiment.soakMs ?? endOf(compiled), longestMs, around.endsInMs),
     ]),
-    longestMs: steadyMs + restMs,
+    longestMs,
   }
 }
 

@@ -1,6 +1,7 @@
 // The times of a soak test, which is a series of ordinary runs on one testnet. They are called its rounds.
 
 import type { Pace } from './testnet-facts.ts'
+import type { Experiment } from './values.ts'
 
 /** A soak has about so many rounds, so that each kind of fault comes often enough for a trend. */
 const USUAL_ROUNDS = 24
@@ -21,6 +22,8 @@ export function soakRoundMs(soakMs: number, { blockIntervalMs }: Pick<Pace, 'blo
   return Math.min(MAX_OBSERVE_MS, Math.max(wantedMs, LEAST_ROUND_BLOCKS * blockIntervalMs))
 }
 
-/** Returns the longest time that a soak can take. `runMs` is that of one run without faults. */
-export const longestSoakMs = (soakMs: number, runMs: number, pace: Pace): number =>
-  soakMs + SOAK_SYNC.factor * SOAK_SYNC.expectedMs + (1 + CLOSING_ROUNDS) * (runMs + soakRoundMs(soakMs, pace))
+/** Returns the longest time that the experiment can take if one run takes `runMs`. That is more only for a soak. */
+export function withSoakMs({ soakMs }: Pick<Experiment, 'soakMs'>, runMs: number, pace: Pace): number {
+  if (soakMs === undefined) return runMs
+  return soakMs + SOAK_SYNC.factor * SOAK_SYNC.expectedMs + (1 + CLOSING_ROUNDS) * (runMs + soakRoundMs(soakMs, pace))
+}

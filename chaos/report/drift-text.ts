@@ -1,7 +1,7 @@
 // The words and the table for what drifts in a soak.
 
 import type { Drift, DriftFigure, SoakSummary } from '../../api/soak.ts'
-import { age, byteText, plural, span } from '../../foundation/format.ts'
+import { age, byteText, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 
 const fineSpan = (ms: number): string =>
@@ -73,17 +73,13 @@ export function driftTable(drift: readonly Drift[], isWhole: boolean): string[][
   return rows.length > 0 ? [['Drift', 'at first', 'at last', 'in an hour', ''], ...rows] : []
 }
 
-/** Returns a label and a text for the rounds, the faults and the calendar. The text is empty where there is nothing to say. */
+/** Returns a label and a text for the rounds and the faults. The text is empty where there is nothing to say. */
 export function soakFacts(soak: SoakSummary): (readonly [label: string, text: string])[] {
-  const { rounds, faults, spareNode, calendar, elapsedMs, plannedMs } = soak
+  const { rounds, faults, spareNode, elapsedMs, plannedMs } = soak
   const results = Object.entries(rounds).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
   const made = Object.entries(faults).map(([fault, count]) => `${count} x ${fault}`)
-  const crossed = calendar.flatMap(({ name, times }) => (times > 0 ? `${name} (${plural(times, 'time')})` : []))
-  const missed = calendar.flatMap(({ name, times }) => (times > 0 ? [] : name))
   return [
     ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}`],
     ['Faults', made.length > 0 ? `${made.join(', ')}${spareNode ? `; the spare node is ${spareNode}` : ''}` : ''],
-    ['Crossed', crossed.join(', ')],
-    ['Not crossed', missed.join(', ')],
   ]
 }

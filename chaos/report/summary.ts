@@ -96,7 +96,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted || soak ? [] : [targetTexts(verdict).join('; ')], 1],
       ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
-      ['Not reached', verdict.result === 'passed' ? unreached : [], 3],
+      ['Not reached', verdict.result === 'passed' || soak ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],
       ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
     ]),

@@ -4,8 +4,8 @@ import type { SoakSummary } from '../../api/soak.ts'
 import type { Finding, Remark, Result, Verdict } from '../../api/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { PreviousRound } from '../journal/record.ts'
-import { highestHead } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { extendWay, type SoakedWay } from './calendar.ts'
 import { type SoakSeries, withMeasures } from './drift.ts'
 import { endOfRound, measureRound } from './measure.ts'
 
@@ -34,8 +34,7 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly skipped: Readonly<Record<string, string>>
   readonly series: readonly SoakSeries[]
   readonly previous?: PreviousRound | undefined
-  /** The highest head so far. */
-  readonly height: number
+  readonly way?: SoakedWay | undefined
   /** Why it has ended before its time, if not because of a failure. */
   readonly aborted?: string | undefined
 }
@@ -51,7 +50,6 @@ export const startOfSoak = (
   kept: { remarks: [], gaps: [], known: [], payers: [] },
   skipped: {},
   series: [],
-  height: 0,
 })
 
 export const countRounds = ({ rounds }: Pick<SoakState, 'rounds'>): number =>
@@ -80,7 +78,7 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
     previous: endOfRound(history),
-    height: Math.max(state.height, highestHead(history.rounds.at(-1))),
+    way: extendWay(state.way, history),
   }
 }
 

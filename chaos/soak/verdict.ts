@@ -8,6 +8,7 @@ import { FAILS_BELOW, USUAL_PACE } from '../history/constants.ts'
 import { CLOSING_ROUNDS } from '../model/soak.ts'
 import { growthTexts } from '../report/drift-text.ts'
 import { caveatsOf } from '../verdict/caveats.ts'
+import { reportWay } from './calendar.ts'
 import { driftOf, MIN_DRIFT_POINTS, thirdsOf } from './drift.ts'
 import type { SoakFigure } from './measure.ts'
 import { countRounds, type SoakState } from './state.ts'
@@ -46,10 +47,11 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
   const deciding =
     failed ?? (ofRounds?.passed === null && !isRunning && !state.aborted ? state.doubted.at(-1) : undefined)
   const about = { isRunning, startedAt, elapsedMs, plannedMs, rounds, spareNode, faults }
-  const soak: SoakSummary = { ...about, calendar: [], drift, decidingRound: deciding?.folder }
+  const soak: SoakSummary = { ...about, drift, decidingRound: deciding?.folder }
   const { fidelity = 'userspace', images } = last?.verdict ?? {}
   const whole = { experiment: state.experiment, testnet: state.testnet.name, fidelity, images }
-  const rest = { targets: failed?.verdict.targets ?? [], phases: [], findings, ...kept, gaps, remarks, soak }
+  const calendar = state.way && state.testnet.calendar && reportWay(state.testnet.calendar, state.way)
+  const rest = { calendar, targets: failed?.verdict.targets ?? [], phases: [], findings, ...kept, gaps, remarks, soak }
   if (failed) {
     const reason = `after ${age(elapsedMs)}, in round ${failed.number}: ${failed.verdict.reason}`
     return { ...whole, result: 'failed', reason, cause: failed.verdict.cause, ...rest }

@@ -53,7 +53,8 @@ export const runWarningText = (warning: RunWarning): string =>
 export function experimentPlanText(plan: ExperimentPlan): string {
   const { experiment, testnet, seed, faults, warnings, longestMs } = plan
   return [
-    `${experiment} on ${testnet}: ${plural(faults.length, 'fault')}, seed ${seed}, at most ${span(longestMs)} in all`,
+    `${experiment} on ${testnet}: ${plan.soak ? 'a soak test' : plural(faults.length, 'fault')}, seed ${seed}, at most ${span(longestMs)} in all`,
+    ...(plan.soak ?? []),
     `workload: ${plan.workload}`,
     ...plan.payers.map(payer => `spends from: ${payer}`),
     ...(plan.heal ? [`heal: ${plan.heal}`] : []),

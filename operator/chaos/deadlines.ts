@@ -5,6 +5,7 @@ import { milliseconds } from '../../api/units.ts'
 import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
 import type { CompiledFault } from '../../chaos/model/link-rules.ts'
 import { checksMs, runLength, settleMs } from '../../chaos/model/run-length.ts'
+import { withSoakMs } from '../../chaos/model/soak.ts'
 import type { Pace } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'
@@ -31,7 +32,7 @@ export const LAST_WORD_MS = 5_000
 /** Returns the milliseconds from the start of its runner to its end. */
 export function longestRun(experiment: Experiment, compiled: readonly CompiledFault[], pace: Pace): number {
   const { steadyMs, restMs } = runLength(experiment, compiled, pace)
-  return START_MS + steadyMs + restMs + JUDGE_MS + REPLACEMENT_MS
+  return START_MS + withSoakMs(experiment, steadyMs + restMs, pace) + JUDGE_MS + REPLACEMENT_MS
 }
 
 /**
@@ -44,7 +45,7 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   if (!plan) return undefined
   const endsBy = Date.parse(plan.endsBy)
   const { valid } = checkStoredExperiment(stored)
-  if (startedAt === undefined || !valid || plan.others || !plan.timetable) return endsBy
+  if (startedAt === undefined || !valid || valid.spec.soak || plan.others || !plan.timetable) return endsBy
   const experiment = resolveExperiment(documentOf(valid))
   const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
   const faultsMs = Math.max(0, ...readTimetable(plan).map(({ until }) => milliseconds(until)))

@@ -6,7 +6,7 @@ import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { JournalSink } from '../../chaos/journal/entries.ts'
-import type { RunRecord } from '../../chaos/journal/record.ts'
+import type { PreviousRound, RunRecord } from '../../chaos/journal/record.ts'
 import type { StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { RunnerStatus } from './outcome.ts'
 
@@ -36,6 +36,22 @@ export interface OpenRun {
   openJournal(copy: (line: string) => void, secrets?: readonly string[]): JournalSink
   /** Judges the run and completes its folder. Rejects when the judge throws. */
   conclude(end: RecordedEnd, over: StoredExperiment, signal: AbortSignal): Promise<Verdict>
+  /** Runs a soak test in place of both, and completes its folder. @throws what its first round throws */
+  soak(runner: SoakRunner, stored: StoredExperiment, signal: AbortSignal): Promise<Verdict>
+}
+
+/** A run to record: the experiment itself, or a round of a soak. */
+export interface RunToRecord extends Pick<OpenRun, 'openJournal'> {
+  readonly experiment: ChaosExperiment
+  readonly previous?: PreviousRound | undefined
+}
+
+export interface SoakRunner {
+  record(round: RunToRecord): Promise<RecordedEnd>
+  /** Receives the verdict so far before each round. */
+  onVerdict(verdict: Verdict): void
+  /** Aborts when the soak has to end. */
+  readonly stop: AbortSignal
 }
 
 export interface RecordedEnd {

@@ -123,6 +123,7 @@ export class JournalStorage {
   begin(): (line: string) => void {
     this.#index = indexIn(undefined)
     this.#tail = Buffer.alloc(0)
+    this.#storedBytes = 0
     return line => {
       if (this.#storedBytes < MAX_STORED_BYTES) this.#lines.push(line)
       else this.#index.isTruncated = true

@@ -124,8 +124,9 @@ export const statusRefused = (reason: string, message: string, at: number): Runn
   endedAt: time(at),
 })
 
-function endPhase(
-  { aborted, steady }: RunRecord,
+/** Returns the phase and the reason of a run that has been judged. */
+export function endPhase(
+  { aborted, steady }: Pick<RunRecord, 'aborted' | 'steady'>,
   result: Verdict['result'],
   { aborted: wanted, testnetGone }: { readonly aborted: boolean; readonly testnetGone: boolean },
 ): { phase: ExperimentPhase; reason: string } {

@@ -4,11 +4,12 @@
 import { selectsPods } from '../../api/pod-members.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { endPhases } from '../../api/status.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { rowId } from '../../chaos/model/link-rules.ts'
-import { writtenName } from '../../chaos/model/values.ts'
+import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
@@ -37,7 +38,7 @@ import { SupersededError } from './claim.ts'
 import { clusterCommands } from './cluster-commands.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
 import { CommandPods, deleteCommandPods } from './command-pods.ts'
-import { type JobEvidence, type OpenRun, type RecordedEnd, statusWithReceipt } from './evidence.ts'
+import { type JobEvidence, type OpenRun, type RecordedEnd, type RunToRecord, statusWithReceipt } from './evidence.ts'
 import { FaultEvents, MAX_FAULT_EVENTS } from './fault-events.ts'
 import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
 import type { RunnerMeters } from './metrics.ts'
@@ -53,6 +54,7 @@ import { persistently } from './persistently.ts'
 import { type OnPodLeaving, PodAddresses } from './pod-addresses.ts'
 import { readCommandViews } from './run-variables.ts'
 import { SelectedPods } from './selected/pods.ts'
+import { isBegunSoak, statusAfterSoak, statusOfLostSoak, statusWhileSoaking } from './soak-status.ts'
 import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
 import { storedScript } from './stored-script.ts'
@@ -206,6 +208,8 @@ interface RunState {
   isAborted: boolean
   testnetGone: boolean
   traffic?: JournalProgress['traffic']
+  /** The verdict so far of a soak. */
+  soFar?: Verdict
   /** They are added to the final message. */
   readonly notes: string[]
 }
@@ -233,12 +237,14 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
   const record = earlier.journal === '' ? undefined : parseJournal(earlier.journal)
   let last: RunnerStatus
   try {
-    if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
+    if (isBegunSoak(stored))
+      last = statusOfLostSoak(stored, record && (await finishLostRun(stored, record, earlier, parts)), Date.now())
+    else if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
     else {
       if (record)
         await persistently(READ_WITHIN_MS, signal, () => deleteCommandPods(parts.api, parts.writer, parts.name, signal))
       const opened = await openRun(parts, AbortSignal.any([signal, stop]))
-      last = await conclude(stored, opened.run, await recordRun(opened, parts), parts)
+      last = await carryOut(stored, opened, parts)
     }
   } catch (error) {
     last = statusOfRefusal(error, stop)
@@ -342,11 +348,25 @@ async function cleanUp(
   }
 }
 
-/** Runs the experiment. Resolves when its whole journal is stored. */
-async function recordRun(
-  { run, experiment, testnet, ...opened }: Awaited<ReturnType<typeof openRun>>,
-  parts: RunParts,
-): Promise<RecordedEnd> {
+type OpenedRun = Awaited<ReturnType<typeof openRun>>
+
+/** Runs the experiment, stores its evidence and returns its final status. */
+async function carryOut(stored: StoredExperiment, opened: OpenedRun, parts: RunParts): Promise<RunnerStatus> {
+  const { run, experiment } = opened
+  const { state, stop, signal } = parts
+  const { record, close } = await prepareRecording(opened, parts)
+  if (!experiment.spec.soak)
+    return await conclude(stored, run, await record({ experiment, openJournal: run.openJournal }).finally(close), parts)
+  const onVerdict = (soFar: Verdict): void => {
+    state.soFar = soFar
+  }
+  const verdict = await run.soak({ record, onVerdict, stop }, stored, signal).finally(close)
+  const status = statusAfterSoak(verdict, { ...state, at: Date.now(), aborted: state.isAborted })
+  return await storeEvidence(stored, status, timeToKeep(stored, parts).inTime, parts)
+}
+
+/** Finds the pods, and returns the function that records a run on them. That resolves when its whole journal is stored. */
+async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, parts: RunParts) {
   const { api, images = [], meters, status, storage, state, stop, signal } = parts
   const { namespace = '' } = parts.name
   const { given } = opened.chains[0]!
@@ -357,7 +377,8 @@ async function recordRun(
     { stored: given.stored, resolve: faults => resolveRun(experiment, testnet, faults) },
     { images, isTrusted: parts.trustsScript === true },
   )
-  const all = await Array.fromAsync(opened.chains, chain => openChain(chain, script !== undefined, parts))
+  const hasOpenFaults = script !== undefined || experiment.spec.soak !== undefined
+  const all = await Array.fromAsync(opened.chains, chain => openChain(chain, hasOpenFaults, parts))
   // The outputs of services may be secrets, which the journal must know in any case.
   const needsViews = script || testnet.others || given.expanded.services?.length || usesEndpoints(experiment)
   const views = needsViews ? await readCommandViews(all, namespace, signal) : []
@@ -369,45 +390,51 @@ async function recordRun(
     experiment: parts.name.name,
     endsBy: given.endsBy,
   })
-  const chains = all.map((chain, index) => ({
-    experiment: chain.given.experiment,
-    target: completeTarget(chain, views[index] && clusterCommands(chain, views[index], commandPods), parts),
-  }))
-  const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
-  const kinds = new Map(faults.map(fault => [writtenName(fault), fault.action.kind]))
+  const commands = all.map((chain, index) => views[index] && clusterCommands(chain, views[index], commandPods))
   meters.testnet = given.expanded.name
   const flush = (): Promise<void> => {
     state.hasBegun = true
     return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
   }
   const routes = await openRoutes(bridgesIn(experiment, testnet), bridge => bridgeCommandsInPod(all, bridge))
-  const record = await recordExperiment({
-    chains,
-    bridges: testnet.others && { routes, variablesAt: views.map(view => view.variablesAt) },
-    script,
-    signal: stop,
-    journal: { ...run.openJournal(storage.begin(), secrets), flush },
-    onProgress: (progress: JournalProgress) => {
-      state.traffic = progress.traffic
-      parts.events.report(progress)
-      meters.show(progress.faults, kinds)
-      if (storage.isHeld) status.say(statusWhile(progress))
-    },
-  }).finally(() => commandPods.close())
-  await parts.orLeave(storage.flush(signal))
-  const targets = chains.map(({ target }) => target)
-  // A runner does not know whether somebody will delete the testnet.
-  return { record, threads: (verdict, inTime) => takeThreadDumps(targets, verdict, { mayEnd: false }, inTime) }
+  const recordOne = async ({ experiment: document, previous, openJournal }: RunToRecord): Promise<RecordedEnd> => {
+    const { experiments } = resolveRun(document, testnet)
+    const chains = all.map(({ given, target }, index) => {
+      const values = experiments[index] ?? given.experiment
+      return { experiment: values, target: completeTarget(values, target, commands[index], parts) }
+    })
+    const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
+    const kinds = new Map(faults.map(fault => [writtenName(fault), fault.action.kind]))
+    const record = await recordExperiment({
+      chains,
+      bridges: testnet.others && { routes, variablesAt: views.map(view => view.variablesAt) },
+      script,
+      previous,
+      signal: stop,
+      journal: { ...openJournal(storage.begin(), secrets), flush },
+      onProgress: (progress: JournalProgress) => {
+        state.traffic = progress.traffic
+        parts.events.report(progress)
+        meters.show(progress.faults, kinds)
+        if (storage.isHeld) status.say(state.soFar ? statusWhileSoaking(progress, state.soFar) : statusWhile(progress))
+      },
+    })
+    await parts.orLeave(storage.flush(signal))
+    const targets = chains.map(({ target }) => target)
+    // A runner does not know whether somebody will delete the testnet.
+    return { record, threads: (verdict, inTime) => takeThreadDumps(targets, verdict, { mayEnd: false }, inTime) }
+  }
+  return { record: recordOne, close: () => commandPods.close() }
 }
 
-/** Finds the pods of one testnet, and chooses its injector. @throws UnsupportedError */
+/** Finds the pods of one testnet, and chooses its injector. `hasOpenFaults`: they are known only later. @throws UnsupportedError */
 async function openChain(
   { given, secrets }: { given: RunInput; secrets: Secrets },
-  hasScript: boolean,
+  hasOpenFaults: boolean,
   parts: RunParts,
 ) {
   const { agentPort, log, state } = parts
-  const planned = hasScript ? { ...given, experiment: withAnyCut(given.experiment) } : given
+  const planned = hasOpenFaults ? { ...given, experiment: withAnyCut(given.experiment) } : given
   const { pods, target, choice } = await openTarget(planned, secrets, parts)
   const otherBuilds = await findOtherBuilds(given, pods, agentPort)
   if (otherBuilds.some(({ reason }) => reason === 'StalePods'))
@@ -424,7 +451,8 @@ async function openChain(
 
 /** Returns the target with its steps and checks, and with the metrics of the runner. */
 function completeTarget(
-  { given: { experiment }, target }: Awaited<ReturnType<typeof openChain>>,
+  experiment: Experiment,
+  target: ChaosTarget,
   commands: Commands | undefined,
   { meters, state }: RunParts,
 ): ChaosTarget {
@@ -447,17 +475,10 @@ async function conclude(
   stored: StoredExperiment,
   run: Pick<OpenRun, 'conclude'>,
   end: RecordedEnd,
-  { evidence, events, status: writer, storage, state, log, stop, signal }: RunParts,
+  parts: RunParts,
 ): Promise<RunnerStatus> {
-  const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
-  const late = new AbortController()
-  const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
-  const withinMs = stop.aborted
-    ? KEEP_WITHIN_MS.ending
-    : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS))
-  limitTo(withinMs)
-  stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
-  const inTime = AbortSignal.any([signal, late.signal])
+  const { events, status: writer, storage, state } = parts
+  const { inTime, withinMs } = timeToKeep(stored, parts)
   const at = Date.now()
   const status = await run.conclude(end, stored, inTime).then(
     verdict => statusAfter({ record: end.record, verdict }, { ...state, at, aborted: state.isAborted }),
@@ -470,6 +491,29 @@ async function conclude(
     events.report(progress, { isRunOver: true })
     if (storage.isHeld) writer.say(statusWhileStoring(progress, status, at + withinMs))
   }
+  return await storeEvidence(stored, status, inTime, parts)
+}
+
+/** Returns the time that is left for the evidence, and a signal that aborts at its end. */
+function timeToKeep(stored: StoredExperiment, { stop, signal }: RunParts) {
+  const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
+  const late = new AbortController()
+  const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
+  const withinMs = stop.aborted
+    ? KEEP_WITHIN_MS.ending
+    : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS))
+  limitTo(withinMs)
+  stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
+  return { withinMs, inTime: AbortSignal.any([signal, late.signal]) }
+}
+
+/** Returns the final status with what the store of results has taken. */
+async function storeEvidence(
+  stored: StoredExperiment,
+  status: RunnerStatus,
+  inTime: AbortSignal,
+  { evidence, log }: RunParts,
+): Promise<RunnerStatus> {
   log.info('storing the evidence', { phase: status.phase, message: status.message })
   const receipt = await evidence.store({ ...stored, status }, inTime)
   if (receipt.problems.length > 0) log.warn('the evidence is incomplete, or will not last', { ...receipt })

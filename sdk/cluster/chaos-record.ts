@@ -4,23 +4,36 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/log-line.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../operator/results/protocol.ts'
 import { readStoredJournal } from '../../operator/runner/journal-storage.ts'
-import { type FailureScene, readRunFolder, readShortJournal, recordFiles, runFiles } from '../run-folder/files.ts'
+import {
+  evidenceFiles,
+  type FailureScene,
+  readRunFolder,
+  readShortJournal,
+  recordFiles,
+  runFiles,
+} from '../run-folder/files.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import type { Cluster } from './connect.ts'
 import { ResultReader } from './result-reader.ts'
 
-export interface FetchedRun extends Pick<FailureScene, 'threads'> {
-  readonly record: RunRecord
-  readonly journal?: string | undefined
-  readonly logs: readonly LogLine[]
-  readonly folder?: string
-}
+/** A soak has its verdict in place of a record. */
+type FetchedOutcome =
+  | { readonly record: RunRecord; readonly soak?: undefined }
+  | { readonly record?: undefined; readonly soak: Verdict }
+
+export type FetchedRun = FetchedOutcome &
+  Pick<FailureScene, 'threads'> & {
+    readonly journal?: string | undefined
+    readonly logs: readonly LogLine[]
+    readonly folder?: string
+  }
 
 /**
  * Returns the record and the logs, or why there are none, to follow "no recorded run:". With `runsFolder` the folder of the run stays
@@ -41,16 +54,17 @@ export async function fetchRecord(
     const kept = await reader.find(status.record, signal)
     if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
     draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
-    const evidence = [...recordFiles, runFiles.logs, runFiles.threads]
+    const evidence = [...recordFiles, runFiles.logs, runFiles.threads, runFiles.verdict]
     const wanted = kept.parts.filter(part => runsFolder || evidence.includes(part))
     await reader.download({ ...kept, parts: wanted }, draft, signal)
-    const { record, logs = [], threads } = readRunFolder(draft)
-    if (!record) return { none: `${kept.id} has no ${runFiles.journal}` }
-    if (!runsFolder) return { record, logs, threads, journal: readShortJournal(draft) }
+    const { record, verdict, logs = [], threads } = readRunFolder(draft)
+    const outcome = record ? { record } : verdict?.soak && { soak: verdict }
+    if (!outcome) return { none: `${kept.id} has no ${runFiles.journal}` }
+    if (!runsFolder) return { ...outcome, logs, threads, journal: readShortJournal(draft) }
     const folder = join(runsFolder, kept.id)
     if (!existsSync(folder)) renameSync(draft, folder)
     pruneRunFolders(runsFolder, folder, Date.now())
-    return { record, logs, threads, folder }
+    return { ...outcome, logs, threads, folder }
   } catch (error) {
     signal.throwIfAborted()
     return (await fromConfigMaps(cluster, over, signal)) ?? { none: (error as Error).message }
@@ -91,7 +105,7 @@ export function experimentOfResult({ id, summary, parts }: KeptResult, namespace
       ...(values && { annotations: { [VALUES_ANNOTATION]: values } }),
     },
     spec: { testnet },
-    status: { ...status, ...(parts.some(part => recordFiles.includes(part)) && { record: id }) },
+    status: { ...status, ...(parts.some(part => evidenceFiles.includes(part)) && { record: id }) },
   }
 }
 

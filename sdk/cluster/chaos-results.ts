@@ -92,7 +92,7 @@ export async function requireRecord(
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
   const found = await fetchRecord(cluster, over, signal, runsFolder)
-  if ('record' in found) return withStatus(found, over, progress)
+  if (!('none' in found)) return withStatus(found, over, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
   throw new UsageError(
@@ -109,8 +109,10 @@ export async function readRecording(
   signal: AbortSignal,
 ): Promise<Recording> {
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) {
+  if (!('none' in found)) {
     const recording = withStatus(found, over, progress)
+    if (found.soak)
+      progress.line(`${cluster.command(`chaos report ${over.status?.record}`)} fetches the folders of its rounds`)
     return over.status?.record ? recording : { ...recording, logs: () => podLogsOfRun(cluster, over, found.record) }
   }
   const { verdict, seconds } = resultInStatus(over)
@@ -118,21 +120,16 @@ export async function readRecording(
 }
 
 function withStatus(
-  { record, journal, logs, threads = [], folder }: FetchedRun,
+  { record, soak, journal, logs, threads = [], folder }: FetchedRun,
   over: StoredExperiment,
   progress: StepListener,
 ) {
   if (over.status?.evidence) progress.line(over.status.evidence)
+  const evidence = { journal, folder, logs: async () => logs, threads: async () => threads }
+  if (!record) return { ...evidence, record, reported: soak }
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
   const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
-  return {
-    record,
-    journal,
-    folder,
-    reported: isAborted ? undefined : resultInStatus(over).verdict,
-    logs: async () => logs,
-    threads: async () => threads,
-  }
+  return { ...evidence, record, reported: isAborted ? undefined : resultInStatus(over).verdict }
 }
 
 export function resultInStatus(over: StoredExperiment): RunResult {

@@ -3445,6 +3445,15 @@ export interface ExperimentDocument {
       }
     }[]
     /**
+     * Makes this a soak test: rounds of a few minutes on one chain under load, each with a mild fault that Trellis chooses (docs/guides/soak.md). `faults` must be empty. Limits, checks and the workload apply to each round.
+     */
+    soak?: {
+      /**
+       * How long the chain is kept under load, such as `8h`. A duration, from `10s` to `168h`.
+       */
+      for: string
+    }
+    /**
      * Limits on figures of the chain or of its nodes, during or after the faults (docs/guides/experiments.md). At most 128 items.
      *
      * @maxItems 128

@@ -40,6 +40,9 @@ export const runFiles = {
 /** The files from which a record can be read. */
 export const recordFiles: readonly string[] = [runFiles.journal, runFiles.record]
 
+/** A result that has one of these can be shown. */
+export const evidenceFiles: readonly string[] = [...recordFiles, runFiles.rounds]
+
 /** The longest journal that is held as text until it gets a folder. A longer one is replaced by its record. */
 export const MAX_CARRIED_JOURNAL = 128 * 1_024 ** 2
 

@@ -4,6 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LogLine } from '../../../api/log-line.ts'
+import type { Verdict } from '../../../api/verdict.ts'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.ts'
 import { type StoredExperiment, testnetOf } from '../../../operator/chaos/stored-experiment.ts'
@@ -11,8 +12,9 @@ import { type ResultSummary, whyNotLasting } from '../../../operator/results/pro
 import type { JobEvidence } from '../../../operator/runner/evidence.ts'
 import type { Recording } from '../../driver.ts'
 import { concludeRun } from '../../run.ts'
-import { recordFiles, runFiles } from '../../run-folder/files.ts'
+import { evidenceFiles, runFiles } from '../../run-folder/files.ts'
 import { EvidenceKeeper } from '../../run-folder/keeper.ts'
+import { runSoak, type SoakWorld } from '../../soak.ts'
 import { type ResultPlace, ResultWriter } from '../result-writer.ts'
 
 /** The folder must still be stored within the time of the Job. */
@@ -49,6 +51,30 @@ export function jobEvidence(
           }
           return (await concludeRun(root, request, recording, progress, keeper)).verdict
         },
+        soak: async (runner, stored, signal) => {
+          concluded = keeper
+          // Without a store, the rounds still need a folder for their journals.
+          needsFolder = true
+          const keep = async (reported: Verdict) => {
+            runner.onVerdict(reported)
+            return (await concludeRun(root, request, { reported, secrets }, progress, keeper)).folder
+          }
+          const record: SoakWorld['record'] = async ({ experiment, previous, openJournal }) => {
+            if (!openJournal) throw new Error('a round has no journal')
+            const end = await runner.record({
+              experiment,
+              previous,
+              openJournal: (copy, more = []) => openJournal({ secrets: [...secrets, ...more] }, copy),
+            })
+            const inTime = () => AbortSignal.any([signal, AbortSignal.timeout(THREADS_WITHIN_MS)])
+            const threads = async (verdict: Verdict) => (await end.threads?.(verdict, inTime())) ?? []
+            return { record: end.record, logs: () => readLogs(stored, end.record, inTime()), threads }
+          }
+          const quiet = { update: () => {}, line: () => {} }
+          const verdict = await runSoak({ world: 'cluster', record, keep }, documents, quiet, runner.stop)
+          await keep(verdict)
+          return verdict
+        },
       }
     },
     store: async (over, signal) => {
@@ -65,7 +91,7 @@ export function jobEvidence(
       } catch (error) {
         problems.unshift((error as Error).message)
       }
-      return { ...(recordFiles.some(file => writer.hasStored(file)) && { record: place.id }), problems }
+      return { ...(evidenceFiles.some(file => writer.hasStored(file)) && { record: place.id }), problems }
     },
   }
 }

@@ -1131,6 +1131,22 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                soak:
+                  description: "Makes this a soak test: rounds of a few minutes on one chain under load, each with a mild fault that Trellis chooses (docs/guides/soak.md). `faults` must be empty. Limits, checks and the workload apply to each round."
+                  type: object
+                  properties:
+                    for:
+                      type: string
+                      maxLength: 32
+                      pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                      description: How long the chain is kept under load, such as `8h`. A duration, from `10s` to `168h`.
+                      x-kubernetes-validations:
+                        - rule: duration(self) >= duration('10s')
+                          message: must be at least 10s
+                        - rule: duration(self) <= duration('168h')
+                          message: must be at most 168h
+                  required:
+                    - for
                 limits:
                   description: Limits on figures of the chain or of its nodes, during or after the faults (docs/guides/experiments.md). At most 128 items.
                   maxItems: 128
@@ -1602,7 +1618,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [has(self.testnet) == has(oldSelf.testnet) && (!has(self.testnet) || self.testnet == oldSelf.testnet), has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), has(self.steadyState) == has(oldSelf.steadyState) && (!has(self.steadyState) || self.steadyState == oldSelf.steadyState), has(self.faults) == has(oldSelf.faults) && (!has(self.faults) || self.faults == oldSelf.faults), has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), has(self.workload) == has(oldSelf.workload) && (!has(self.workload) || self.workload == oldSelf.workload), has(self.expect) == has(oldSelf.expect) && (!has(self.expect) || self.expect == oldSelf.expect), has(self.heal) == has(oldSelf.heal) && (!has(self.heal) || self.heal == oldSelf.heal), has(self.injector) == has(oldSelf.injector) && (!has(self.injector) || self.injector == oldSelf.injector), has(self.whenBusy) == has(oldSelf.whenBusy) && (!has(self.whenBusy) || self.whenBusy == oldSelf.whenBusy), has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep)].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [has(self.testnet) == has(oldSelf.testnet) && (!has(self.testnet) || self.testnet == oldSelf.testnet), has(self.portable) == has(oldSelf.portable) && (!has(self.portable) || self.portable == oldSelf.portable), has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), has(self.steadyState) == has(oldSelf.steadyState) && (!has(self.steadyState) || self.steadyState == oldSelf.steadyState), has(self.faults) == has(oldSelf.faults) && (!has(self.faults) || self.faults == oldSelf.faults), has(self.soak) == has(oldSelf.soak) && (!has(self.soak) || self.soak == oldSelf.soak), has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), has(self.checks) == has(oldSelf.checks) && (!has(self.checks) || self.checks == oldSelf.checks), has(self.workload) == has(oldSelf.workload) && (!has(self.workload) || self.workload == oldSelf.workload), has(self.expect) == has(oldSelf.expect) && (!has(self.expect) || self.expect == oldSelf.expect), has(self.heal) == has(oldSelf.heal) && (!has(self.heal) || self.heal == oldSelf.heal), has(self.injector) == has(oldSelf.injector) && (!has(self.injector) || self.injector == oldSelf.injector), has(self.whenBusy) == has(oldSelf.whenBusy) && (!has(self.whenBusy) || self.whenBusy == oldSelf.whenBusy), has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.variations) == has(oldSelf.variations) && (!has(self.variations) || self.variations == oldSelf.variations), has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep)].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"

@@ -1,0 +1,67 @@
+// What a soak has met of the chain's calendar, and which entries only a jump of the clocks lets it reach.
+
+import type { CalendarEntry } from '../../api/calendar.ts'
+import type { CalendarReport } from '../../api/verdict.ts'
+import { age, plural } from '../../foundation/format.ts'
+import { crossingsOf, positionAt } from '../history/boundaries.ts'
+import type { RunHistory } from '../history/history.ts'
+import {
+  boundaryText,
+  type ChainPosition,
+  distanceText,
+  hasReached,
+  lastBoundary,
+  nextBoundary,
+} from '../model/calendar.ts'
+
+/** The way that the chain has come in the rounds so far. */
+export interface SoakedWay {
+  readonly from: ChainPosition
+  readonly to: ChainPosition
+  /** How many boundaries of each entry it has crossed, by name. */
+  readonly crossings: Readonly<Record<string, number>>
+}
+
+/** Returns the way with this round. A boundary between two rounds counts too. */
+export function extendWay(way: SoakedWay | undefined, history: RunHistory): SoakedWay | undefined {
+  const first = history.rounds.find(({ views }) => views.length > 0)
+  if (!first) return way
+  const start = positionAt(history, first.at)
+  const { from, to: reached, crossings } = way ?? { from: start, to: start, crossings: {} }
+  const counts = (history.record.testnet.calendar ?? []).map(entry => {
+    const before = lastBoundary(entry, start)
+    const between = before && !hasReached(reached, before) ? 1 : 0
+    const inside = crossingsOf(history).filter(({ boundary }) => boundary.name === entry.name).length
+    return [entry.name, (crossings[entry.name] ?? 0) + between + inside]
+  })
+  return { from, to: positionAt(history, history.lastRoundAt), crossings: Object.fromEntries(counts) }
+}
+
+/** Returns the blocks or milliseconds until the soak has met the entry for the first time; 0 if it has, or never can. */
+function distanceTo(entry: CalendarEntry, { from, to, crossings }: SoakedWay): number {
+  const field = entry.unit === 'blocks' ? 'height' : 'time'
+  if (entry.lasts !== undefined) return Math.max(0, from[field] + entry.lasts - to[field])
+  const next = crossings[entry.name] ? undefined : nextBoundary(entry, to)
+  return next ? next.at - to[field] : 0
+}
+
+/** Returns the name of the nearest entry in time that the soak would not meet in the time that is left. */
+export function entryBeyond(calendar: readonly CalendarEntry[], way: SoakedWay, leftMs: number): string | undefined {
+  const beyond = calendar.filter(entry => entry.unit === 'ms' && distanceTo(entry, way) > leftMs)
+  return beyond.sort((a, b) => distanceTo(a, way) - distanceTo(b, way))[0]?.name
+}
+
+/** A wait counts as crossed once the soak has lasted as long, by the blocks or the clocks of the chain. */
+export const reportWay = (calendar: readonly CalendarEntry[], way: SoakedWay): CalendarReport[] =>
+  calendar.flatMap((entry): CalendarReport[] => {
+    const { name, unit, lasts } = entry
+    if (lasts !== undefined) {
+      const text = `the end of ${name}, which lasts ${unit === 'blocks' ? plural(lasts, 'block') : age(lasts)}`
+      return [distanceTo(entry, way) > 0 ? { name, crossings: 0, unreached: text } : { name, crossings: 1, last: text }]
+    }
+    const crossings = way.crossings[name] ?? 0
+    const last = lastBoundary(entry, way.to)
+    if (crossings > 0 && last) return [{ name, crossings, last: boundaryText(last) }]
+    const next = nextBoundary(entry, way.to)
+    return next ? [{ name, crossings, unreached: `${boundaryText(next)}, ${distanceText(next, way.to)} later` }] : []
+  })
