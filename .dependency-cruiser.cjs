@@ -34,7 +34,7 @@ const layers = {
   'chaos/workload': [...recorded, 'chaos/target/reason', 'runtime/observe'],
   'chaos/runner': [...judged, 'chaos/(target|experiment|progress|workload)'],
   'chaos/report': judged,
-  'chaos/soak': [...judged, 'chaos/(experiment|report)'],
+  'chaos/soak': [...judged, 'chaos/(experiment|report|explore/candidate)'],
   'chaos/explore': [...judged, 'chaos/(experiment|report)'],
 
   'clients/spec': [],

@@ -6,24 +6,25 @@ import { milliseconds } from '../api/units.ts'
 import { experimentKind } from '../chaos/experiment/document.ts'
 import { planExperiment } from '../chaos/experiment/plan.ts'
 import { type ChaosExperiment, runName } from '../chaos/experiment/schema.ts'
-import type { WrittenFault } from '../chaos/explore/candidate.ts'
-import { SHORTEST_MS, tenthsText } from '../chaos/faults/choices.ts'
+import { tenthsText } from '../chaos/faults/choices.ts'
 import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
-import { SOAK_SYNC, soakRoundMs } from '../chaos/model/soak.ts'
-import type { RunNode, TestnetFacts } from '../chaos/model/testnet-facts.ts'
+import { soakRoundMs } from '../chaos/model/soak.ts'
+import {
+  draftRound,
+  faultDueIn,
+  type MildFaultName,
+  type RoundDraft,
+  regularFaults,
+  spareNodeOf,
+} from '../chaos/soak/mild-faults.ts'
 import { countRounds, type SoakState, startOfSoak } from '../chaos/soak/state.ts'
 import { findGapObstacles } from '../chaos/verdict/foresight.ts'
-import { Chance } from '../foundation/chance.ts'
 import { age } from '../foundation/format.ts'
 import type { WorldName } from './abilities.ts'
 import { checkPart, intendedRun } from './experiment-parts.ts'
 import { plannedFacts } from './facts.ts'
 import { whyUnfit } from './portable.ts'
 
-/** A pause, a cut and a wipe last so many block intervals. */
-const FAULT_BLOCKS = { least: 4, most: 6 }
-/** Until a sync has been measured, it is expected to be so many times as fast as the chain. */
-const ASSUMED_SYNC_SPEED = 4
 /** The limit of `steadyState.within`. */
 const MAX_STEADY_MS = 3_600_000
 
@@ -42,53 +43,6 @@ export interface PlannedRound {
   readonly skipped?: SoakState['skipped']
 }
 
-/** The faults of one round, and the time that the heal needs for them beyond the usual. */
-interface RoundDraft {
-  readonly faults: readonly WrittenFault[]
-  readonly syncMs?: number
-}
-
-/** Returns the draft, or why the fault is not made now. */
-type MildFault = (hit: { select: { names: string[] }; duration: string }, state: SoakState) => RoundDraft | string
-
-const mildFaults = {
-  restart: ({ select }) => ({ faults: [{ name: 'restart', select, duration: '1s', restart: {} }] }),
-  wipe: (hit, state) => {
-    const syncMs = expectedSyncMs(state)
-    if (syncMs > SOAK_SYNC.expectedMs) return `from height ${state.way?.to.height} on, a sync would take too long`
-    return { faults: [{ name: 'wipe', ...hit, kill: { wipe: true } }], syncMs: SOAK_SYNC.factor * syncMs }
-  },
-  pause: hit => ({ faults: [{ name: 'pause', ...hit, pause: {} }] }),
-  cut: hit => ({ faults: [{ name: 'cut', ...hit, partition: { shape: 'isolate' } }] }),
-} satisfies Record<string, MildFault>
-type MildFaultName = keyof typeof mildFaults
-
-/** The first round is calm. Two of three later ones measure a restart or a sync, and the other faults take turns in the third. */
-function faultDueIn(number: number): MildFaultName | undefined {
-  const others = ['pause', 'cut'] as const
-  const turn = Math.floor((number - 2) / 3)
-  return number < 2 ? undefined : (['restart', 'wipe', others[turn % others.length]] as const)[(number - 2) % 3]
-}
-
-function expectedSyncMs({ series, way, testnet }: SoakState): number {
-  const measured = series.find(({ figure }) => figure === 'syncPerBlock')?.points.at(-1)?.value
-  return (way?.to.height ?? 0) * (measured ?? testnet.blockIntervalMs / ASSUMED_SYNC_SPEED)
-}
-
-/**
- * Returns the node that all faults hit: the last full node, or else the last of the lightest validators. So the other nodes keep
- * their processes and their leaks, and the times of its restarts and syncs are comparable. Undefined for a single node.
- */
-function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
-  const present = nodes.filter(({ joins }) => !joins)
-  const isFit = ({ role, weight }: RunNode): boolean => weight > 0 || role === 'full'
-  const [spare] = present
-    .filter(isFit)
-    .toReversed()
-    .toSorted((a, b) => a.weight - b.weight)
-  return present.length > 1 ? spare?.name : undefined
-}
-
 /** Returns the state of a soak that begins now. */
 export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt: number): SoakState {
   const facts = plannedFacts(testnet, world)
@@ -99,8 +53,8 @@ export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt
 
 /** Returns the next round. `now` is in milliseconds since the epoch. */
 export function planRound(subject: SoakSubject, state: SoakState, now: number): PlannedRound {
-  const name = faultDueIn(countRounds(state) + 1)
   const leftMs = state.startedAt + state.plannedMs - now
+  const name = faultDueIn(state, leftMs)
   const calm = roundOf(subject, state, { faults: [] }, leftMs)
   if (!name || name in state.skipped || leftMs <= 0) return { experiment: calm }
   const round = roundWith(name, subject, state, leftMs)
@@ -113,7 +67,7 @@ export function planRound(subject: SoakSubject, state: SoakState, now: number): 
 export function describeSoak(subject: SoakSubject): string[] {
   const state = beginSoak(subject, 0)
   const { plannedMs, spareNode, testnet } = state
-  const rounds = (Object.keys(mildFaults) as MildFaultName[]).map(name => ({
+  const rounds = regularFaults(testnet).map(name => ({
     name,
     round: roundWith(name, subject, state, plannedMs),
   }))
@@ -121,6 +75,9 @@ export function describeSoak(subject: SoakSubject): string[] {
   return [
     `rounds: about ${age(soakRoundMs(plannedMs, testnet))} each, for ${age(plannedMs)}`,
     `faults: ${made.length > 0 ? `one in each round, on ${spareNode}: ${made.join(', ')}` : 'none'}`,
+    ...(testnet.calendar?.some(({ unit }) => unit === 'ms')
+      ? ['clocks: they jump ahead for good, to each entry of the calendar that the soak would not reach']
+      : []),
     ...rounds.flatMap(({ name, round }) => (typeof round === 'string' ? `no ${name}: ${round}` : [])),
   ]
 }
@@ -128,11 +85,7 @@ export function describeSoak(subject: SoakSubject): string[] {
 /** Returns the round with this fault, or why a sound chain might not pass it. */
 function roundWith(name: MildFaultName, subject: SoakSubject, state: SoakState, leftMs: number) {
   const { testnet, world, experiment: soak } = subject
-  if (state.spareNode === undefined) return 'the testnet has no node to spare'
-  const chance = new Chance(`${soak.spec.seed ?? soak.metadata.name}/${countRounds(state)}`)
-  const blocks = chance.between(FAULT_BLOCKS.least, FAULT_BLOCKS.most)
-  const duration = tenthsText(Math.max(SHORTEST_MS, blocks * state.testnet.blockIntervalMs))
-  const draft = mildFaults[name]({ select: { names: [state.spareNode] }, duration }, state)
+  const draft = draftRound(name, state, soak.spec.seed ?? soak.metadata.name, leftMs)
   if (typeof draft === 'string') return draft
   const experiment = roundOf(subject, state, draft, leftMs)
   const part = { testnet, experiment, ownFaults: experiment.spec.faults, others: [] }

@@ -34,6 +34,8 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly skipped: Readonly<Record<string, string>>
   readonly series: readonly SoakSeries[]
   readonly previous?: PreviousRound | undefined
+  /** The weight of the spare node at the end of the last round. */
+  readonly spareWeight?: number | undefined
   readonly way?: SoakedWay | undefined
   /** Why it has ended before its time, if not because of a failure. */
   readonly aborted?: string | undefined
@@ -61,13 +63,14 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
   const { record } = history
   if (record.aborted !== null && verdict.result !== 'failed') return { ...state, aborted: record.aborted }
   const { kept } = state
+  const faults = record.experiment.faults.map(({ name }) => name)
   const remarks = verdict.remarks.map(({ id, text }): Remark => ({ id, text: `round ${number}: ${text}` }))
   return {
     ...state,
     testnet: record.testnet,
     last: round,
     rounds: counted<Result>(state.rounds, [verdict.result]),
-    faults: counted(state.faults, verdict.result === 'passed' ? record.windows.map(({ fault }) => fault) : []),
+    faults: counted(state.faults, faults, verdict.result === 'passed' ? 1 : 0),
     doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
     passes: withPasses(state.passes, verdict.findings),
     kept: {
@@ -78,13 +81,18 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
     previous: endOfRound(history),
+    spareWeight: history.nodes.find(({ name }) => name === state.spareNode)?.weight,
     way: extendWay(state.way, history),
   }
 }
 
-function counted<Key extends string>(counts: Readonly<Record<Key, number>>, keys: readonly Key[]): Record<Key, number> {
+function counted<Key extends string>(
+  counts: Readonly<Record<Key, number>>,
+  keys: readonly Key[],
+  by = 1,
+): Record<Key, number> {
   const sums: Record<Key, number> = { ...counts }
-  for (const key of keys) sums[key] = (sums[key] ?? 0) + 1
+  for (const key of keys) sums[key] = (sums[key] ?? 0) + by
   return sums
 }
 

@@ -44,6 +44,7 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
         throw new Error('the testnet has no such experiment')
       const stored = await fetchRecord(cluster, found, signal)
       if ('none' in stored) throw new Error(stored.none)
+      if (!stored.record) throw new Error('a soak has no record of its own; `trellis chaos report` shows its result')
       const verdict = judge(stored.record)
       const { record, logs, threads } = stored
       return { record, verdict, threads, logs: verdict.result === 'passed' ? undefined : logs }

@@ -78,6 +78,7 @@ export class Experiments {
     const stored = { metadata: { namespace, name }, status: await this.status(name) }
     const found = await fetchRecord(cluster, stored, AbortSignal.timeout(120_000)).finally(() => cluster.close())
     if ('none' in found) throw new Error(`${name} has no record: ${found.none}`)
+    if (!found.record) throw new Error(`${name} is a soak, which has no record of its own`)
     return found.record
   }
 
