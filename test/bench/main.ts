@@ -26,6 +26,7 @@ import { reportPageBench } from './report-page.ts'
 import type { Bench } from './row.ts'
 import { runCost } from './run-cost.ts'
 import { simulation } from './simulation.ts'
+import { soakBench } from './soak.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
 import { workloadBench } from './workload/index.ts'
@@ -57,6 +58,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'run-cost': runCost,
   'first-run': firstRun,
   workload: workloadBench,
+  soak: soakBench,
 }
 /** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
 const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, bridgesBench, mutants, podsBench])

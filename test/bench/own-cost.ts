@@ -18,6 +18,10 @@ const kinds = {
   others: /^/,
 }
 
+/** Returns the kind of a process, such as `sidecars`, by its command line. */
+export const processKindOf = (command: string): string =>
+  Object.entries(kinds).find(([, pattern]) => pattern.test(command))?.[0] ?? 'others'
+
 /** Runs the command on a testnet of CometBFT. `processes` is the number of processes at each update. */
 export async function measureOwnCost(cli: CommandLine, args: readonly string[]) {
   using ledger = new CpuLedger()
@@ -29,7 +33,7 @@ export async function measureOwnCost(cli: CommandLine, args: readonly string[]) 
     throw new Error('the command ran from source, which costs more than the bundle; run `npm run build`')
   const byKind: Record<string, number> = { others: ledger.shortLivedSeconds }
   for (const { command, seconds } of ledger.entries) {
-    const [kind] = Object.entries(kinds).find(([, pattern]) => pattern.test(command))!
+    const kind = processKindOf(command)
     byKind[kind] = (byKind[kind] ?? 0) + seconds
   }
   const { clients: clientSeconds = 0, ...own } = byKind
