@@ -285,8 +285,8 @@ const previousRoundSchema = z.object({
   blockIntervalError: z.number().min(0).optional(),
   /** Whether a node has accepted a transaction in any round so far. */
   hadLoad: z.boolean(),
-  /** The last answer of each node whose process ran on. */
-  nodes: z.array(z.object({ node, startedAt: millis, finalized: ref })).max(MAX_RUN_NODES),
+  /** The last answer of each node whose process ran on. `finalized`: a final block of its chain. */
+  nodes: z.array(z.object({ node, startedAt: millis, finalized: ref.optional() })).max(MAX_RUN_NODES),
 })
 
 const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })

@@ -51,10 +51,10 @@ export const growthTexts = (drift: readonly Drift[]): string[] =>
     const { figure, first, last, perHour } = worst
     const also =
       others.length > 0
-        ? `, and so on ${listed(
+        ? ` (also on ${listed(
             others.flatMap(({ node }) => node ?? []),
             3,
-          )}`
+          )})`
         : ''
     const range = `from ${valueText(figure, first)} to ${valueText(figure, last)}`
     return `the ${nameOf(worst)} ${figure === 'openFiles' ? 'keep' : 'keeps'} growing: ${range}, by ${valueText(figure, perHour.slope)} an hour${also}`

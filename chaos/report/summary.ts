@@ -156,14 +156,15 @@ function passRows(verdict: Verdict): Row[] {
       const ticks = `✔ ${findings.map(tickText).join(', ')}`
       return [group === 'limits' ? 'Experiment' : title, [ticks], group === 'limits' ? 2 : group === 'liveness' ? 4 : 3]
     }),
-    ['Effect', effect ? [`✔ ${effect.value}`] : [], 1],
+    ['Effect', effect && !verdict.soak ? [`✔ ${effect.value}`] : [], 1],
   ]
 }
 
 const knownTexts = ({ known = [] }: Verdict, columns: number): string[] =>
   known.flatMap(({ evidence, issue }) => [cut(oneLine(`! ${evidence[0]}`), columns), issue])
 
-const remarksOf = ({ remarks }: Verdict): string[] => remarks.map(({ text }) => text)
+const remarksOf = ({ remarks, reason }: Verdict): string[] =>
+  remarks.map(({ text }) => text).filter(text => !reason.includes(text))
 
 /** Lines of a command's output that are shown. The last ones usually say why it failed. */
 const LAST_LINES = 4

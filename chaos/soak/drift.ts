@@ -9,17 +9,20 @@ import type { RoundMeasure } from './measure.ts'
 export const MAX_DRIFT_POINTS = 120
 /** A trend leaves out the first third, in which caches fill, and needs four points. */
 export const MIN_DRIFT_POINTS = 6
-/** A marked change is at least this share of the first value. */
-const MARKED_SHARE = 0.25
-/** It also exceeds what the measurement cannot resolve, and what a runtime takes in one step. The order is that of the reports. */
-const MARKED_CHANGE: Readonly<Record<DriftFigure, number>> = {
-  memory: 32 * 2 ** 20,
-  openFiles: 16,
-  diskPerBlock: 1_000,
-  blockTime: 10,
-  restartTime: 1_000,
-  syncPerBlock: 1,
+/**
+ * A marked change is at least a `share` of the first value. It also exceeds `least`: what the measurement cannot resolve, or what a
+ * runtime takes in one step. The order is that of the reports.
+ */
+const MARKED_CHANGE: Readonly<Record<DriftFigure, { readonly share: number; readonly least: number }>> = {
+  memory: { share: 0.25, least: 32 * 2 ** 20 },
+  openFiles: { share: 0.25, least: 16 },
+  diskPerBlock: { share: 0.25, least: 1_000 },
+  blockTime: { share: 0.1, least: 10 },
+  restartTime: { share: 0.25, least: 1_000 },
+  syncPerBlock: { share: 0.25, least: 1 },
 }
+/** One odd round does not change the median of so many. */
+const LEVEL_POINTS = 3
 const HOUR_MS = 3_600_000
 
 export interface SoakSeries extends Omit<RoundMeasure, 'value'> {
@@ -62,23 +65,27 @@ export const driftOf = (all: readonly SoakSeries[]): Drift[] =>
     all.filter(series => series.figure === figure).map(({ node, points }) => driftIn(figure, node, points)),
   )
 
+const levelOf = (points: readonly DriftPoint[]): number => median(points.map(({ value }) => value)) ?? 0
+
 function driftIn(figure: DriftFigure, node: string | undefined, points: readonly DriftPoint[]): Drift {
   const { early, middle, late } = thirdsOf(points)
-  // One odd round does not change the median of three.
-  const first = median(early.slice(0, 3).map(({ value }) => value)) ?? 0
-  const last = median(late.slice(-3).map(({ value }) => value)) ?? 0
+  const first = levelOf(early.slice(0, LEVEL_POINTS))
+  const last = levelOf(late.slice(-LEVEL_POINTS))
   const about = { figure, node, first, last, points }
   const warm = [...middle, ...late]
   const trend = points.length >= MIN_DRIFT_POINTS ? trendOf(warm) : undefined
   if (!trend) return { ...about, course: 'too-few-rounds' }
   const perHour = { slope: trend.slope * HOUR_MS, low: trend.low * HOUR_MS, high: trend.high * HOUR_MS }
-  const marked = Math.max(MARKED_SHARE * Math.abs(first), MARKED_CHANGE[figure])
+  const { share, least } = MARKED_CHANGE[figure]
+  const marked = Math.max(share * Math.abs(first), least)
   const warmMs = (warm.at(-1)?.at ?? 0) - (warm[0]?.at ?? 0)
-  const hasGrown = trend.low > 0 && trend.slope * warmMs >= marked
-  const levelsOff = (trendOf(late)?.high ?? 0) < trend.slope / 2
+  const hasGrown = trend.low * warmMs >= marked
+  // After a step, or when a cache is full, the last third rises much more slowly than the figure did on average.
+  const meanSlope = (last - levelOf(middle.slice(0, LEVEL_POINTS))) / warmMs
+  const levelsOff = (trendOf(late)?.high ?? 0) < Math.max(trend.slope, meanSlope) / 2
   if (hasGrown && !levelsOff) return { ...about, perHour, course: 'grows' }
   // The values of a noisy figure differ by chance, so all of the last rounds must lie beyond the mark.
-  const ending = late.slice(-3).map(({ value }) => value - first)
+  const ending = late.slice(-LEVEL_POINTS).map(({ value }) => value - first)
   if (ending.every(change => change >= marked)) return { ...about, perHour, course: 'rose' }
   return { ...about, perHour, course: ending.every(change => change <= -marked) ? 'fell' : 'steady' }
 }

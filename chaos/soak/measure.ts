@@ -2,6 +2,7 @@
 
 import type { DriftFigure } from '../../api/soak.ts'
 import { median } from '../../foundation/statistics.ts'
+import { chainContains } from '../history/chains.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
@@ -45,7 +46,9 @@ export function endOfRound(history: RunHistory): PreviousRound {
     const last = answers.at(-1)
     // The round has judged the end of that process.
     if (!last || stops.some(({ to }) => to > last.at) || crashes.length > 0) return []
-    return { node, startedAt: last.status.startedAt, finalized: last.status.finalized }
+    const { startedAt, finalized } = last.status
+    const hasFinalBlock = finalized.height > 0 && chainContains(history, last.chain, finalized) === true
+    return { node, startedAt, ...(hasFinalBlock && { finalized }) }
   })
   const load = hadLoad(record) || record.previous?.hadLoad === true
   return { endedAt: ended, blockIntervalMs, blockIntervalError, hadLoad: load, nodes }

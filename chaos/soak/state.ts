@@ -27,7 +27,7 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly last?: JudgedRound | undefined
   /** The latest rounds that were inconclusive. */
   readonly doubted: readonly JudgedRound[]
-  /** For each check its latest pass, with all that it has checked. */
+  /** For each check its latest pass, with the number of rounds in which it has passed. */
   readonly passes: readonly Finding[]
   readonly kept: Required<Pick<Verdict, 'remarks' | 'gaps' | 'known' | 'payers'>>
   /** Why a fault is not made, by its name. */
@@ -102,17 +102,12 @@ function different<Item>(items: readonly Item[], textOf: (item: Item) => string,
   return [...byText.values()].slice(-most)
 }
 
+/** Rounds check the same nodes and old blocks again, so a sum of those would mislead. */
 function withPasses(before: readonly Finding[], findings: readonly Finding[]): Finding[] {
   const byId = new Map(before.map(finding => [finding.id, finding]))
   for (const finding of findings.filter(({ passed }) => passed)) {
-    const { checked } = finding
-    const earlier = byId.get(finding.id)?.checked
-    const count = (checked?.count ?? 0) + (earlier?.count ?? 0)
-    const unjudged = (checked?.unjudged ?? 0) + (earlier?.unjudged ?? 0)
-    // A check may count something else after another fault, and then its first unit stays.
-    if (earlier && checked?.unit !== earlier.unit) continue
-    const sum = checked && { checked: { unit: checked.unit, count, ...(unjudged > 0 && { unjudged }) } }
-    byId.set(finding.id, { ...finding, value: `most recently: ${finding.value}`, figures: {}, evidence: [], ...sum })
+    const checked = { count: (byId.get(finding.id)?.checked?.count ?? 0) + 1, unit: 'round' }
+    byId.set(finding.id, { ...finding, value: `most recently: ${finding.value}`, checked, figures: {}, evidence: [] })
   }
   return [...byId.values()]
 }

@@ -4,6 +4,7 @@ import type { DriftPoint, SoakSummary } from '../../api/soak.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { age, percentText, plural, span } from '../../foundation/format.ts'
 import { meanOf, ratioTest } from '../../foundation/significance.ts'
+import { trendOf } from '../../foundation/trend.ts'
 import { FAILS_BELOW, USUAL_PACE } from '../history/constants.ts'
 import { CLOSING_ROUNDS } from '../model/soak.ts'
 import { growthTexts } from '../report/drift-text.ts'
@@ -99,11 +100,9 @@ function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): F
  */
 function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
   const pointsOf = (figure: SoakFigure) => series.find(each => each.figure === figure)?.points ?? []
-  const valuesOf = (points: readonly DriftPoint[]) => points.map(({ value }) => value)
   const points = pointsOf('blockTime')
   if (points.length < MIN_DRIFT_POINTS || !testnet.emptyBlocks || testnet.blocks === 'leader') return undefined
-  const early = valuesOf(thirdsOf(points).early)
-  const late = valuesOf(thirdsOf(points).late)
+  const { early, late } = timesOf(points)
   // A young chain may be faster than its interval.
   const allowedMs = Math.max(meanOf(early), testnet.blockIntervalMs) / USUAL_PACE
   const isSlower = (times: readonly number[]): boolean =>
@@ -120,7 +119,18 @@ function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
   const slower = `the chain has become slower: ${text}`
   if (meanOf(late) <= allowedMs) return { ...finding, passed: true, value: text }
   if (!isSlower(late)) return undefined
-  return isSlower(valuesOf(thirdsOf(pointsOf('ownBlockTime')).late))
+  return isSlower(timesOf(pointsOf('ownBlockTime')).late)
     ? { ...finding, passed: false, cause: 'comparison', value: slower }
     : { ...finding, passed: null, cause: 'late-machine', value: `${slower}, but the machine was late` }
+}
+
+/** Returns the values of the first and the last third. Each keeps its mean and loses the trend, which would count as scatter. */
+function timesOf(points: readonly DriftPoint[]): { early: number[]; late: number[] } {
+  const { slope = 0 } = trendOf(points) ?? {}
+  const levelled = (third: readonly DriftPoint[]): number[] => {
+    const middleAt = meanOf(third.map(({ at }) => at))
+    return third.map(({ at, value }) => value - slope * (at - middleAt))
+  }
+  const { early, late } = thirdsOf(points)
+  return { early: levelled(early), late: levelled(late) }
 }

@@ -62,7 +62,7 @@ function driftChart(name: DriftFigure, all: readonly Drift[], axis: TimeAxis): s
   const marks = lines.map((line, index) => lineMarks(line, index, axis, y))
   return figure(
     heading,
-    chart(heading, BOTTOM + 24, valueTicks(y, ticks(low, high, 3)), ...marks, timeTicks(axis, BOTTOM)),
+    chart(heading, BOTTOM + 24, valueTicks(y, ticks(low, high, 4)), ...marks, timeTicks(axis, BOTTOM)),
     shown.some(({ node }) => node) ? lineKey(lines) : '',
     all.length > shown.length ? note(`Of ${all.length} nodes, those with the most growth are shown.`) : '',
   )

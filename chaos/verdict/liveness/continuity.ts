@@ -55,7 +55,7 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
       ? [fails('proof', { ...said, text, premises: ['start'] })]
       : [doubts('interrupted', { ...said, text: `${text}; its log shows whether it crashed` })]
   }
-  if (finalized.height === 0 || chainContains(history, first.chain, finalized) !== false) return []
+  if (!finalized || chainContains(history, first.chain, finalized) !== false) return []
   const text = `${node} no longer has block ${shortHash(finalized.hash)} at height ${finalized.height}, which it had finalized in the round before`
   return [fails('proof', { ...said, text, premises: ['chain'] })]
 }
