@@ -85,7 +85,9 @@ test('refuses faults of its own, and a limit on the load that each round would s
   const spec = { soak: { for: '1h' }, faults: [] }
   const faults = [{ name: 'stop', duration: '1s', pause: {} }]
   expect(() => planErrors(testnetAt('process'), { ...spec, faults })).toThrow(/a soak chooses its own faults/)
-  expect(() => planErrors(testnetAt('url', { load: { rate: 1 } }), spec)).toThrow(/again in each round/)
+  expect(() => planErrors(testnetAt('process', { load: { rate: 1, limit: { transactions: 9 } } }), spec)).toThrow(
+    /again in each round/,
+  )
   expect(planErrors(testnetAt('process', { ttl: '30m' }), spec)).toEqual([expect.stringContaining('raise spec.ttl')])
 })
 

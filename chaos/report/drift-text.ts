@@ -22,7 +22,7 @@ export const driftFigures: Readonly<
 const courseWords: Readonly<Record<Drift['course'], string>> = {
   grows: '▲ keeps growing',
   rose: 'rose',
-  steady: 'steady',
+  steady: 'little change',
   fell: 'fell',
   'too-few-rounds': 'too few rounds',
 }

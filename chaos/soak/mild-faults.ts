@@ -106,7 +106,7 @@ function changesOf(state: SoakState, node: string): WrittenFault[] {
   const written = writtenWeightOf(state)
   if (spareWeight !== undefined && spareWeight > 0 !== written > 0) return []
   const hasWeights = testnet.validatorChanges?.includes('weight')
-  const usual = askedWeight({ kind: 'validator', change: 'join' }, node, testnet)
+  const usual = askedWeight({ change: 'join' }, node, testnet)
   const heavier = hasWeights ? [{ change: 'weight', weight: usual + 1 } as const] : []
   const leave = { change: 'leave' } as const
   const join = { change: 'join' } as const

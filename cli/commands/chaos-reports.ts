@@ -15,7 +15,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { plain } from '../../foundation/theme.ts'
 import { assertWritable, writeReport } from '../../sdk/output-file.ts'
 import type { RunResult } from '../../sdk/run.ts'
-import { reportOf, shownScene } from '../../sdk/run-folder/files.ts'
+import { reportPageOf, shownScene } from '../../sdk/run-folder/files.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
@@ -53,7 +53,7 @@ export function report(
   const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (hasReport && options.report) writeReport(options.report, reportOf(result, scene) ?? '')
+  if (hasReport && options.report) writeReport(options.report, reportPageOf(result, scene) ?? '')
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   // A run that was killed has left no report in its folder.

@@ -80,7 +80,7 @@ export function writeRecording(folder: string, documents: Candidate, { record, j
 }
 
 /** Returns the HTML report; undefined for a run without a record, unless it is a soak. */
-export const reportOf = ({ record, verdict, logs }: RunEvidence, scene: ShownScene): string | undefined =>
+export const reportPageOf = ({ record, verdict, logs }: RunEvidence, scene: ShownScene): string | undefined =>
   verdict.soak ? soakHtml(verdict, verdict.soak) : record && verdictHtml(record, verdict, logs, scene)
 
 /** Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
@@ -92,7 +92,7 @@ export function writeEvidence(folder: string, evidence: RunEvidence): void {
     if (threads.length > 0) mkdirSync(join(folder, runFiles.threads), { recursive: true })
     for (const { node, text } of threads) writeFileSync(join(folder, runFiles.threads, fileOfNode(node, '.txt')), text)
     if (dataFile) writeFileSync(join(folder, runFiles.dataPath), `${dataFile}\n`)
-    const report = reportOf(evidence, scene)
+    const report = reportPageOf(evidence, scene)
     if (report) writeFileSync(join(folder, runFiles.report), report)
   } finally {
     writeFileSync(
