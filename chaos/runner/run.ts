@@ -52,8 +52,17 @@ export interface ChainOptions {
 
 /** Runs the phases and resolves with the record of the chain, also when aborted. Rejects with PreflightFailed before any fault. */
 export async function recordChain(options: ChainOptions): Promise<RunRecord> {
-  const { experiment, target, journal, now = Date.now } = options
+  const { signal } = options
   const ended = new AbortController()
+  // Node.js would keep the result of `AbortSignal.any` for as long as it has a listener, and with it the record of each run.
+  const onAbort = (): void => ended.abort(signal?.reason)
+  if (signal?.aborted) onAbort()
+  signal?.addEventListener('abort', onAbort)
+  return await recordPhases(options, ended).finally(() => signal?.removeEventListener('abort', onAbort))
+}
+
+async function recordPhases(options: ChainOptions, ended: AbortController): Promise<RunRecord> {
+  const { experiment, target, journal, now = Date.now } = options
   const abort = (reason: string): void => ended.abort(new Error(reason))
   const session = new Session({
     experiment,
@@ -61,7 +70,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
     journal,
     abort,
     now,
-    signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
+    signal: ended.signal,
     onProgress: options.onProgress,
     join: options.join,
   })
