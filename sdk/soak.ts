@@ -11,6 +11,7 @@ import { reasonOf } from '../chaos/target/reason.ts'
 import { age } from '../foundation/format.ts'
 import { beginSoak, type PlannedRound, planRound, type SoakSubject } from '../testnet/soak-rounds.ts'
 import type { RunDriver, RunRequest, StepListener } from './driver.ts'
+import { UsageError } from './errors.ts'
 import { run } from './run.ts'
 import { runFiles } from './run-folder/files.ts'
 import { pruneRunFolders } from './run-folder/store.ts'
@@ -34,6 +35,7 @@ export async function runSoak(
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Verdict> {
+  if (request.script) throw new UsageError('a soak test chooses its own faults, so it takes no script', 'remove `soak`')
   const subject = { experiment: request.experiment, testnet: request.testnet, world: world.world }
   let state = beginSoak(subject, Date.now())
   for (let closing = 0; goesOn(state, Date.now(), closing); ) {

@@ -69,8 +69,8 @@ test('changes the validators so that the set is as before, and not while it diff
 })
 
 test('jumps to an entry of the calendar that it would not reach', () => {
-  const chain = { protocol: 'cometbft', calendar: { soon: { every: '10m' }, unbonding: { lasts: '21d' } } }
-  const { experiment } = roundAfter(soakAt('process', { chain }), 3, atHeight(100))
+  const chain = { calendar: { soon: { every: '10m' }, unbonding: { lasts: '21d' } } }
+  const { experiment } = roundAfter(soakAt('builtIn', { chain }), 3, atHeight(100))
   expect(experiment.spec.faults).toMatchObject([{ timeJump: { to: 'unbonding' } }])
 })
 

@@ -5,6 +5,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
+import { exampleOf } from '../guide-examples.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 
@@ -19,14 +20,17 @@ spec:
 const ROUND_WITHIN_MS = 180_000
 
 /** Starts a soak, and resolves when its second round has been announced by the verdict so far. */
-async function afterFirstRound() {
+async function afterFirstRound({ isRunning = false } = {}) {
   const cli = commandLine(realNodes)
   onTestFinished(() => cli.remove())
-  await cli.up(testnet)
-  const nodes = JSON.parse((await cli.run('nodes', '-o', 'json')).stdout) as { name: string; pid: number }[]
-  const soak = cli.start(['chaos', 'run', 'soak', '--on', 'soaked', '--for', '6m', '-o', 'json'], {
-    TRELLIS_RUNS: 'runs',
-  })
+  cli.file('testnet.yaml', testnet)
+  if (isRunning) await cli.up(testnet)
+  const listed = isRunning ? (await cli.run('nodes', '-o', 'json')).stdout : '[]'
+  const nodes = JSON.parse(listed) as { name: string; pid: number }[]
+  // The rounds of a shorter soak are shorter.
+  const line = exampleOf('docs/guides/soak.md').text.replace('8h', '6m')
+  const [, ...args] = (isRunning ? line.replace('testnet.yaml', 'soaked') : line).split(' ')
+  const soak = cli.start([...args, '-o', 'json'], { TRELLIS_RUNS: 'runs' })
   const folder = await eventually(
     () =>
       globSync(join(cli.folder, 'runs/*-soak')).find(folder => {
@@ -53,7 +57,7 @@ test('shows its verdict so far, and ends with it on Ctrl-C', { timeout: 2 * ROUN
 })
 
 test('fails for a node that crashes just after a round', { timeout: 2 * ROUND_WITHIN_MS }, async () => {
-  const { nodes, soak, folder } = await afterFirstRound()
+  const { nodes, soak, folder } = await afterFirstRound({ isRunning: true })
   process.kill(nodes.find(({ name }) => name === 'miner-0')?.pid ?? Number.NaN, 'SIGKILL')
   const { code, stdout } = await soak.ended
   const verdict = JSON.parse(stdout) as Verdict
