@@ -25,6 +25,23 @@ describe('a plan', () => {
     expect(status).not.toHaveProperty('stack')
   })
 
+  test('keeps a jump of the time that a node has reported, for the pods to come', () => {
+    const cluster = settled()
+    const timeJumps = [{ at: cluster.now, byMs: 60_000 }]
+    const world = cluster.world()
+    const latest = new Map(
+      [...world.rounds.latest].map(([name, it]) => [name, { ...it, status: it.status && { ...it.status, timeJumps } }]),
+    )
+    const plan = cluster.planner.plan({ ...world, rounds: { ...world.rounds, latest } }, cluster.now)
+    const kept = { kind: 'ConfigMap', data: { 'time-jumps.json': JSON.stringify(timeJumps) } }
+    expect(plan.apply).toMatchObject([{ object: kept }])
+    cluster.execute(plan)
+    // No node reports it any more.
+    cluster.edit(spec(miners({ count: 4 }), { name: 'f', role: 'full' }))
+    cluster.settle()
+    expect(cluster.world().stored.get('configmaps/t--testnet')).toMatchObject(kept)
+  })
+
   test('counts no service among the nodes', () => {
     const withService = {
       ...spec(miners()),

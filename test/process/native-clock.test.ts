@@ -18,7 +18,9 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
   await run('cc', ['-pthread', '-o', reader, join(fixtures, 'clock-reader.c')])
   const unwritable = join(root, 'unwritable')
   await run('cc', ['-o', unwritable, join(fixtures, 'clock-unwritable.c')])
-  const sidecar = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader, unwritable]
+  const waiter = join(root, 'waiter')
+  await run('cc', ['-pthread', '-o', waiter, join(fixtures, 'clock-waiter.c')])
+  const sidecar = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader, unwritable, waiter]
   const { stdout } = await run(built.program, ['above', ...sidecar], { timeout: 100_000 })
   expect(JSON.parse(stdout)).toEqual({
     reportsWithoutClient: false,
@@ -30,5 +32,14 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
     ownHours: 0,
     afterwards: { hours: 0, reports: false },
     failedWrite: { refusal: expect.stringMatching(/^the clock of process \d+ cannot be changed/), reports: false },
+    // A jump of 48 hours, and on top of it a skew of one hour back.
+    jumped: {
+      reports: true,
+      newProgram: 47,
+      runningCommand: 48,
+      newCommand: 48,
+      exemptProgram: 0,
+      waits: 'all ended on time\n',
+    },
   })
 })

@@ -279,6 +279,19 @@ describe('a light client that a halt let expire', () => {
   test('does not excuse an escrow that lacks those packets', () => expect(findingWith('5').passed).toBe(false))
 })
 
+test.each([
+  [
+    'that takes most of the trusting period',
+    { at: 25_000, byMs: 3_600_000 },
+    /^passed: .* because the clocks jumped 60m ahead/,
+  ],
+  ['of a small part of it', { at: 25_000, byMs: 2_000 }, /^failed: the light client client-0 on zone expired/],
+  ['after the expiry', { at: 40_000, byMs: 3_600_000 }, /^failed: the light client client-0 on zone expired/],
+])('a light client expires in a run with a jump %s', (_, jump, expected) => {
+  const jumped: RecordChange = run => void Object.assign(run, { timeJumps: [jump] })
+  expect(outcomeOf(twoChains([route({ 25: unpaid }, expired)], jumped, jumped))).toMatch(expected)
+})
+
 describe('a chain that stands still during a fault on another one', () => {
   const elsewhere = all(
     faultOn({ kind: 'elsewhere', does: { kind: 'pause' } }, []),

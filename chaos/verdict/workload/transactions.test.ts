@@ -83,6 +83,7 @@ const lostAt = (start: number) => stranded('nowhere', { start })
 const waitingAt = (start: number) => stranded('pool', { start })
 const refuses = refusing(3)
 const losing = (...losesTransactionsOn: LossCause[]) => all(unlimited, testnet({ losesTransactionsOn }))
+const jumpAt = (at: number) => all(losing(), run => void Object.assign(run, { timeJumps: [{ at, byMs: 3_600_000 }] }))
 const fullPool = (start: number, node = 'a') => sending('full', { ...refusal, isPoolFull: true, start, node })
 const staysFull = all(losing('full-mempool'), fullPool(51_000), fullPool(51_000), fullPool(51_000))
 /** Nodes a and b take x and y with the same nonce, and the chain executes y. */
@@ -230,6 +231,9 @@ testFinding('transactions', [
   ['it may expire while a fault delays it', 'passed', '1 expired during a fault', lost, losing('expiry')],
   ['one that is still in a mempool has not expired', 'promise', 'in no block', waiting, losing('expiry')],
   ['but not long before a fault', 'promise', 'is lost', lostAt(500), losing('expiry')],
+  ['any mempool may drop it when the time jumps', 'passed', '1 expired during a fault', lostAt(45_000), jumpAt(45_500)],
+  ['a jump before it was sent excuses nothing', 'promise', 'is lost', lostAt(45_000), jumpAt(44_500)],
+  ['a jump does not excuse one that was overdue', 'promise', 'is lost', lostAt(500), jumpAt(45_500)],
   ['its node reverted blocks', 'passed', '1 lost in a reorg', sending('x', { node: 'b' }), losing('reorg')],
   ['the chain must bring it back', 'promise', 'in no block', sending('x', { node: 'b' }), unlimited],
   ['only other nodes did', 'promise', 'in no block', missing, losing('reorg')],
