@@ -50,6 +50,8 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' 
   readonly head: string | null
   /** The age of its head when it answered, by its own clock; absent before its first block. */
   readonly headAgeMs?: number
+  /** How far its clocks have jumped ahead; absent if they never have. */
+  readonly aheadMs?: number
   readonly finalized: number | null
   readonly inbound: number | null
   readonly outbound: number | null

@@ -6,6 +6,7 @@ export type ReportedView = Pick<
   | 'height'
   | 'head'
   | 'headAgeMs'
+  | 'aheadMs'
   | 'consensus'
   | 'validators'
   | 'finalized'
@@ -31,6 +32,7 @@ export const reportedView = (status: NodeStatus | undefined, newest: NodeStatus 
   height: status?.head.height ?? null,
   head: status?.head.hash ?? null,
   ...(status && status.head.height > 0 && { headAgeMs: Math.max(0, status.now - status.head.timestamp) }),
+  ...(status?.jumped && { aheadMs: status.jumped.aheadMs }),
   ...(status?.consensus && { consensus: status.consensus }),
   ...(status === newest && newest?.validators && { validators: newest.validators }),
   finalized: status?.finalized.height ?? null,

@@ -5,6 +5,7 @@ import { type Ability, can, type Lacks, refusalsOf, refusalText, type SiteRefusa
 import type { Path, RuleViolation } from '../../api/errors.ts'
 import { hasSlots } from '../../api/promises.ts'
 import { plural, span } from '../../foundation/format.ts'
+import { isElsewhere } from '../faults/elsewhere.ts'
 import { whyNotWithReleases } from '../faults/families/releases.ts'
 import { needsOf } from '../faults/needs.ts'
 import { meetingOf } from '../faults/partition/effect.ts'
@@ -13,7 +14,7 @@ import { usageFields } from '../history/usage-figures.ts'
 import type { Outage } from '../model/connectivity.ts'
 import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
 import type { Figure } from '../model/limits.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import { type CompiledFault, hitsThisTestnet } from '../model/link-rules.ts'
 import { baselineBlocks } from '../model/run-length.ts'
 import { matchingNodes } from '../model/select.ts'
 import { fixedHaltOf, type TestnetFacts } from '../model/testnet-facts.ts'
@@ -61,7 +62,8 @@ export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
 export function checkAbilities(run: IntendedRun): RuleViolation[] {
   const ofFaults = [...repetitionsByName(run).values()].flatMap(([first], index) => {
     if (!first) return []
-    const path = ['spec', 'faults', index, first.fault.action.kind]
+    const { action } = first.fault
+    const path = ['spec', 'faults', index, (isElsewhere(action) ? action.does : action).kind]
     return refusalsOfFault(first, run).map(refusal => ({ ...refusal, path }))
   })
   return [...ofFaults, ...refusalsOfFields(run)]
@@ -80,7 +82,7 @@ function repetitionsByName({ compiled }: IntendedRun): Map<string, CompiledFault
   const byName = new Map<string, CompiledFault[]>()
   for (const each of compiled) {
     const repetitions = byName.getOrInsert(writtenName(each.fault), [])
-    if (!each.fault.elsewhere) repetitions.push(each)
+    if (hitsThisTestnet(each)) repetitions.push(each)
   }
   return byName
 }

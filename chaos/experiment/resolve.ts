@@ -63,7 +63,7 @@ function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): Experi
     ...fault,
     elsewhere: testnet,
     action,
-    select: { names: [] },
+    select: faultTypeOf(fault.action).inOtherTestnets ? {} : { names: [] },
     ...(fault.when && { when: { after, delayMs } }),
   }
 }

@@ -148,3 +148,7 @@ export const aimedAt = ({ traits, targets, sides }: CompiledFault): readonly str
 /** True when it disturbs its targets until the end of the run. A node that has got another build for good has to work on. */
 export const disturbsForGood = (compiled: CompiledFault): boolean =>
   isLasting(compiled) && !isOverOnceInjected(compiled.traits)
+
+/** False for a fault on another testnet of the run, unless that hits all testnets. */
+export const hitsThisTestnet = ({ fault, traits }: CompiledFault): boolean =>
+  !fault.elsewhere || traits.advancesTime === true

@@ -173,7 +173,7 @@ function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: W
   const traits = writtenTraits(action)
   if (traits.commands === 'beside-nodes' && duration !== undefined)
     refuse('has `duration`, but ends with its command', 'set `run.timeout`')
-  if (traits.ends === 'never')
+  if (traits.ends === 'never' || traits.advancesTime)
     refuse('stays in force after the run, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.
   if (traits.ends === 'by-itself' && duration === undefined)

@@ -85,7 +85,9 @@ export class ChainFollower {
     const sides = this.#sides(picture, answering)
     const limitMs = this.#limitMs(answering, sides)
     const isHalted = blockAgeMs !== null && blockAgeMs > limitMs
+    const aheadMs = Math.max(0, ...nodes.map(node => node.aheadMs ?? 0))
     const progress: ChainProgress = {
+      ...(aheadMs > 0 && { aheadMs }),
       blockAgeMs,
       halt: isHalted
         ? `no block for ${age(blockAgeMs)} (the limit is ${age(limitMs)})${this.#cause(answering, sides)}`
@@ -94,7 +96,7 @@ export class ChainFollower {
       // A healthy chain waits for a missing proposer again and again.
       rounds: isHalted || sides.length > 0 ? roundLines(nodes) : [],
       ...(this.#facts.calendar &&
-        report.height && { calendar: this.#calendarAt({ height: report.height.max, time: at }) }),
+        report.height && { calendar: this.#calendarAt({ height: report.height.max, time: at + aheadMs }) }),
     }
     return { ...picture, progress }
   }

@@ -118,6 +118,8 @@ export interface ChainProgress {
   readonly sides: readonly CutSide[]
   /** What the nodes wait for, during a halt or a cut. Nodes that report the same share a line. */
   readonly rounds: readonly string[]
+  /** How far the chain's time has jumped ahead; absent if it never has. */
+  readonly aheadMs?: number
   /** Absent for a chain without a calendar, and while no node answers. */
   readonly calendar?: CalendarProgress
 }

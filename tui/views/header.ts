@@ -63,7 +63,7 @@ function summary({ picture }: DashboardState, columns: number): ScreenLine {
   const sum = conditions.filter(({ name }) => name === 'Ready')
   const causes = conditions.filter(({ name, holds }) => !holds && name !== 'Ready')
   const shown = [causes, sum, conditions].find(({ length }) => length > 0) ?? []
-  const { halt, blockAgeMs = null, calendar } = picture.progress ?? {}
+  const { halt, blockAgeMs = null, calendar, aheadMs } = picture.progress ?? {}
   const flags: TextSpan[] = halt
     ? [['bad', ` ${glyphs.bad} Halted`]]
     : shown.flatMap(({ name, holds }): TextSpan[] => [[undefined, ' '], flag(holds, name)])
@@ -73,6 +73,7 @@ function summary({ picture }: DashboardState, columns: number): ScreenLine {
     ...(finalized === null ? [] : [`final ${finalized}`]),
     ...(blockAgeMs === null ? [] : [`last block ${age(blockAgeMs)} ago`]),
     ...(calendar?.next ? [`${calendar.next.name} in ${calendar.next.distance}`] : []),
+    ...(aheadMs ? [`clocks ${age(aheadMs)} ahead`] : []),
     `up ${age(ageMs)}`,
   ]
   const lead: TextSpan[] = flags.length > 0 ? flags : [['warn', ` ${glyphs.warn} ${state}`]]

@@ -17,18 +17,19 @@ const said = (holds: boolean | null, text: string): FaultEffect => ({
   figures: {},
 })
 
-export function jumpEffect({ record, rounds }: RunHistory, { record: window, from }: Window<unknown>): FaultEffect {
+export function jumpEffect({ record, rounds }: RunHistory, { record: window, from, to }: Window<unknown>): FaultEffect {
   const jump = record.timeJumps?.findLast(({ at }) => at >= window.plannedStart && at <= from)
   if (!jump) return said(null, 'the record has no jump of the clocks')
   const aheadMs = aheadMsAt(record.timeJumps, jump.at)
   const later = rounds.filter(({ at }) => at > jump.at)
-  const answering = new Set(later.flatMap(({ digests }) => [...digests.keys()]))
+  // Another fault may stop a node before it can confirm the jump.
+  const answering = new Set(later.flatMap(({ at, digests }) => (at > to ? [...digests.keys()] : [])))
   const isAhead = (node: string): boolean =>
     later.some(({ digests }) => (digests.get(node)?.jumped?.aheadMs ?? 0) >= aheadMs)
   const behind = [...answering].filter(node => !isAhead(node))
   const moved = `jumped ${age(jump.byMs)} ahead`
   if (answering.size === 0) return said(null, `no node has answered since the clocks ${moved}`)
-  if (behind.length > 0) return said(null, `${listed(behind)} did not confirm that all its clocks ${moved}`)
+  if (behind.length > 0) return said(null, `${listed(behind)} did not confirm that all clocks ${moved}`)
 
   const heads = headsWithTime(later)
   const shown = heads.find(({ time }) => time > halfwayThrough(jump, aheadMs))

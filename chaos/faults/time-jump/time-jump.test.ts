@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { resolveCalendar } from '../../../api/calendar.ts'
+import { grows, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { all, anotherFault, type RecordChange, reporting, silent } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
@@ -41,9 +42,8 @@ test('nodes that Trellis did not start refuse a jump', () => {
 })
 
 const AT = 25_000
-const jump: RecordChange = all(anotherFault({ kind: 'timeJump', byMs: DAY_MS }, names, AT, AT + 1_000), run => {
-  run.timeJumps = [{ at: AT, byMs: DAY_MS }]
-})
+const recorded: RecordChange = run => void Object.assign(run, { timeJumps: [{ at: AT, byMs: DAY_MS }] })
+const jump = all(anotherFault({ kind: 'timeJump', byMs: DAY_MS }, names, AT, AT + 1_000), recorded)
 const showing = (nodes: string[], aheadMs: number, headTime?: number) =>
   reporting(AT, Infinity, nodes, { jumped: { aheadMs, headTime } })
 const moved = showing(names, DAY_MS, AT + DAY_MS)
@@ -68,3 +68,16 @@ testFinding('effect', [
     silent(AT - 1_000, Infinity, ['d']),
   ],
 ])
+
+describe('a jump on another testnet of the run', () => {
+  const elsewhere = anotherFault({ kind: 'elsewhere', does: { kind: 'timeJump', byMs: DAY_MS } }, names, AT, AT + 1_000)
+  const onHub: RecordChange = ({ experiment }) =>
+    void Object.assign(experiment.faults.at(-1) ?? {}, { elsewhere: 'hub' })
+  testFinding('effect', [
+    ['must show here too', 'no-effect', 'did not confirm', elsewhere, onHub, recorded],
+    ['shows here', 'passed', 'all clocks jumped', elsewhere, onHub, recorded, moved],
+  ])
+})
+
+const standsStill = grows({ gapAfter: pausing(AT, 999_000), end: 90_000 })
+testFinding('halt', [['a jump excuses no halt after it', 'promise', 'halted at height 25', standsStill, jump, moved]])

@@ -34,9 +34,15 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
   page: {
     title: 'days pass in a moment',
     finds: 'Bugs in code that runs only after days, such as the end of an unbonding, of a vote or of a daily epoch.',
-    tookEffectWhen: 'the blocks after it have the new time',
+    tookEffectWhen:
+      'every node that answers after it has the new time in all its processes, and the next blocks have that time too. If blocks do not say when they were made, the first is enough',
     example: { file: 'examples/chaos/days-pass.yaml', on: 'examples/quickstart.yaml' },
-    notes: ['The clocks stay ahead after the run.'],
+    notes: [
+      'The clocks stay ahead after the run, and through every restart. The jump hits all testnets of the file, and their services. [The guide](../../guides/calendar.md#let-days-pass) has the details.',
+      'Monotonic clocks and the times of files do not jump, so a timer of the client that counts a day still takes a day.',
+      'Trellis traces a client from its first jump on, as for a [`clock`](clock.md) fault.',
+    ],
+    requires: 'A chain with fixed slots refuses it.',
   },
   schema,
   resolve: ({ by, to }) => ({ kind: 'timeJump', ...(by && { byMs: milliseconds(by) }), ...(to && { to }) }),

@@ -223,8 +223,10 @@ class Run {
     if (entry.kind !== 'window' && entry.kind !== 'evidence') return
     const name = entry.kind === 'window' ? entry.window.fault : entry.fault
     if (this.#sessions[index]!.compiled.find(({ fault }) => fault.name === name)?.fault.elsewhere) return
-    for (const { recorder } of this.#sessions.toSpliced(index, 1)) {
-      if (entry.kind === 'window') recorder.window({ ...entry.window, targets: [], sides: [] })
+    for (const { recorder, compiled } of this.#sessions.toSpliced(index, 1)) {
+      // It has targets there only if it hits all testnets.
+      const targets = [...(compiled.find(({ fault }) => fault.name === name)?.targets ?? [])]
+      if (entry.kind === 'window') recorder.window({ ...entry.window, targets, sides: [] })
       const times =
         entry.kind === 'evidence' ? Object.entries(entry.evidence).filter(([, it]) => typeof it === 'number') : []
       if (times.length > 0) recorder.evidence(name, Object.fromEntries(times))

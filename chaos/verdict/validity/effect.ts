@@ -5,7 +5,7 @@ import { causeText, missingText, turnOf, turnsSummary } from '../../faults/start
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs, latenessText } from '../../history/lateness.ts'
-import { actsOnLinks, isLasting, stopsForGood } from '../../model/link-rules.ts'
+import { actsOnLinks, hitsThisTestnet, isLasting, stopsForGood } from '../../model/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
@@ -15,7 +15,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history
   const limit = 'the record shows that every fault acted on its targets'
   // The record of another testnet shows the effect of its faults.
-  const own = [...history.compiled.values()].flatMap(({ fault }) => (fault.elsewhere ? [] : fault))
+  const own = [...history.compiled.values()].filter(hitsThisTestnet).map(({ fault }) => fault)
   if (own.length === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message, isAtEnd }) =>
@@ -58,7 +58,7 @@ export function checkEffect(history: RunHistory): CheckResult {
   }
 }
 
-const ownEffects = (history: RunHistory) => effectsOf(history).filter(({ window }) => !window.compiled.fault.elsewhere)
+const ownEffects = (history: RunHistory) => effectsOf(history).filter(({ window }) => hitsThisTestnet(window.compiled))
 
 const byFault = (history: RunHistory) =>
   Map.groupBy(ownEffects(history), ({ window }) => writtenName(window.compiled.fault))
