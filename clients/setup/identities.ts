@@ -49,7 +49,11 @@ export function withCheckedIdentities(archive: SetupArchive, nodes: Nodes): Setu
   )
   const all = validators.flatMap(({ texts }) => texts)
   const unnamed = all.length > 0 && validators.find(({ texts }) => texts.length === 0)
-  if (unnamed) throw refusal(`has no \`validator\` for ${unnamed.name}`, 'write it for all validators')
+  if (unnamed)
+    throw refusal(
+      `has no \`validator\` for ${unnamed.name}`,
+      'write it for all validators, and for the nodes that can join them',
+    )
   const twice = all.find((text, index) => all.indexOf(text) < index)
   if (twice) throw refusal(`gives two nodes the validator ${twice}`, 'give each node its own')
   return archive

@@ -3439,7 +3439,7 @@ export interface ExperimentDocument {
          */
         weight?: number
         /**
-         * Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. A duration, from `1s` to `12h`.
+         * Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. For `unjail` its waits count as periods. A duration, from `1s` to `12h`.
          */
         within?: string
       }

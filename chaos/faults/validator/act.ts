@@ -7,7 +7,7 @@ import { POLL_MS } from '../../history/constants.ts'
 import { type CompiledFault, endOf } from '../../model/link-rules.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { askedWeight, changeWithinMs, type ValidatorAction } from './action.ts'
-import { changesSince } from './effect.ts'
+import { shownChanges } from './effect.ts'
 import { changeVerbs } from './refusals.ts'
 import { sendChange } from './send.ts'
 import { reportedSets } from './sets.ts'
@@ -35,7 +35,7 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
   const injectedAt = now()
   report({ injectedAt })
   const isShown = (node: string): boolean =>
-    changesSince(injectedAt, compiled, { rounds: net.sampler.rounds, testnet: net.testnet, faults: net.compiled }).has(
+    shownChanges(injectedAt, compiled, { rounds: net.sampler.rounds, testnet: net.testnet, faults: net.compiled }).has(
       node,
     )
   const changes = targets.map(async node => {

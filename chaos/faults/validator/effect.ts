@@ -24,7 +24,7 @@ interface ShownChange {
 }
 
 /** Returns the changes of the fault's targets that the set has shown after this time, by node. */
-export function changesSince(
+export function shownChanges(
   since: number,
   { fault: { action }, targets }: CompiledFault<ValidatorAction>,
   { rounds, testnet, faults }: Sampled,
@@ -50,7 +50,7 @@ export function changeEffect(history: RunHistory, { compiled, from, to }: Window
   const { change } = compiled.fault.action
   const rounds = history.rounds.filter(({ at }) => at <= to)
   const sampled = { rounds, testnet: history.record.testnet, faults: [...history.compiled.values()] }
-  const shown = changesSince(from, compiled, sampled)
+  const shown = shownChanges(from, compiled, sampled)
   const lines = [...shown].map(([node, { height, from, to }]) => {
     const did = {
       join: `joined the validator set with the weight ${to}`,

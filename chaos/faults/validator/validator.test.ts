@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { faultOn, grows, testFindingAfter, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { faultOn, grows, pausing, testFindingAfter, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { all, anotherFault, lastWindow } from '../../../test/fixtures/chaos/record-changes.ts'
+import { testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { planWarnings, testnetAt } from '../../../test/fixtures/sites.ts'
 import type { ValidatorAction } from './action.ts'
 import { changeWithinMs } from './action.ts'
@@ -79,6 +80,18 @@ describe('with all at work,', () =>
     ['accepts the jailing before a return', 'passed', '', returns, equal, withoutD(30), withD(44)],
   ]))
 
+testResult([
+  [
+    'a chain that halts over a change fails, although its set never shows that',
+    'failed',
+    'halted',
+    grows({ gapAfter: pausing(25_000, 200_000), end: 110_000 }),
+    leaves,
+    equal,
+    lastWindow({ failures: [{ node: 'd', message: 'late' }] }),
+  ],
+])
+
 const group = (name: string, role: string, count: number, client?: object) => ({ name, role, count, client })
 const own = { exec: { command: ['node'], status: ['status'], validators: { leave: ['leave'] } } }
 const replacing = { exec: { ...own.exec, validators: { join: ['in'], leave: ['out'], rejoinArgs: [] } } }
@@ -126,10 +139,16 @@ test.each<[keyof typeof testnets, string[], string | undefined]>([
   expect(errors).toEqual(refusal ? [expect.stringContaining(refusal)] : [])
 })
 
-test('the time limit allows for two epochs, but not for periods that no run waits for', () => {
+test.each([
+  ['join', 200_000],
+  ['unjail', 1_200_000],
+] as const)('the time limit of a %s allows for the calendar, but not for a whole day', (change, ms) => {
   const pace = { blockIntervalMs: 1_000, checkpointInterval: 1 }
   const epoch = { name: 'epoch', unit: 'blocks', every: 100 } as const
   const day = { name: 'day', unit: 'ms', every: 86_400_000 } as const
-  const action = { kind: 'validator', change: 'join' } as const
-  expect(changeWithinMs(action, { ...pace, calendar: [epoch, day] }, 0) - changeWithinMs(action, pace, 0)).toBe(200_000)
+  const jail = { name: 'jail', unit: 'ms', lasts: 600_000 } as const
+  const action = { kind: 'validator', change } as const
+  expect(changeWithinMs(action, { ...pace, calendar: [epoch, day, jail] }, 0) - changeWithinMs(action, pace, 0)).toBe(
+    ms,
+  )
 })

@@ -34,7 +34,7 @@ const schema = z.strictObject({
   within: duration({ min: '1s', max: '12h' })
     .optional()
     .describe(
-      "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes.",
+      "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. For `unjail` its waits count as periods.",
     ),
 })
 

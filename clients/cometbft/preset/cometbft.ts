@@ -72,8 +72,9 @@ export const cometbft: GoPreset<'metrics'> = {
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
   // Its own applications punish only double signing.
   keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
+  // A setup makes keys of its own, which a transaction would have to name.
   validatorChanges: (settings, hasStateSync) =>
-    runsKvstore(settings, hasStateSync) && !isOlder(settings.version, 'v0.38.0')
+    runsKvstore(settings, hasStateSync) && !settings.exec?.setup && !isOlder(settings.version, 'v0.38.0')
       ? { join: 'another', leave: 'another', weight: 'another' }
       : {},
   program: 'cometbft',

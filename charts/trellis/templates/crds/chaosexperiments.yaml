@@ -1080,7 +1080,7 @@ spec:
                             minimum: 1
                             maximum: 1000000
                           within:
-                            description: "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. A duration, from `1s` to `12h`."
+                            description: "Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. For `unjail` its waits count as periods. A duration, from `1s` to `12h`."
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
