@@ -10,7 +10,7 @@ import { lastIndexUpTo } from './spans.ts'
 import type { ValidatorEra } from './validator-eras.ts'
 
 /** A time in which one set had to sign the next block. */
-export interface ValidatorTerm extends TimeSpan {
+interface ValidatorTerm extends TimeSpan {
   readonly weights: Weights
   /** The set before it, if the samples do not show which of the two had to sign. */
   readonly orEarlier?: Weights | undefined
