@@ -4,8 +4,7 @@
 import type { TimeSpan } from '../model/connectivity.ts'
 import { highestHead, type SampleRound } from '../model/convergence.ts'
 import { votingPower, type Weights, weightsOf } from '../model/quorum.ts'
-import type { TestnetFacts } from '../model/testnet-facts.ts'
-import type { RunHistory } from './history.ts'
+import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import { lastIndexUpTo } from './spans.ts'
 import type { ValidatorEra } from './validator-eras.ts'
 
@@ -19,7 +18,15 @@ interface ValidatorTerm extends TimeSpan {
 /** The terms of a run in order. They cover all time, without gaps. */
 export type ValidatorTerms = readonly [ValidatorTerm, ...ValidatorTerm[]]
 
-type Terms = Pick<RunHistory, 'terms'>
+/** What these functions need of a history, which is built with them. */
+interface SetHistory {
+  readonly record: { readonly testnet: TestnetFacts }
+  readonly eras: readonly ValidatorEra[]
+  readonly terms: ValidatorTerms
+  nodeOf(name: string): RunNode | undefined
+}
+
+type Terms = Pick<SetHistory, 'terms'>
 
 const eraIndexAt = (eras: readonly ValidatorEra[], height: number): number =>
   lastIndexUpTo(eras, ({ fromHeight }) => fromHeight, height)
@@ -66,14 +73,14 @@ export function validatorSetsIn(history: Terms, time: TimeSpan | number): Weight
 }
 
 /** Returns the set that is known to sign the block of a height; undefined if the samples may have missed it. */
-export function validatorsOfHeight({ eras, terms, record }: RunHistory, height: number): Weights | undefined {
+export function validatorsOfHeight({ eras, terms, record }: SetHistory, height: number): Weights | undefined {
   if (record.testnet.validators === 'fixed' && eras.length <= 1) return terms[0].weights
   const era = eras[eraIndexAt(eras, height)]
   return era && height <= era.toHeight ? era.weights : undefined
 }
 
 /** Whether these nodes certainly hold the quorum throughout that time. Nothing says that a validator without a node is at work. */
-export const holdsQuorum = (history: RunHistory, names: ReadonlySet<string>, time: TimeSpan | number): boolean =>
+export const holdsQuorum = (history: SetHistory, names: ReadonlySet<string>, time: TimeSpan | number): boolean =>
   validatorSetsIn(history, time).every(weights => votingPower(names, history.record.testnet, weights).hasQuorum)
 
 /** Whether the node was a validator throughout that time. */
@@ -85,5 +92,5 @@ export const validatorSince = ({ terms }: Terms, name: string): number =>
   terms.findLast(({ weights, orEarlier = weights }) => !weights.has(name) || !orEarlier.has(name))?.to ?? -Infinity
 
 /** Returns the part of a set that has no node in the testnet. */
-export const validatorsWithoutNode = (history: Pick<RunHistory, 'nodeOf'>, weights: Weights): Weights =>
+export const validatorsWithoutNode = (history: Pick<SetHistory, 'nodeOf'>, weights: Weights): Weights =>
   new Map([...weights].filter(([name]) => !history.nodeOf(name)))
