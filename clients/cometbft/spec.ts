@@ -93,6 +93,10 @@ export const cometbftConsensus = {
   boundsClockLag: true,
 } as const satisfies WithPromises<ProtocolSpec>
 
+/** Whether the `client` of a group runs kvstore. Where nodes start from snapshots, the default application is e2e. */
+export const runsKvstore = (client: unknown, hasStateSync: boolean): boolean =>
+  /^(persistent_)?kvstore/.test(settingIn(client, 'proxy-app') ?? (hasStateSync ? 'e2e' : 'kvstore'))
+
 function snapshotInterval(client: unknown): number {
   const application = settingIn(client, 'proxy-app') ?? 'e2e'
   if (application.startsWith('e2e')) return E2E_SNAPSHOT_INTERVAL

@@ -5,7 +5,6 @@ import { CHANGE_WITHIN_MS, type ChangeRequest, type ChangeSender } from '../../.
 import { pause } from '../../../foundation/pause.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import { highestOf } from '../../model/convergence.ts'
-import { NodeRefused } from '../../target/node-client.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { replaceMember } from './replace-member.ts'
@@ -65,7 +64,8 @@ const ask = (node: string, request: ChangeRequest, { net, signal }: FaultRun, ti
 /** A node that another fault has just killed has not received the request. */
 function problemOf(error: unknown): string {
   const reason = reasonOf(error)
-  return !(error instanceof NodeRefused) && reason.includes('ECONNREFUSED') ? `${REFUSED_FOR_NOW}: ${reason}` : reason
+  const hasAnswered = (error as Error).name === 'NodeRefused'
+  return !hasAnswered && reason.includes('ECONNREFUSED') ? `${REFUSED_FOR_NOW}: ${reason}` : reason
 }
 
 /** Returns the nodes that can send changes, run, and have answered in the last round. */

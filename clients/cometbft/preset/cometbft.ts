@@ -5,8 +5,7 @@ import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
 import { isOlder } from '../../../foundation/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
-import { settingIn } from '../../spec/setting-in.ts'
-import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL, USUAL_EVIDENCE_AGE } from '../spec.ts'
+import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL, runsKvstore, USUAL_EVIDENCE_AGE } from '../spec.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -58,10 +57,6 @@ const SHORT_TIMEOUTS = {
 
 const namesOtherApplication = (settings: object): boolean =>
   /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings))
-
-/** Where nodes start from snapshots, the default application is e2e. */
-const runsKvstore = (settings: object, hasStateSync: boolean): boolean =>
-  /^(persistent_)?kvstore/.test(settingIn(settings, 'proxy-app') ?? (hasStateSync ? 'e2e' : 'kvstore'))
 
 const VERSION = 'v0.38.26'
 
