@@ -72,7 +72,7 @@ export function entryText({ name, unit, every, at, lasts }: CalendarEntry): stri
 }
 
 /** Returns `12 blocks`, or `3h12m`. */
-export const distanceText = ({ unit, at }: Boundary, position: ChainPosition): string =>
+export const untilText = ({ unit, at }: Boundary, position: ChainPosition): string =>
   lengthText(unit, at - valueAt(unit, position))
 
 const placeText = (unit: CalendarEntry['unit'], at: number): string =>

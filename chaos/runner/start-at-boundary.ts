@@ -9,10 +9,10 @@ import {
   type Boundary,
   boundaryText,
   type ChainPosition,
-  distanceText,
   movedBy,
   msUntil,
   nextBoundary,
+  untilText,
 } from '../model/calendar.ts'
 import type { Trigger } from '../model/values.ts'
 import type { Session } from './session.ts'
@@ -40,7 +40,7 @@ export async function waitForBoundary(
   if (!boundary) return `the chain has already passed \`${name}\`: move the fork further ahead, or start a new testnet`
   const text = boundaryText(boundary)
   if (msUntil(boundary, shifted(), blockIntervalMs) > withinMs)
-    return `${text} is ${distanceText(boundary, presentPosition(session))} away, and the fault waits only ${span(withinMs)}: raise \`when.within\`${boundary.unit === 'ms' ? ', or let a `timeJump` come first' : ''}`
+    return `${text} is ${untilText(boundary, presentPosition(session))} away, and the fault waits only ${span(withinMs)}: raise \`when.within\`${boundary.unit === 'ms' ? ', or let a `timeJump` come first' : ''}`
   const deadline = now() + withinMs
   const wait =
     boundary.unit === 'blocks'

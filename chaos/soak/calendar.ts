@@ -8,10 +8,10 @@ import type { RunHistory } from '../history/history.ts'
 import {
   boundaryText,
   type ChainPosition,
-  distanceText,
   hasReached,
   lastBoundary,
   nextBoundary,
+  untilText,
 } from '../model/calendar.ts'
 
 /** The way that the chain has come in the rounds so far. */
@@ -63,5 +63,5 @@ export const reportWay = (calendar: readonly CalendarEntry[], way: SoakedWay): C
     const last = lastBoundary(entry, way.to)
     if (crossings > 0 && last) return [{ name, crossings, last: boundaryText(last) }]
     const next = nextBoundary(entry, way.to)
-    return next ? [{ name, crossings, unreached: `${boundaryText(next)}, ${distanceText(next, way.to)} later` }] : []
+    return next ? [{ name, crossings, unreached: `${boundaryText(next)}, ${untilText(next, way.to)} later` }] : []
   })

@@ -3,7 +3,7 @@
 import type { CalendarReport, Finding } from '../../api/verdict.ts'
 import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
-import { boundaryText, distanceText, movedBy, msUntil, nextBoundaries } from '../model/calendar.ts'
+import { boundaryText, movedBy, msUntil, nextBoundaries, untilText } from '../model/calendar.ts'
 import { LONGEST_OBSERVE_MS } from '../model/run-length.ts'
 
 /** A chain halts at the block before one that it cannot make, and nodes may disagree only about the block after it. */
@@ -29,7 +29,7 @@ export function calendarReports(history: RunHistory): CalendarReport[] {
 
 function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundary): string {
   const position = positionAt(history, history.lastRoundAt)
-  const text = `${boundaryText(boundary)}, ${distanceText(boundary, position)} after the end of the run`
+  const text = `${boundaryText(boundary)}, ${untilText(boundary, position)} after the end of the run`
   if (isInReach) return text
   const afterFaults = positionAt(history, history.faults?.to ?? history.lastRoundAt)
   const waitMs = msUntil(boundary, afterFaults, history.record.testnet.blockIntervalMs)

@@ -15,7 +15,7 @@ import {
 } from '../../chaos/explore/candidate.ts'
 import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
-import { placeOfRun, type RunPlace } from '../../chaos/explore/life/order.ts'
+import { type PlaceInSearch, placeOfRun } from '../../chaos/explore/life/order.ts'
 import { lifeTheme, lifeThemesOf } from '../../chaos/explore/life/stories.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
@@ -134,7 +134,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
 
   const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))
   const lifeThemes = lifeThemesOf(drawnKinds, life.hasNearBoundary)
-  const placeOf = (run: number): RunPlace => placeOfRun(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
+  const placeOf = (run: number): PlaceInSearch => placeOfRun(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
 
   const planOf: Drawing['planOf'] = (state, leftMs) => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))

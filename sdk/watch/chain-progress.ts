@@ -7,9 +7,9 @@ import { roundLines } from '../../chaos/history/consensus-rounds.ts'
 import {
   boundaryText,
   type ChainPosition,
-  distanceText,
   lastBoundary,
   nextBoundaries,
+  untilText,
 } from '../../chaos/model/calendar.ts'
 import { votingPower, type Weights, weightsOf } from '../../chaos/model/quorum.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
@@ -105,7 +105,7 @@ export class ChainFollower {
     const { calendar = [], blockIntervalMs } = this.#facts
     const [next] = nextBoundaries(calendar, position, blockIntervalMs)
     return {
-      next: next && { name: next.name, distance: distanceText(next, position) },
+      next: next && { name: next.name, distance: untilText(next, position) },
       crossed: calendar.flatMap(entry => lastBoundary(entry, position) ?? []).map(boundaryText),
     }
   }

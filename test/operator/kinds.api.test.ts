@@ -194,7 +194,11 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['an hour that no day has', experiment(halves, { schedule: { cron: '0 24 * * *' } }), 'write minute, hour'],
     ['one way over a bridge', experiment({ partition: { shape: 'bridge', direction: 'in' } }), 'exactly two sides'],
     ['an end after the run', experiment({ ...halves, at: '1m' }, { duration: '65s' }), 'ends after the run'],
-    ['a wait for nothing', experiment({ ...halves, when: { delay: '1s' } }), 'waits for a height, a boundary or an event'],
+    [
+      'a wait for nothing',
+      experiment({ ...halves, when: { delay: '1s' } }),
+      'waits for a height, a boundary or an event',
+    ],
     ['overlapping repetitions', experiment({ ...halves, repeat: { every: '1s', times: 2 } }), 'a longer period'],
     ['the node of no event', experiment({ ...halves, select: { pick: 'event-node' } }), 'add when.event'],
     ['a height beside a time', experiment({ ...halves, at: '1m', when: { height: 5 } }), 'keep one of the two'],

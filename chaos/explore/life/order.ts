@@ -3,7 +3,7 @@
 import type { LifeThemeName } from '../../../api/search.ts'
 
 /** `turn` counts the earlier runs of the same theme, and `number` the earlier ordinary runs. */
-export type RunPlace = { readonly theme: LifeThemeName; readonly turn: number } | { readonly number: number }
+export type PlaceInSearch = { readonly theme: LifeThemeName; readonly turn: number } | { readonly number: number }
 
 /** After its first run, a theme gets another one for about so many ordinary runs. */
 const ORDINARY_RUNS = 6
@@ -12,8 +12,8 @@ const ORDINARY_RUNS = 6
  * Returns what the run with this number is. The plain faults come first, then one run of each theme. `hasOrdinary` is false when only
  * the kinds of these themes may be drawn.
  */
-export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrdinary = true): RunPlace {
-  const lifeRun = (count: number): RunPlace => ({
+export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrdinary = true): PlaceInSearch {
+  const lifeRun = (count: number): PlaceInSearch => ({
     theme: themes[count % themes.length] ?? 'epochs',
     turn: Math.floor(count / themes.length),
   })
