@@ -1,6 +1,7 @@
 // Divides an experiment among the Testnets of one file. Each gets all faults, so that it knows their times. Pure.
 
 import type { TransferLimit } from '../api/bridge.ts'
+import { when } from '../api/check/when.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
@@ -68,11 +69,21 @@ export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation
   const violations = [
     ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
     ...checkClientArguments(experiment, testnet),
+    ...checkImplied(part),
     ...checkLossLimit(experiment, expanded),
     ...checkSoakOn(experiment, expanded.load, others),
   ]
   return violations.length > 0 ? [...violations, ...checkAbilities(intendedRun(part, world))] : []
 }
+
+/** All testnets of a run must have the same faults and stages, so none can get an upgrade of its own. */
+const checkImplied = ({ experiment, testnet, others }: ExperimentPart): RuleViolation[] =>
+  when(
+    others.length > 0 && testnet.spec.releases && experimentOn(experiment, testnet).faults.some(it => it.isImplied),
+    ['spec', 'faults'],
+    `${testnet.metadata.name} would halt for an upgrade, which Trellis cannot add in a run of several testnets`,
+    'write `upgrade: {}` into the first stage, and wipe no node after it',
+  )
 
 /** Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made so far. */
 export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = written.spec.faults) {

@@ -1,11 +1,13 @@
 // What `spec.releases` gives the nodes, which faults it allows, and which upgrades it adds.
 import { describe, expect, test } from 'vitest'
 import { withRelease } from '../api/releases.ts'
+import { joinTestnets } from '../api/several-testnets.ts'
+import { compile } from '../chaos/faults/compile.ts'
 import { readExperiment } from '../sdk/documents.ts'
 import { UnfitError } from '../sdk/errors.ts'
 import { planRuns, type TestnetUnderTest } from '../sdk/experiment-plan.ts'
 import { planErrors, testnetAt } from '../test/fixtures/sites.ts'
-import { clientOf } from './expand.ts'
+import { clientOf, placements } from './expand.ts'
 import { experimentOn } from './heal-time.ts'
 import { groupImage, namesImages, withoutImages } from './images.ts'
 
@@ -167,6 +169,19 @@ describe('the library', () => {
     expect(stagesOf('back-without-data', on(byCommand))).toEqual(['1 lost'])
     expect(stagesOf('back-without-data', on(fixed, { ...validators, release: 'next' }))).toEqual(['1 lost'])
     expect(stagesOf('sync-across-upgrade', on(fixed))).toEqual(['1 upgrade', '2 lost', '2 lost-upgrade'])
+  })
+
+  test('need not show what only that upgrade tests', () => {
+    const { testnet } = on(fixed)
+    const compiled = compile(experimentOn(read('halves').value, testnet), placements(testnet))
+    expect(compiled.flatMap(({ traits }) => traits.tests)).not.toContain('durability')
+  })
+
+  test('does not fit a file with several testnets if it needs such an upgrade', () => {
+    const { testnet } = on(fixed)
+    const other = { ...on(undefined).testnet, metadata: { name: 'other' } }
+    const place = { testnet: joinTestnets([testnet, other]), world: 'local' } as const
+    expect(() => planRuns(read('halves'), place, 0)).toThrow('in a run of several testnets')
   })
 
   test('keeps its limits beside an upgrade that Trellis adds', () => {

@@ -29,8 +29,11 @@ export function compile(
   })
 }
 
-const describe = ({ action, when }: ExperimentFault, selected?: readonly SelectableNode[]): FaultTraits =>
-  faultTypeOf(action).traits(action, when, selected)
+/** A run is not meant to test what Trellis has added to it, so such a fault can fail the run but leaves no gap. */
+const describe = ({ action, when, isImplied }: ExperimentFault, selected?: readonly SelectableNode[]): FaultTraits => ({
+  ...faultTypeOf(action).traits(action, when, selected),
+  ...(isImplied && { tests: [] }),
+})
 
 function compileFault(
   fault: ExperimentFault,

@@ -48,12 +48,11 @@ test.skipIf(!(await hasClient('cometbft')))(
       { name: 'down', stage: 3, select, replace: { release: 'previous' } },
     ]
     const { record } = await expectVerdict(cli, 'passed', { faults })
-    const byProcess = new Map(
-      record.samples.flatMap(({ node, status }) => (node === 'full-0' && status ? [[status.startedAt, status]] : [])),
-    )
+    // The first sample of each process has its version.
+    const versions = record.samples.flatMap(({ node, status }) => (node === 'full-0' && status?.version) || [])
     const previous = releases.previous.version.slice(1)
     const next = releases.next.version.slice(1)
-    expect(Array.from(byProcess.values(), ({ version }) => version)).toEqual([previous, next, next, previous])
+    expect(versions).toEqual([previous, next, next, previous])
   },
   600_000,
 )
