@@ -48,11 +48,11 @@ test.skipIf(!(await hasClient('cometbft')))(
       { name: 'down', stage: 3, select, replace: { release: 'previous' } },
     ]
     const { record } = await expectVerdict(cli, 'passed', { faults })
-    // The first sample of each process has its version.
-    const versions = record.samples.flatMap(({ node, status }) => (node === 'full-0' && status?.version) || [])
-    const previous = releases.previous.version.slice(1)
-    const next = releases.next.version.slice(1)
-    expect(versions).toEqual([previous, next, next, previous])
+    // A sample has a version when that has changed.
+    const changes = record.samples.filter(({ node, status }) => node === 'full-0' && status?.version)
+    const faultBefore = (at: number) => record.windows.findLast(({ plannedStart }) => plannedStart < at)?.fault
+    expect(changes.map(({ at }) => faultBefore(at))).toEqual([undefined, 'up', 'down'])
+    expect(`v${changes[1]?.status?.version}`).toBe(releases.next.version)
   },
   600_000,
 )
