@@ -5,6 +5,7 @@ import { can } from '../../api/abilities.ts'
 import { shutdownOf } from '../../api/node-exit.ts'
 import { isRateLimit } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
+import { aheadMsAt } from '../../api/time-jumps.ts'
 import type { Doubt } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
 import { traitsOf } from '../faults/table.ts'
@@ -58,6 +59,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...failpointRestarts(history),
   ...missingServices(history),
   ...rateLimits(history),
+  ...missedJumps(history),
 ])
 
 const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
@@ -95,6 +97,21 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
     return window.targets.map(node => ({ ...excuse, node }))
   }),
 ]
+
+/** A node that the last jump of the time has not reached has a clock that no fault announces. It confirms a jump within a moment. */
+function missedJumps(history: RunHistory): Excuse[] {
+  const { timeJumps } = history.record
+  const last = timeJumps?.at(-1)
+  if (!last) return []
+  const aheadMs = aheadMsAt(timeJumps, last.at)
+  return history.names.flatMap((node): Excuse | [] => {
+    const answers = timelineOf(history, node).answers.filter(({ at }) => at > last.at)
+    const answeredMs = (answers.at(-1)?.at ?? 0) - (answers[0]?.at ?? 0)
+    if (answeredMs < SPELL_MS || answers.some(({ status }) => (status.jumped?.aheadMs ?? 0) >= aheadMs)) return []
+    const text = `the clocks of ${node} may not have jumped with the others`
+    return { node, from: last.at, to: Infinity, harm: 'disturbance', doubt: 'no-effect', text }
+  })
+}
 
 /** Returns the user's commands of which the record does not show what they have done to attached nodes. */
 function unknownCommands(history: RunHistory): Excuse[] {

@@ -129,6 +129,19 @@ test('a kill lasts until its end, also in another container, and a wipe leaves t
   expect((await fetch(`http://${host}:${ports.http}/v1/blocks/${before.head.hash}`)).status).toBe(404)
 })
 
+test('a new pod gets the jumps of the time from its ConfigMap, and one that is down gets a further jump', async () => {
+  const folder = await temporaryFolder()
+  const earlier = { at: Date.now() - 1_000, byMs: 3_600_000 }
+  await writeFile(join(folder, 'time-jumps.json'), JSON.stringify([earlier]))
+  const { node, untilAnswers, status, waitFor } = await startContainer(folder)
+  expect((await untilAnswers()).jumped?.aheadMs).toBe(3_600_000)
+  await node.act('kill', { until: farAhead() })
+  await node.act('store-jumps', { jumps: [{ at: Date.now(), byMs: 3_600_000 }] })
+  await node.act('revive')
+  const hoursAhead = async () => Math.round((((await status())?.jumped?.headTime ?? 0) - Date.now()) / 3_600_000)
+  await waitFor('a block with the new time', async () => (await hoursAhead()) === 2)
+})
+
 test('a restart of a paused node is a clean end, and a crash is reported and followed by a start', async () => {
   const { node, untilAnswers, exits, waitFor, status } = await startContainer(await temporaryFolder())
   const { pid } = await untilAnswers()

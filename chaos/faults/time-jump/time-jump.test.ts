@@ -80,4 +80,9 @@ describe('a jump on another testnet of the run', () => {
 })
 
 const standsStill = grows({ gapAfter: pausing(AT, 999_000), end: 90_000 })
-testFinding('halt', [['a jump excuses no halt after it', 'promise', 'halted at height 25', standsStill, jump, moved]])
+const missedBy = (...nodes: string[]) => all(standsStill, jump, moved, showing(nodes, 0))
+testFinding('halt', [
+  ['a jump excuses no halt after it', 'promise', 'halted at height 25', missedBy()],
+  ['nodes that have missed a jump may cause one', 'no-effect', 'may not have jumped', missedBy('c', 'd')],
+  ['but not if the others have the quorum', 'promise', 'halted at height 25', missedBy('d')],
+])
