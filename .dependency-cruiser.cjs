@@ -18,7 +18,7 @@ const layers = {
     'foundation',
     'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors|upgrade)|observe/(events|log))',
     'api/(node-action|node-exit|host-faults|host-folder|maintenance|wipe|json-log|log-line)',
-    'api/(pod-supervisor|pod-layout|out-of-memory|quantity|scripts)',
+    'api/(pod-supervisor|pod-layout|out-of-memory|quantity|scripts|time-jumps)',
   ],
   node: [...base, 'runtime', 'chaos/workload/standing-load'],
 

@@ -94,7 +94,7 @@ export interface NodeStatus {
 }
 
 /** What shows that a node has followed the jumps of the time. */
-export interface JumpEvidence {
+interface JumpEvidence {
   /** How far the clocks of all its processes are known to be ahead. */
   readonly aheadMs: number
   /** The chain's time at which its head was made, as that block states it; absent where blocks do not. */

@@ -39,3 +39,16 @@ export const aheadMsAt = (jumps: TimeJumps, at: number): number =>
 export function trueTimeOf(jumps: TimeJumps, chainTime: number): number {
   return (jumps ?? []).reduce((time, { at, byMs }) => (time > at + byMs / 2 ? time - byMs : time), chainTime)
 }
+
+/** The time of the chain at one node. */
+export interface ChainTime {
+  /** All that the node knows of. The last may still be to come. */
+  readonly jumps: readonly TimeJump[]
+  /** How far all processes of the node are known to be ahead. */
+  readonly confirmedMs: number
+  /** Called at the moment of each jump. */
+  onJump: () => void
+  /** Resolves when each process that starts has the chain's time. Rejects with the reason why it would not. */
+  start(): Promise<void>
+  stop(): void
+}

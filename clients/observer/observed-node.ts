@@ -3,7 +3,7 @@
 import type { Genesis } from '../../api/node-config.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
-import type { ChainTime } from '../../runtime/host/time-jumps.ts'
+import type { ChainTime } from '../../api/time-jumps.ts'
 import type { CallListener } from './api-survey.ts'
 
 /** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */

@@ -2,10 +2,10 @@
 
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import { aheadMsAt, trueTimeOf } from '../../api/time-jumps.ts'
+import { aheadMsAt, type ChainTime, trueTimeOf } from '../../api/time-jumps.ts'
 import { BUILD_ID } from '../../foundation/build-id.ts'
-import { type ChainTime, jumpFields } from '../../runtime/host/time-jumps.ts'
 import type { EquivocationView, Submission } from '../../runtime/http/view.ts'
+import { jumpFields } from '../../runtime/observe/jump-fields.ts'
 import { DecodeError, decodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Network } from '../network.ts'

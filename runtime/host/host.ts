@@ -2,7 +2,7 @@
 
 import type { CountedCall } from '../../api/failpoints.ts'
 import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/host-faults.ts'
-import type { ChainTime } from './time-jumps.ts'
+import type { ChainTime } from '../../api/time-jumps.ts'
 
 export interface HostLease {
   readonly fault: HostFault

@@ -4,8 +4,14 @@
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
-import type { NodeStatus } from '../../api/observation.ts'
-import { aheadMsAt, mergeJumps, type TimeJump, type TimeJumps, timeJumpsSchema } from '../../api/time-jumps.ts'
+import {
+  aheadMsAt,
+  type ChainTime,
+  mergeJumps,
+  type TimeJump,
+  type TimeJumps,
+  timeJumpsSchema,
+} from '../../api/time-jumps.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 
 /** The runner announces a jump three times as long before its moment. */
@@ -37,19 +43,6 @@ export interface MovableClocks {
   moveAhead(aheadMs: number): Promise<void>
   /** Resolves with whether every process has the time. */
   haveMoved(): Promise<boolean>
-}
-
-/** The time of the chain at one node. */
-export interface ChainTime {
-  /** All that the node knows of. The last may still be to come. */
-  readonly jumps: readonly TimeJump[]
-  /** How far all processes of the node are known to be ahead. */
-  readonly confirmedMs: number
-  /** Called at the moment of each jump. */
-  onJump: () => void
-  /** Resolves when each process that starts has the chain's time. Rejects with the reason why it would not. */
-  start(): Promise<void>
-  stop(): void
 }
 
 export class JumpFollower implements ChainTime {
@@ -108,12 +101,4 @@ export class JumpFollower implements ChainTime {
       return undefined
     }
   }
-}
-
-/** Returns the fields of a status that show the jumps. `headTime`: the chain's time that the head states, if it does. */
-export function jumpFields(
-  time: ChainTime | undefined,
-  headTime: number | undefined,
-): Pick<NodeStatus, 'timeJumps' | 'jumped'> {
-  return time?.jumps.length ? { timeJumps: time.jumps, jumped: { aheadMs: time.confirmedMs, headTime } } : {}
 }
