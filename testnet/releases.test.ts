@@ -129,6 +129,7 @@ test.each<[string, object | undefined, object[], object?]>([
     [{ name: 'cut', duration: '9s', partition: { shape: 'halves' } }],
     { expect: 'apart' },
   ],
+  ['before a soak', fixed, [], { soak: { for: '1h' } }],
   ['`plan` needs the governance', halting({ plan: 'v2' }), [upgrade]],
 ])('an experiment is refused with "%s"', (message, releases, faults, more) => {
   expect(problemsOf(on(releases), faults, more)).toContain(message)

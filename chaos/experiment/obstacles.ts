@@ -217,9 +217,11 @@ function impossibleDemands({ experiment, testnet, hasOwnWorkload, isScripted }: 
     )
 
   const haltHeight = fixedHaltOf(testnet)
-  if (haltHeight && (isScripted || experiment.expect === 'apart'))
+  const withoutStages =
+    (isScripted && 'a script') || (experiment.soakMs && 'a soak') || (experiment.expect && 'a network that stays apart')
+  if (haltHeight && withoutStages)
     texts.push(
-      `the previous release halts at height ${haltHeight}, and no upgrade can come before ${isScripted ? 'a script' : 'a network that stays apart'}: write \`release: next\` in every group`,
+      `the previous release halts at height ${haltHeight}, and no upgrade can come before ${withoutStages}: write \`release: next\` in every group`,
     )
 
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
