@@ -68,10 +68,23 @@ const clientGroups = (
       count: 4
 ${client === 'exec' ? EXEC_CLIENT : presetClient(client)}`
 
+function calendarLines(client: Exclude<StarterClient, PresetFile>): string {
+  if (client === 'exec')
+    return `
+    # Runs go on beyond the epochs and forks that you name here (docs/guides/calendar.md).
+    # calendar: { epoch: { every: 50 } }`
+  const hasShortPeriods = client !== 'trellis' && 'periods' in clients[client].variations
+  return hasShortPeriods
+    ? `
+    # This gives the chain periods and forks that a run can reach (docs/guides/calendar.md).
+    # periods: short`
+    : ''
+}
+
 const chainLines = (client: Exclude<StarterClient, PresetFile>): string => `  chain:
     ${client === 'trellis' ? 'protocol: trellis' : chainFieldOf(client)}
     # The mean time between blocks${client === 'exec' ? '. Without it, each run measures it' : ''}.
-    ${client === 'exec' ? '# ' : ''}blockInterval: ${starterFor(client)?.blockInterval ?? '1s'}${client === 'exec' ? EXEC_PROMISES : ''}`
+    ${client === 'exec' ? '# ' : ''}blockInterval: ${starterFor(client)?.blockInterval ?? '1s'}${client === 'exec' ? EXEC_PROMISES : ''}${calendarLines(client)}`
 
 /** Returns the text of the testnet's file. */
 export function renderStarterTestnet(client: StarterClient): string {

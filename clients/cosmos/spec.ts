@@ -101,6 +101,10 @@ export const parameterIn = (context: Pick<PeriodContext, 'chain' | 'client'>, mo
     .map(genesis => fieldAt(genesis, ['app_state', module, 'params', name]))
     .find(value => value !== undefined)
 
+/** Returns the promise `toleratedDowntime` for a `min_signed_per_window`; undefined for a number that is no share. */
+export const toleratedDowntimeFor = (signedShare: number): string | undefined =>
+  signedShare >= 0 && signedShare <= 1 ? `${Number((100 - 100 * signedShare).toFixed(6))}%` : undefined
+
 /** Returns a period that is a parameter of a module. The SDK writes a duration in seconds with an `s`, and blocks in quotes. */
 function parameter(
   module: string,

@@ -1,6 +1,7 @@
 // Chooses what `trellis init` finds out about a chain, by its API.
 import type { StandardApi } from '../../api/client-api.ts'
 import type { ApiStudy } from '../observer/api-study.ts'
+import type { CalendarStudy } from '../observer/calendar-study.ts'
 
 const loaders: Readonly<Partial<Record<StandardApi, () => Promise<ApiStudy>>>> = {
   ethereum: async () => (await import('../ethereum/study.ts')).ethereumStudy,
@@ -9,3 +10,13 @@ const loaders: Readonly<Partial<Record<StandardApi, () => Promise<ApiStudy>>>> =
 
 /** Returns undefined for an API whose reader shows all that `init` can use. */
 export const loadStudy = async (api: StandardApi): Promise<ApiStudy | undefined> => await loaders[api]?.()
+
+const calendarLoaders: Readonly<Partial<Record<StandardApi, () => Promise<CalendarStudy>>>> = {
+  ethereum: async () => (await import('../ethereum/calendar-study.ts')).ethereumCalendar,
+  beacon: async () => (await import('../ethereum/calendar-study.ts')).beaconCalendar,
+  cometbft: async () => (await import('../cosmos/calendar-study.ts')).cosmosCalendar,
+}
+
+/** Returns undefined for an API that shows no periods. */
+export const loadCalendarStudy = async (api: StandardApi): Promise<CalendarStudy | undefined> =>
+  await calendarLoaders[api]?.()

@@ -4,6 +4,7 @@ import type { ComposeFiles } from '../../local/containers/compose/command.ts'
 import { recipeOf } from '../../local/containers/compose/model.ts'
 import { tryProject } from '../../local/containers/compose/start.ts'
 import { containerMember } from './container-source.ts'
+import { projectFiles } from './project-files.ts'
 import { findProjectSecrets } from './project-secrets.ts'
 import type { NodeSource } from './source.ts'
 
@@ -30,6 +31,7 @@ export async function composeSource(
       selection: { kind: 'compose', compose: placed(path => relative(folder, path)), model: project.model },
       members: members.map(member => ({ ...member, recipe: recipeOf(project.model, member.image) })),
       secrets: () => findProjectSecrets(project.model, home),
+      files: () => projectFiles(project.model, home),
       close: project.close,
     }
   } catch (error) {

@@ -4,6 +4,7 @@ import { describeApi } from '../../clients/families/specs.ts'
 import type { ConsensusKind, Payer } from '../../clients/observer/api-study.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { UsageError } from '../errors.ts'
+import { validSettings } from './calendar.ts'
 import type { BlockInterval, ChainFindings, StudiedNode } from './findings.ts'
 import { type Asker, consensusKinds, crashPromises, type InitAnswers } from './questions.ts'
 import type { NodeSelection } from './source.ts'
@@ -54,6 +55,8 @@ export async function draftChain(findings: ChainFindings, terms: DraftTerms): Pr
   for (const [path, value] of Object.entries(nodes[0].node?.settings ?? {}))
     settings.set(path, found(value, 'the API says so'))
   for (const [path, { value, why }] of Object.entries(api?.settings ?? {})) settings.set(path, guessed(value, why))
+  for (const { path, value, evidence } of validSettings(findings.periods ?? []))
+    settings.set(path, found(value, evidence))
   if (consensus) for (const entry of promisesOf(consensus, findings, namesProducers)) settings.set(...entry)
 
   const usual = { ...promisesOfProtocol[api?.standard ?? 'exec'], ...describeApi(api?.standard).weakens?.(false) }

@@ -1,5 +1,6 @@
 // What `init` has seen of a chain without any fault, and the block interval that follows from it. Pure.
 import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
+import type { FoundSetting } from '../../clients/observer/calendar-study.ts'
 import type { FoundChain, FoundNode } from './chains.ts'
 import type { OwnData } from './own-files.ts'
 
@@ -34,6 +35,8 @@ export interface ChainFindings extends Pick<FoundChain, 'api'> {
     readonly hasStateRoot: boolean
   }
   readonly signs?: ConsensusSigns | undefined
+  /** The entries of its calendar, and the promises that belong to them. */
+  readonly periods?: readonly FoundSetting[] | undefined
   readonly payer?: Payer | undefined
   /** Returns the payer that a key or a mnemonic gives. Absent where the API takes no accounts. */
   readonly payerWith?: ((secret: string) => Promise<Payer | undefined>) | undefined

@@ -341,3 +341,21 @@ test('shows the last lines of nodes that have all ended with code 0', async () =
   expect(error.message).toContain('v1, v2 ended with code 0')
   expect(JSON.stringify(error)).toContain('invalid configuration')
 })
+
+test('writes the periods that a calendar can hold, or else a hint', async () => {
+  const entries = { epoch: { every: 30 }, never: { at: undefined }, off: { lasts: 0 }, 'no name': { at: 5 } }
+  const periods = Object.entries(entries).map(([name, value]) => ({
+    path: `calendar.${name}`,
+    value,
+    evidence: 'it says so',
+  }))
+  const found = await init(ethereum('node'), { periods })
+  expect(found.spec.chain.calendar).toEqual({ epoch: { every: 30 } })
+  expect(found.text).not.toContain('# calendar')
+  for (const members of [ethereum('node'), [member('node', 'cometbft')]]) {
+    const { text } = await init(members)
+    const uncommented = text.replace(/# (?=calendar|chain)/, '')
+    const [document] = parseResources(uncommented, 'net.yaml', testnetKindIn('net.yaml'))
+    expect(document?.value).toMatchObject({ spec: { chain: { calendar: { epoch: { every: 50 } } } } })
+  }
+})

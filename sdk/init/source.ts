@@ -5,6 +5,7 @@ import type { ContainerMount, UsedFiles } from '../../local/containers/used-file
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
 import { type ProbedPort, probeUrl } from './probe.ts'
+import type { ProjectFile } from './project-files.ts'
 
 /** How the Testnet names the nodes. `compose` is the field of that name, and `labels` select all pods. */
 export type NodeSelection =
@@ -50,6 +51,8 @@ export interface NodeSource {
   readonly members: readonly OpenMember[]
   /** Returns the keys and mnemonics in the files of a project. */
   secrets?(): KnownSecret[]
+  /** Returns the small files of a project. */
+  files?(): Iterable<ProjectFile>
   /** Removes all that was started for it. */
   close(): Promise<void>
 }

@@ -1,6 +1,6 @@
 // Watches a chain without any fault, with the reader that a run would use. It changes nothing.
 import type { StandardApi } from '../../api/client-api.ts'
-import { loadStudy } from '../../clients/families/studies.ts'
+import { loadCalendarStudy, loadStudy } from '../../clients/families/studies.ts'
 import type { ApiStudy, KnownSecret } from '../../clients/observer/api-study.ts'
 import type { ChainApi } from '../../clients/observer/chain-api.ts'
 import { configAt } from '../../clients/observer/listed/configs.ts'
@@ -84,10 +84,14 @@ async function watch(
   const config = configOf(first)
   const blocks = await watchBlocks(await readerOf(first), Math.max(LEAST_BLOCKS, nodes.length + 2), terms)
   const secrets: KnownSecret[] = [...(study?.publicSecrets ?? []), ...((study && source.secrets?.()) ?? [])]
+  const calendarStudy = await loadCalendarStudy(standard)
+  const calendarTerms = { startsAnew: source.selection.kind === 'compose', files: () => source.files?.() ?? [] }
   return {
     blocks,
     nodes: [await identified(first), ...(await Promise.all(others.map(identified)))],
     signs: await study?.consensus?.(config, MAX_BLOCKS),
+    // The file works without a calendar.
+    periods: await calendarStudy?.(config, calendarTerms).catch(() => undefined),
     payer: await study?.findPayer(config, secrets),
     payerWith: study && (secret => study.findPayer(config, [{ secret, origin: 'the one that you gave' }])),
   }

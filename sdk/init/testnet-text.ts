@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
 import { describeApi } from '../../clients/families/specs.ts'
+import { isOfCalendar } from './calendar.ts'
 import type { ProbedMember } from './chains.ts'
 import type { ChainDraft, Noted } from './draft.ts'
 import type { StudiedNode } from './findings.ts'
@@ -105,13 +106,15 @@ function testnetLines(
     ]
     return [`- ${line('name', name)}`, ...indented(fields)]
   })
+  const chain = chainLines(draft.settings, selection)
   return [
     `apiVersion: ${API_VERSION}`,
     'kind: Testnet',
     line('metadata', { name: draft.name }),
     ...block('spec:', [
       ...(selection.kind === 'compose' ? composeLines(selection.compose, jobs, ties) : []),
-      ...block('chain:', chainLines(draft.settings, selection)),
+      ...block('chain:', chain),
+      ...(draft.settings.keys().some(isOfCalendar) ? [] : calendarHint(chain.length > 0)),
       ...loadLines(draft, selection),
       ...block(
         'groups: # guessed: each node connects to all others; otherwise write `peers` or `network.topology`',
@@ -148,6 +151,14 @@ function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelectio
     )
     return section ? block(`${section}:`, lines) : lines
   })
+}
+
+/** A `chain` without any field would be refused, so the hint then has that line too. */
+function calendarHint(hasChain: boolean): string[] {
+  const advice =
+    '# If the chain has epochs or forks, name them, so that runs go on beyond them (docs/guides/calendar.md):'
+  const example = 'calendar: { epoch: { every: 50 }, my-fork: { at: 120 } }'
+  return hasChain ? indented([advice, `# ${example}`]) : [advice, `# chain: { ${example} }`]
 }
 
 function loadLines({ api, payer, settings }: ChainDraft, { kind }: NodeSelection): string[] {

@@ -7,7 +7,7 @@ import type { Variations } from '../../../api/variations.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import type { CosmosSettings } from '../spec.ts'
-import { cosmosPorts, parameterIn, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
+import { cosmosPorts, parameterIn, toleratedDowntimeFor, USUAL_SNAPSHOT_INTERVAL } from '../spec.ts'
 
 type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
 
@@ -75,7 +75,8 @@ export const cosmos: GoPreset<Port> = {
   },
   promises(client, chain) {
     const share = Number(parameterIn({ chain, client }, 'slashing', 'min_signed_per_window'))
-    return share >= 0 && share <= 1 ? { toleratedDowntime: `${Number((100 - 100 * share).toFixed(6))}%` } : {}
+    const toleratedDowntime = toleratedDowntimeFor(share)
+    return toleratedDowntime ? { toleratedDowntime } : {}
   },
   portConditions: { 'evm-rpc': 'evmDenom', 'evm-websocket': 'evmDenom' },
   async accounts({ prefix, evmDenom }) {

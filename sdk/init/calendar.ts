@@ -1,0 +1,16 @@
+// Chooses which of the periods and forks that `init` has found go into the file. Pure.
+import { calendarSchema, MAX_CALENDAR_ENTRIES } from '../../api/calendar.ts'
+import type { FoundSetting } from '../../clients/observer/calendar-study.ts'
+
+const PREFIX = 'calendar.'
+
+export const isOfCalendar = (path: string): boolean => path.startsWith(PREFIX)
+
+/** Leaves out what no calendar can hold, such as a period of 0 or a fork that never comes. */
+export function validSettings(found: readonly FoundSetting[]): FoundSetting[] {
+  const entries = found.filter(({ path, value }) => {
+    const entry = isOfCalendar(path) && calendarSchema.safeParse({ [path.slice(PREFIX.length)]: value }).data
+    return entry && Object.values(entry).every(({ every, at, lasts }) => every ?? at ?? lasts)
+  })
+  return [...entries.slice(0, MAX_CALENDAR_ENTRIES), ...found.filter(({ path }) => !isOfCalendar(path))]
+}
