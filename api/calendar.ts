@@ -4,8 +4,10 @@ import { z } from 'zod'
 import { longDuration, milliseconds } from './units.ts'
 
 export const MAX_CALENDAR_ENTRIES = 32
-/** The one name that has a meaning: the sliding window in which a chain counts the blocks that a validator has missed. */
+/** The sliding window in which a chain counts the blocks that a validator has missed. */
 export const SIGNING_WINDOW = 'signing-window'
+/** The newest blocks, below which every node may delete its own. Only these two names mean something to a verdict. */
+export const RETAINED_BLOCKS = 'retained-blocks'
 const MAX_BLOCKS = 1_000_000_000
 
 export const calendarName = z

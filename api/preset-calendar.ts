@@ -64,14 +64,19 @@ export function measurePeriod({ field }: Pick<PeriodSpec, 'field'>, value: Perio
   return entry && amount !== undefined ? { unit: entry.unit, amount } : undefined
 }
 
+/** Where the groups differ, the first boundary counts. A window counts only if all have it, and then the longest does. */
+function valueOfAll(period: PresetPeriod, groups: number): PeriodValue | undefined {
+  const amountOf = (value: PeriodValue): number => measurePeriod(period, value)?.amount ?? NONE
+  const values = period.set.filter(value => amountOf(value) !== NONE).sort((a, b) => amountOf(a) - amountOf(b))
+  if (period.field !== 'lasts') return values[0]
+  return values.length === groups ? values.at(-1) : undefined
+}
+
 /** Returns the whole calendar of a chain: what its file writes, and what follows from its preset and its settings. */
 export function calendarOf(spec: PeriodsSpec): WrittenCalendar {
   const ofPreset = presetPeriods(spec).flatMap(period => {
     const { name, field, set, byDefault, imposed } = period
-    const amountOf = (value: PeriodValue): number => measurePeriod(period, value)?.amount ?? Infinity
-    // Where the groups differ, the calendar has the value that comes first.
-    const [own] = set.filter(value => amountOf(value) < Infinity).sort((a, b) => amountOf(a) - amountOf(b))
-    const chosen = imposed ?? own
+    const chosen = imposed ?? valueOfAll(period, spec.groups.length)
     if (chosen !== undefined) return [[name, { [field]: chosen }]]
     if (byDefault === undefined || set.length === spec.groups.length) return []
     return [[name, { [field]: byDefault, ...(field !== 'lasts' && { wait: false }) }]]

@@ -45,6 +45,7 @@ export type Ground = (typeof grounds)[number]
 export const doubtKinds = [
   'late-machine',
   'no-peers',
+  'pruned',
   'no-quorum',
   'too-short',
   'missing-data',

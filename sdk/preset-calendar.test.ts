@@ -62,8 +62,8 @@ test('an entry configures a Cosmos chain, and overrides its short period', () =>
 test('a setting becomes an entry, and overrides its short period', () => {
   const chain = { ...slashing({ signed_blocks_window: '10', min_signed_per_window: '0.9' }), ...short }
   const { entries, promises, settings } = expanded(chain, {}, inApp({ 'min-retain-blocks': 30, pruning: 'everything' }))
-  expect(entries).toEqual(expect.arrayContaining(['signing-window lasts 10 blocks', 'retained-blocks lasts 30 blocks']))
-  expect(entries.join()).not.toContain('snapshot')
+  expect(entries).toEqual(expect.arrayContaining(['signing-window lasts 10 blocks', 'pruning every 10 blocks']))
+  expect(entries.join()).not.toMatch(/snapshot|retained-blocks/)
   expect(promises.toleratedDowntime).toBe('10%')
   expect(settings[0]?.files['config/app.toml']).toBeUndefined()
 })
@@ -73,6 +73,12 @@ test.each([
   ['a setup of its own', cosmos, { client: { exec: { setup: [['./edit-genesis']] } } }],
 ])('a chain with %s has no periods that Trellis cannot know', (_, chain, group) => {
   expect(expanded(chain, group).entries).toEqual([])
+})
+
+test('the calendar has the blocks that are retained only if all nodes prune, and then the most', () => {
+  const keeping = (blocks: number) => inApp({ 'min-retain-blocks': blocks })
+  expect(expanded(cosmos, keeping(30), keeping(50)).entries).toContain('retained-blocks lasts 50 blocks')
+  expect(expanded(cosmos, keeping(30), keeping(0)).entries.join()).not.toContain('retained-blocks')
 })
 
 test('a fork of geth puts off the later ones too', () => {
@@ -131,7 +137,7 @@ test.each<[object, object, RegExp]>([
     /write the value in `chain.calendar.snapshot`/,
   ],
   [{ protocol: 'exec' }, ownClient({ command: ['mine', '{calendar.epoch}'] }), /calendar.epoch/],
-  [{ protocol: 'exec', calendar: { 'signing-window': { lasts: '1m' } } }, ownClient({}), /its number of blocks/],
+  [{ protocol: 'exec', calendar: { 'signing-window': { lasts: '1m' } } }, ownClient({}), /write a number of blocks/],
 ])('refuses %j with %j', (chain, group, message) => {
   expect(() => expanded(chain, group)).toThrow(message)
 })

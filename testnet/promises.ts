@@ -1,4 +1,5 @@
 import { hasListedNodes } from '../api/attached.ts'
+import { RETAINED_BLOCKS } from '../api/calendar.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { defaultPromises } from '../api/default-promises.ts'
 import type { ExecSettings } from '../api/exec.ts'
@@ -30,6 +31,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     spec.groups.some(({ client }) => client?.exec?.validators) && { validators: 'changing' },
     // A snap sync of geth downloads all blocks too.
     !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
+    spec.chain.calendar?.[RETAINED_BLOCKS] && { prunes: true },
     // Somebody else has configured these nodes, and decides which of them mine.
     hasListedNodes(spec) && { prunes: true, ...(defaultPromises(spec).blocks === 'lottery' && { blocks: 'unknown' }) },
     spec.chain.promises,

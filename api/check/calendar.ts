@@ -1,12 +1,12 @@
 // Rules between the fields of an entry in a chain's calendar.
 
-import { SIGNING_WINDOW, type WrittenCalendarEntry } from '../calendar.ts'
+import { RETAINED_BLOCKS, SIGNING_WINDOW, type WrittenCalendarEntry } from '../calendar.ts'
 import type { RuleViolation } from '../errors.ts'
 import type { Testnet } from '../testnet.ts'
 
 export function checkCalendar({ spec }: Testnet): RuleViolation[] {
   return Object.entries(spec.chain.calendar ?? {}).flatMap(([name, entry]) => {
-    const violation = checkEntry(entry) ?? (name === SIGNING_WINDOW ? checkSigningWindow(entry) : undefined)
+    const violation = checkEntry(entry) ?? checkWindow(name, entry)
     return violation ? { ...violation, path: ['spec', 'chain', 'calendar', name, ...violation.path] } : []
   })
 }
@@ -32,11 +32,13 @@ function checkEntry({ every, at, lasts }: WrittenCalendarEntry): RuleViolation |
   return undefined
 }
 
-const checkSigningWindow = ({ lasts }: WrittenCalendarEntry): RuleViolation | undefined =>
-  typeof lasts === 'number'
-    ? undefined
-    : {
-        path: [],
-        message: 'is the window in which the chain counts missed blocks',
-        fix: 'write its number of blocks, such as `lasts: 100`',
-      }
+const windows = new Map([
+  [SIGNING_WINDOW, 'is the window in which the chain counts missed blocks'],
+  [RETAINED_BLOCKS, 'says how many blocks the nodes keep'],
+])
+
+function checkWindow(name: string, { lasts }: WrittenCalendarEntry): RuleViolation | undefined {
+  const message = windows.get(name)
+  if (message === undefined || typeof lasts === 'number') return undefined
+  return { path: [], message, fix: 'write a number of blocks, such as `lasts: 100`' }
+}

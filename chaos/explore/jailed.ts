@@ -1,8 +1,8 @@
 // Which validators a chain with a signing window may jail under planned faults. They stay out of the set in all later stages.
 
-import { downtimeRuleOf } from '../model/downtime.ts'
 import { type CompiledFault, untilHealOf } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
+import { downtimeRuleOf } from '../model/windows.ts'
 
 /** After a fault, a node misses about so many blocks until it has reconnected and caught up. */
 const RECOVERY_BLOCKS = 4

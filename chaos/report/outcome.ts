@@ -33,6 +33,7 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'late-machine': 'the machine was late',
   'no-peers': 'a node had no peers',
   'no-quorum': 'the chain lost its quorum',
+  pruned: 'the blocks that a node needed were pruned',
   'too-short': 'too short to tell',
   'missing-data': 'data is missing',
   untested: 'not tested',

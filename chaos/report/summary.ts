@@ -40,6 +40,7 @@ const advice: Readonly<Record<Doubt, string>> = {
   'late-machine': 'run it again on a quieter machine, or with fewer nodes',
   'no-peers': 'let the client redial sooner, or allow its delay in `heal.within`',
   'no-quorum': 'keep a quorum of the weight on nodes that run, or find out why the validator set changed',
+  pruned: 'shorten the fault, or let one group keep all blocks',
   'too-short': 'lengthen `heal.observe` or the fault, and run it again',
   'missing-data':
     'run it again; if the data is missing again, `trellis check FILE` shows what the client does not report',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { keepHead, lateBy, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
+import { grows, keepHead, lateBy, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   changedAt,
@@ -266,3 +266,15 @@ test('the time to heal is split into its steps', () => {
     deepestBlocks: 5,
   })
 })
+
+const retaining = (lasts: number) => testnet({ calendar: [{ name: 'retained-blocks', unit: 'blocks', lasts }] })
+const staysAt = (second: number, node: string) => keepHead(second * 1_000 + 500, Infinity, [node])
+
+describe('where the nodes prune blocks', () =>
+  testFindingAfter('healed', all(grows(), retaining(15), heal({ withinMs: 10_000 })), [
+    ['one has missed more than they keep', 'pruned', 'but the nodes keep only 15 blocks', staysAt(20, 'd')],
+    ['one has missed fewer, and falls further behind by itself', 'promise', 'd only at 30', staysAt(30, 'd')],
+    ['they keep enough', 'promise', 'd only at 20', staysAt(20, 'd'), retaining(30)],
+    ['another one is stuck too', 'promise', 'had not healed', staysAt(20, 'd'), staysAt(35, 'c')],
+    ['another one gives no answer', 'promise', 'had not healed', staysAt(20, 'd'), silent(35_000, Infinity, ['c'])],
+  ]))

@@ -30,6 +30,7 @@ import { othersSuffice } from '../excuses.ts'
 import { healSteps } from './heal-steps.ts'
 import { lostQuorumOf } from './lost-quorum.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
+import { whyPrunedAway } from './pruned.ts'
 
 export function checkHealed(history: RunHistory): CheckResult {
   const { faults, record, after } = history
@@ -137,6 +138,8 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
       return doubts('too-short', `all nodes stand at height ${highestHead(last)}`)
   }
   if (last.at <= deadline) return doubts('too-short', said)
+  const pruned = whyPrunedAway(history, last)
+  if (pruned) return doubts('pruned', { ...said, text: `${said.text}, but ${pruned}` })
   return missedHeal(history, { from: faults!.to, to: history.lastRoundAt, missedMs: last.at - deadline }, said)
 }
 

@@ -6,7 +6,7 @@ import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
-import { type DowntimeRule, downtimeRuleOf } from '../../model/downtime.ts'
+import { type DowntimeRule, downtimeRuleOf } from '../../model/windows.ts'
 import { type Answer, doubts, fails, missedLimit, passes, type Statement } from '../answer.ts'
 import { healthOf } from '../health.ts'
 
@@ -46,7 +46,8 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
   // A node that follows the chain again may need a few more blocks until it signs.
   const excused = ({ away, healthy }: Misses): number => (away > 0 ? away + Math.min(healthy.length, REPEATS) : 0)
   const explaining = all.find(misses => excused(misses) > tolerated)
-  if (explaining) return passes(`${text}, after a fault had kept it away for too much of the signing window`)
+  if (explaining)
+    return { ...passes(`${text}, after a fault had kept it away for too much of the signing window`), nodes: [name] }
   const said = { ...failure, text: `${failure.text}; ${missed}` }
   if (all.some(misses => misses.away > 0 && excused(misses) + misses.unknown > tolerated))
     return doubts('missing-data', { ...said, text: `${said.text}, but the record lacks a part of that window` })

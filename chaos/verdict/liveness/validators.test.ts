@@ -320,6 +320,7 @@ describe('a jailing, where d is paused for the heights 21 to 40', () =>
       leaves(30),
     ],
     ['of a validator that no fault has touched', 'promise', /c left.*miss 0 of 12/, validatorsFrom(30, [2, 2, 0, 2])],
+    ['of one that stays down', 'passed', 'signing window', killedForGood(['d']), leaves(35)],
     ['on a chain that reports no signatures', 'passed', 'signing window', leaves(30)],
     ['a window after the misses', 'passed', 'signing window', misses(21, 27), leaves(45)],
     ['long after them', 'promise', 'faults made it miss', misses(21, 27), leaves(52)],

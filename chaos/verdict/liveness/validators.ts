@@ -86,7 +86,11 @@ export function checkValidators(history: RunHistory): CheckResult {
     checked: hasLeader ? { count: chain.length, unit: 'block' } : { count: due.length, unit: 'validator' },
     passTitle: hasLeader && 'Leader at work',
     gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...unreportedSet(history)],
-    remarks: unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : [],
+    remarks: [
+      // A change that passes names its node only if the chain has punished that node, which the user may not expect.
+      ...changes.flatMap(({ holds, nodes: punished, text }) => (holds && punished ? text : [])),
+      ...(unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : []),
+    ],
   }
 }
 

@@ -55,6 +55,9 @@ const peerServes = asked('b', 8_000, 10_000, () => state)
 const keepsNoResults = failsLate({ error: 'node is not persisting finalize block responses' })
 const apart: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'other' })
 const pruning = testnet({ prunes: true })
+const retaining = (lasts: number) =>
+  testnet({ prunes: true, calendar: [{ name: 'retained-blocks', unit: 'blocks', lasts }] })
+const gone = { error: 'height 47 is not available' }
 const changedAnswer = (requests: string[]): RecordChange =>
   testnet({ knownBugs: [{ symptom: 'changed-answer', versions: ['*'], requests, issue: 'https://example.org/1' }] })
 const otherGas: Said = { value: { ...receipt, gasUsed: '0x0' } }
@@ -177,6 +180,24 @@ testFinding('answers', [
     agreeing,
     asked('a', 46_500, 59_000, () => ({})),
     failsLate({ height: 3, isRepeated: true }),
+  ],
+  [
+    'a new block that is older than the nodes keep',
+    'passed',
+    '1 answer',
+    agreeing,
+    retaining(5),
+    servedEarly(),
+    failsLate(gone),
+  ],
+  [
+    'one that they should still have',
+    'promise',
+    'not available',
+    agreeing,
+    retaining(10),
+    servedEarly(),
+    failsLate(gone),
   ],
   [
     'an old block that a pruning chain has dropped',

@@ -25,6 +25,8 @@ import {
   isEmptied,
   shownValues,
 } from '../../model/answer-differences.ts'
+import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { retainedBlocksOf } from '../../model/windows.ts'
 import { type Answer, type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { judgeLastingErrors } from '../lasting-errors.ts'
 
@@ -154,6 +156,8 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
     if (error === undefined) return true
     const shown = deepest.get(settingsOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
     if (shown < 0 || (isById && depth >= indexDepth)) return false
+    // The node's head moves on while it is asked.
+    if (depth + MAX_LAG_BLOCKS >= retainedBlocksOf(testnet)) return false
     if (isKept) return !isRepeated || !prunes
     // A chain may prune in batches, so that no depth is safe.
     if (prunes && saysNotKept(error)) return false

@@ -1987,6 +1987,7 @@ spec:
                         - comparison
                         - late-machine
                         - no-peers
+                        - pruned
                         - no-quorum
                         - too-short
                         - missing-data

@@ -1,6 +1,6 @@
-// For how long a chain lets a validator be away. Pure.
+// The two windows of a calendar that a verdict reads: for how long a validator may be away, and how long blocks are kept. Pure.
 
-import { SIGNING_WINDOW } from '../../api/calendar.ts'
+import { RETAINED_BLOCKS, SIGNING_WINDOW } from '../../api/calendar.ts'
 import { percentage } from '../../api/units.ts'
 import type { TestnetFacts } from './testnet-facts.ts'
 
@@ -18,3 +18,7 @@ export function downtimeRuleOf({
   const window = calendar.find(({ name }) => name === SIGNING_WINDOW)?.lasts
   return window === undefined ? undefined : { window, tolerated: Math.floor(window * percentage(toleratedDowntime)) }
 }
+
+/** Returns the number of newest blocks below which every node may delete its own; Infinity if the calendar does not say. */
+export const retainedBlocksOf = ({ calendar = [] }: Pick<TestnetFacts, 'calendar'>): number =>
+  calendar.find(({ name }) => name === RETAINED_BLOCKS)?.lasts ?? Infinity
