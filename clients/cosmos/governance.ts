@@ -20,7 +20,7 @@ const GAS_LIMIT = 2 * TRANSFER_GAS_LIMIT
 /** The time in which the program signs the proposal, and the blocks that it and its tally may have to wait for. */
 const MARGIN = { ms: 3_000, blocks: 6 }
 const NEWEST_PROPOSALS = QueryProposalsRequest.fromPartial({ pagination: { limit: 20n, reverse: true } })
-const PERIOD_FIELD = '`spec.chain.cosmos.genesis.app_state.gov.params.voting_period`'
+const PERIOD_FIELD = '`voting` in `spec.chain.calendar`'
 
 export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts: ChainFacts): Governance {
   const { dataDir, genesis } = parts.config
