@@ -209,7 +209,7 @@ function planPart(
     ...leftOut(part.experiment, experiment),
     ...unused(part.experiment, place),
   ]
-  const soak = written.spec.soak && { soak: describeSoak({ ...part, world: place.world }) }
+  const soak = written.spec.soak && { soak: describeSoak({ ...part, world: place.world }, now) }
   return { plan: { ...plan, ...soak, warnings }, unfitReasons }
 }
 

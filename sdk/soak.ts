@@ -4,6 +4,7 @@ import { join, relative } from 'node:path'
 import type { Verdict } from '../api/verdict.ts'
 import { historyOf } from '../chaos/faults/history-of.ts'
 import type { RunProgress } from '../chaos/progress/progress.ts'
+import { resultWords } from '../chaos/report/outcome.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { afterRound, countRounds, type SoakState } from '../chaos/soak/state.ts'
 import { goesOn, judgeSoak } from '../chaos/soak/verdict.ts'
@@ -50,8 +51,11 @@ export async function runSoak(
     } catch (error) {
       // Only the nodes know what their machines allow.
       const skipped = error instanceof PreflightFailed && round.fault && { [round.fault]: error.message }
-      if (!state.last) throw error
       state = skipped ? { ...state, skipped: { ...state.skipped, ...skipped } } : { ...state, aborted: reasonOf(error) }
+      if (state.last) continue
+      // The folder must not say that the soak still runs.
+      await world.keep(judgeSoak(state, Date.now(), false))
+      throw error
     }
   }
   return judgeSoak(state, Date.now(), false)
@@ -77,8 +81,6 @@ async function runRound(context: SoakContext, planned: PlannedRound, state: Soak
   if (!record) throw new Error(verdict.reason)
   if (own) pruneRunFolders(runsFolder, own, Date.now(), KEPT_ROUNDS)
   const time = `${age(Date.now() - state.startedAt)} of ${age(state.plannedMs)}`
-  progress.line(
-    `round ${number} ${verdict.result === 'inconclusive' ? 'was ' : ''}${verdict.result} after ${time}: ${verdict.reason}`,
-  )
+  progress.line(`round ${number}, after ${time}: ${resultWords[verdict.result]}: ${verdict.reason}`)
   return afterRound(state, { number, verdict, folder: own && relative(folder, own) }, historyOf(record))
 }

@@ -20,7 +20,7 @@ const atHeight = (height: number) => ({ way: { from: { height: 1, time: 0 }, to:
 test.each<Site>(['builtIn', 'process', 'image', 'pod'])(
   'restarts, wipes, pauses and cuts one node at the site %s',
   site => {
-    const faults = describeSoak(soakAt(site))[1]
+    const faults = describeSoak(soakAt(site), 0)[1]
     expect(faults).toMatch(/^faults: one in each round, on all-3: restart, wipe, .*pause, cut$/)
   },
 )

@@ -1,4 +1,4 @@
-// Writes the rounds of a soak. Each is an ordinary experiment with at most one mild fault, which the chain promises to survive. Pure.
+// Writes the rounds of a soak. Each is an ordinary experiment with a mild fault that the chain promises to survive. Pure.
 
 import { checkPlain } from '../api/parse.ts'
 import type { Testnet } from '../api/testnet.ts'
@@ -16,6 +16,7 @@ import {
   type RoundDraft,
   regularFaults,
   spareNodeOf,
+  writtenWeightOf,
 } from '../chaos/soak/mild-faults.ts'
 import { countRounds, type SoakState, startOfSoak } from '../chaos/soak/state.ts'
 import { findGapObstacles } from '../chaos/verdict/foresight.ts'
@@ -23,10 +24,12 @@ import { age } from '../foundation/format.ts'
 import type { WorldName } from './abilities.ts'
 import { checkPart, intendedRun } from './experiment-parts.ts'
 import { plannedFacts } from './facts.ts'
+import { experimentOn } from './heal-time.ts'
 import { whyUnfit } from './portable.ts'
 
-/** The limit of `steadyState.within`. */
+/** The limits of `steadyState.within` and `heal.within`. */
 const MAX_STEADY_MS = 3_600_000
+const MAX_HEAL_MS = 7_200_000
 
 export interface SoakSubject {
   /** It has `spec.soak`. */
@@ -64,19 +67,21 @@ export function planRound(subject: SoakSubject, state: SoakState, now: number): 
 }
 
 /** Returns the lines of the plan: the rounds, the faults, and why some of those are left out. */
-export function describeSoak(subject: SoakSubject): string[] {
-  const state = beginSoak(subject, 0)
+export function describeSoak(subject: SoakSubject, now: number): string[] {
+  const position = { height: 0, time: now }
+  const state = { ...beginSoak(subject, now), way: { from: position, to: position, crossings: {} } }
   const { plannedMs, spareNode, testnet } = state
-  const rounds = regularFaults(testnet).map(name => ({
+  const rounds = [...regularFaults(testnet), 'jump' as const].map(name => ({
     name,
     round: roundWith(name, subject, state, plannedMs),
   }))
-  const made = rounds.flatMap(({ name, round }) => (typeof round === 'string' ? [] : name))
+  const made = rounds.flatMap(({ name, round }) => (typeof round !== 'string' && round.spec.faults[0] ? name : []))
+  const onSpare = made.filter(name => name !== 'jump')
   return [
     `rounds: about ${age(soakRoundMs(plannedMs, testnet))} each, for ${age(plannedMs)}`,
-    `faults: ${made.length > 0 ? `one in each round, on ${spareNode}: ${made.join(', ')}` : 'none'}`,
-    ...(testnet.calendar?.some(({ unit }) => unit === 'ms')
-      ? ['clocks: they jump ahead for good, to each entry of the calendar that the soak would not reach']
+    `faults: ${onSpare.length > 0 ? `one in each round, on ${spareNode}: ${onSpare.join(', ')}` : 'none'}`,
+    ...(made.includes('jump')
+      ? ['clocks: they jump ahead for good, to entries of the calendar that the soak would not reach']
       : []),
     ...rounds.flatMap(({ name, round }) => (typeof round === 'string' ? `no ${name}: ${round}` : [])),
   ]
@@ -99,20 +104,23 @@ function roundWith(name: MildFaultName, subject: SoakSubject, state: SoakState, 
   return obstacle?.text ?? whyUnfit(run.experiment, testnet) ?? experiment
 }
 
-function roundOf({ experiment }: SoakSubject, state: SoakState, draft: RoundDraft, leftMs: number): ChaosExperiment {
+function roundOf(subject: SoakSubject, state: SoakState, draft: RoundDraft, leftMs: number): ChaosExperiment {
+  const { experiment } = subject
   const { testnet, plannedMs } = state
   const { soak: _, portable: __, duration: ___, ...spec } = experiment.spec
   const { faults, syncMs } = draft
   const roundMs = soakRoundMs(plannedMs, testnet)
   // The last round takes the rest, unless that is enough for two.
   const wantedMs = leftMs > 0 && leftMs < 1.5 * roundMs ? leftMs : roundMs
+  const usualHealMs = (): number =>
+    experimentOn(roundOf(subject, state, { faults }, leftMs), subject.testnet).heal.withinMs
+  // Such a chain does not say for how long a validator may be away.
+  const mayLeave = testnet.validators === 'changing' && faults.length > 0 && writtenWeightOf(state) > 0
   const heal = {
     ...spec.heal,
     observe: tenthsText(Math.max(wantedMs, usualObserveMs(testnet.finality !== 'none', testnet))),
-    ...(syncMs && { within: tenthsText(syncMs + milliseconds(spec.heal.within ?? '30s')), mayGrow: true }),
-    // Such a chain does not say for how long a validator may be away.
-    ...(faults.length > 0 &&
-      testnet.validators === 'changing' && { validators: { leave: 'allowed', ...spec.heal.validators } }),
+    ...(syncMs && { within: tenthsText(Math.min(MAX_HEAL_MS, syncMs + usualHealMs())), mayGrow: true }),
+    ...(mayLeave && { validators: { leave: 'allowed', ...spec.heal.validators } }),
   }
   const steadyMs = Math.min(MAX_STEADY_MS, Math.max(milliseconds(spec.steadyState.within), usualSteadyMs(testnet)))
   const checked = checkPlain(experimentKind, {

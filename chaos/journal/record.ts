@@ -285,6 +285,8 @@ const previousRoundSchema = z.object({
   blockIntervalError: z.number().min(0).optional(),
   /** Whether a node has accepted a transaction in any round so far. */
   hadLoad: z.boolean(),
+  /** The round ended before its network had healed from its fault, and a doubt excused that. */
+  wasHealing: z.literal(true).optional(),
   /** The last answer of each node whose process ran on. `finalized`: a final block of its chain. */
   nodes: z.array(z.object({ node, startedAt: millis, finalized: ref.optional() })).max(MAX_RUN_NODES),
 })

@@ -73,13 +73,18 @@ export function driftTable(drift: readonly Drift[], isWhole: boolean): string[][
   return rows.length > 0 ? [['Drift', 'at first', 'at last', 'in an hour', ''], ...rows] : []
 }
 
+/** Returns `2030-01-01 12:00:41`, in UTC. */
+export const dateText = (at: number): string => new Date(at).toISOString().replace('T', ' ').slice(0, 19)
+
 /** Returns a label and a text for the rounds and the faults. The text is empty where there is nothing to say. */
 export function soakFacts(soak: SoakSummary): (readonly [label: string, text: string])[] {
   const { rounds, faults, spareNode, elapsedMs, plannedMs } = soak
   const results = Object.entries(rounds).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
   const made = Object.entries(faults).map(([fault, count]) => `${count} x ${fault}`)
+  // The last verdict of a process that was killed says for ever that it runs.
+  const asOf = soak.isRunning ? `, as of ${dateText(soak.startedAt + elapsedMs)} UTC` : ''
   return [
-    ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}`],
+    ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}${asOf}`],
     ['Faults', made.length > 0 ? `${made.join(', ')}${spareNode ? `; the spare node is ${spareNode}` : ''}` : ''],
   ]
 }

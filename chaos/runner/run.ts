@@ -100,7 +100,7 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
       await watched
       if (session.signal.aborted) return
       endRepeatedChecks = await startRepeatedChecks(session)
-      await refuseUnlessFailed(session, brokenChecks(session))
+      if (!previous) await refuseUnlessFailed(session, brokenChecks(session))
       if (shared.playScript) await shared.playScript(fault => syncs.prepare(fault))
       else await injectFaults(session, options.endsBy)
     } finally {

@@ -51,7 +51,15 @@ export function endOfRound(history: RunHistory): PreviousRound {
     return { node, startedAt, ...(hasFinalBlock && { finalized }) }
   })
   const load = hadLoad(record) || record.previous?.hadLoad === true
-  return { endedAt: ended, blockIntervalMs, blockIntervalError, hadLoad: load, nodes }
+  const wasHealing = record.steady && !healOf(history)
+  return {
+    endedAt: ended,
+    blockIntervalMs,
+    blockIntervalError,
+    hadLoad: load,
+    nodes,
+    ...(wasHealing && { wasHealing }),
+  }
 }
 
 /** The groups take turns, so that each is among the first. */

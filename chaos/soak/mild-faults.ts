@@ -63,7 +63,8 @@ export function faultDueIn(state: SoakState, leftMs: number): MildFaultName | un
   return open.find(name => timesOf(name) < 0) ?? open[turn % open.length]
 }
 
-const writtenWeightOf = ({ testnet, spareNode }: SoakState): number =>
+/** Returns the weight that the Testnet gives the spare node. */
+export const writtenWeightOf = ({ testnet, spareNode }: SoakState): number =>
   testnet.nodes.find(({ name }) => name === spareNode)?.weight ?? 0
 
 const isOutOfSet = (state: SoakState): boolean => writtenWeightOf(state) > 0 && state.spareWeight === 0
@@ -104,7 +105,7 @@ export function draftRound(name: MildFaultName, state: SoakState, seed: string, 
 function changesOf(state: SoakState, node: string): WrittenFault[] {
   const { testnet, spareWeight } = state
   const written = writtenWeightOf(state)
-  if (spareWeight !== undefined && spareWeight > 0 !== written > 0) return []
+  if (spareWeight !== undefined && Math.sign(spareWeight) !== Math.sign(written)) return []
   const hasWeights = testnet.validatorChanges?.includes('weight')
   const usual = askedWeight({ change: 'join' }, node, testnet)
   const heavier = hasWeights ? [{ change: 'weight', weight: usual + 1 } as const] : []

@@ -148,7 +148,7 @@ describe('the calendar', () => {
     expect(way && reportWay(calendar, way)).toEqual([
       { name: 'epoch', crossings: 4, last: 'epoch at height 40' },
       { name: 'fork', crossings: 0, unreached: expect.stringMatching(/^fork at height 500, 45\d blocks later$/) },
-      { name: 'unbonding', crossings: 0, unreached: 'the end of unbonding, which lasts 2d0h' },
+      { name: 'unbonding', crossings: 0, unreached: 'the end of unbonding, which lasts 2d' },
       { name: 'rewards', crossings: 0, unreached: expect.stringContaining('rewards at 1970-01-02T00:00:00Z') },
       { name: 'window', crossings: 1, last: 'the end of window, which lasts 20 blocks' },
     ])

@@ -2,7 +2,7 @@
 
 import type { Drift, DriftFigure, SoakSummary } from '../../../api/soak.ts'
 import type { Verdict } from '../../../api/verdict.ts'
-import { DRIFT_NOTE, driftFigures, driftTable, soakFacts } from '../drift-text.ts'
+import { DRIFT_NOTE, dateText, driftFigures, driftTable, soakFacts } from '../drift-text.ts'
 import { imageLines } from '../image-lines.ts'
 import { resultText } from '../outcome.ts'
 import { chart, LEFT, RIGHT, scale, type TimeAxis, ticks, timeTicks, valueTicks, WIDTH } from './axes.ts'
@@ -22,7 +22,6 @@ export function soakHtml(verdict: Verdict, soak: SoakSummary): string {
   const { result, reason, experiment, testnet } = verdict
   const { drift, elapsedMs, startedAt, decidingRound } = soak
   const axis = { x: scale(0, elapsedMs, LEFT, WIDTH - RIGHT), from: 0, to: Math.max(1, elapsedMs), zero: 0 }
-  const timeText = (at: number): string => new Date(at).toISOString().replace('T', ' ').slice(0, 19)
   const facts = soakFacts(soak).flatMap(([label, text]) => (text ? textElement('li', {}, `${label}: ${text}`) : []))
   if (decidingRound) {
     const link = textElement('a', { href: `${decidingRound}/report.html` }, 'the report of that round')
@@ -35,7 +34,7 @@ export function soakHtml(verdict: Verdict, soak: SoakSummary): string {
       {},
       element('h1', {}, textElement('span', { class: `result ${result}` }, resultText(verdict)), ` ${escaped(reason)}`),
       element('ul', { class: 'evidence' }, ...facts),
-      note(`${experiment} on ${testnet}, from ${timeText(startedAt)} to ${timeText(startedAt + elapsedMs)} UTC.`),
+      note(`${experiment} on ${testnet}, from ${dateText(startedAt)} to ${dateText(startedAt + elapsedMs)} UTC.`),
       ...imageLines(verdict).map(line => note(`${line}.`)),
     ),
     drift.length > 0 ? section('What drifts', tableOf(driftTable(drift, true)), note(DRIFT_NOTE)) : '',

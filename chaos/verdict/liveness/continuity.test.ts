@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { historyOf } from '../../faults/history-of.ts'
 import type { PreviousRound, RunRecord } from '../../journal/record.ts'
+import { endOfRound } from '../../soak/measure.ts'
 import { judge } from '../judge.ts'
 
 const nodes = names.map(node => ({ node, startedAt: 1, finalized: { hash: 'm1', height: 1 } }))
@@ -57,4 +59,10 @@ test('an exit between two rounds is a crash', () => {
   const exits = [{ node: 'b', at: 700, code: 2, reason: 'ended' }]
   const verdict = judge(laterRound(withNodeB({ startedAt: 0 }), { exits }))
   expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
+})
+
+test('a heal that was excused gets one more round, and no second', () => {
+  const record = laterRound({ wasHealing: true }, unsteady)
+  expect(judge(record).result).toBe('inconclusive')
+  expect(endOfRound(historyOf(record)).wasHealing).toBeUndefined()
 })

@@ -60,10 +60,10 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
   return [fails('proof', { ...said, text, premises: ['chain'] })]
 }
 
-/** In a first run this only makes the test invalid. But this chain has had a steady state. */
+/** In a first run this only makes the test invalid. But this chain has had a steady state. A heal that was excused gets one more round. */
 function lostSteadyState(history: RunHistory): Answer[] {
   const { record, began: from, lastRoundAt: to } = history
-  if (record.steady || record.aborted !== null) return []
+  if (record.steady || record.aborted !== null || record.previous?.wasHealing) return []
   const text = `the chain has not returned to its steady state in ${span(to - from)}: ${record.notes.at(-1)}`
   const limit = 'a steady state within `steadyState.within`, as in the first round'
   return [missedLimit(history, { from, to, missedMs: NEEDED_SHARE * (to - from) }, { text, limit })]
