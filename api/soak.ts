@@ -41,7 +41,7 @@ export interface SoakSummary {
   readonly rounds: { readonly passed: number; readonly failed: number; readonly inconclusive: number }
   /** The node that the faults hit. */
   readonly spareNode?: string | undefined
-  /** For each fault that was tried, the number of rounds with it that have passed. */
+  /** For each fault that was tried, the number of its rounds that had a clear result. */
   readonly faults: Readonly<Record<string, number>>
   readonly drift: readonly Drift[]
   /** The folder of the round that decided a soak which has not passed, relative to that of the soak. */

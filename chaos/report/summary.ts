@@ -182,7 +182,7 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   // A step that fails leaves the effect of the faults unknown, and has a finding of its own.
   const { output } = findings.find(({ value, output }) => output && value === lead.value) ?? lead
   const others = (result === 'failed' ? failedFindings(verdict) : findings.filter(({ passed }) => passed === null))
-    .filter(finding => !`${reason};`.startsWith(`${sentenceOf(finding)};`))
+    .filter(finding => !`${reason};`.startsWith(`${sentenceOf(finding)};`) && !(verdict.soak && finding === lead))
     .map(finding => cut(oneLine(sentenceOf(finding)), columns))
   const last = output?.split('\n').slice(-LAST_LINES) ?? []
   return [

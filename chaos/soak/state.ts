@@ -70,7 +70,7 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     testnet: record.testnet,
     last: round,
     rounds: counted<Result>(state.rounds, [verdict.result]),
-    faults: counted(state.faults, faults, verdict.result === 'passed' ? 1 : 0),
+    faults: counted(state.faults, faults, verdict.result === 'inconclusive' ? 0 : 1),
     doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
     passes: withPasses(state.passes, verdict.findings),
     kept: {
