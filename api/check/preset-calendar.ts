@@ -1,6 +1,5 @@
 // Rules that keep the calendar of a Testnet and the settings of its clients from disagreeing.
 
-import { isDeepStrictEqual } from 'node:util'
 import type { RuleViolation } from '../errors.ts'
 import { placeholdersIn } from '../placeholders.ts'
 import { measurePeriod, type PresetPeriod, presetPeriods } from '../preset-calendar.ts'
@@ -44,7 +43,10 @@ function checkEntry(period: PresetPeriod, { chain }: Spec): RuleViolation | unde
   }
   const refusal = (message: string, fix: string) => ({ path: [...CALENDAR, name, field], message, fix })
   const value = measurePeriod(period, imposed)
-  const differs = (each: PresetPeriod['imposed']): boolean => !isDeepStrictEqual(measurePeriod(period, each), value)
+  const differs = (each: PresetPeriod['imposed']): boolean => {
+    const measured = measurePeriod(period, each)
+    return measured?.unit !== value?.unit || measured?.amount !== value?.amount
+  }
   if (!setting)
     return differs(byDefault) ? refusal(`is fixed at ${byDefault} in the client`, 'remove the entry') : undefined
   if (!value) return undefined
