@@ -70,6 +70,8 @@ export interface RunHistory {
   readonly injecting: number
   readonly lastRoundAt: number
   readonly ended: number
+  /** From when the reports of nodes count for this run: its beginning, or in a soak the end of the round before. */
+  readonly countsFrom: number
   /** When `heal.within` is over. */
   readonly deadline: number
   /** The rounds of samples. A node that joins later is left out until it has caught up for the first time. */
@@ -169,6 +171,7 @@ export function historyUnder(
     halts,
     faults,
     began,
+    countsFrom: record.previous?.endedAt ?? began,
     injecting,
     lastRoundAt,
     ended,

@@ -52,6 +52,14 @@ test('an end that a sidecar reports is among the others, unless it is from befor
   expect([own.record.exits, own.record.events]).toEqual([[exit('a', 2)], []])
 })
 
+test('a later round of a soak has the ends that were reported since the round before', () => {
+  const own = recorder()
+  own.set({ previous: { endedAt: -5, blockIntervalMs: 1_000, hadLoad: false, nodes: [] } })
+  own.phase('steady-state')
+  for (const at of [-6, 0]) own.event('a', { kind: 'exit', ...exit('a', at) })
+  expect(own.record.exits).toEqual([exit('a', 0)])
+})
+
 test('a query that timed out between two samples is among the errors of its node', () => {
   const own = recorder()
   own.phase('steady-state')

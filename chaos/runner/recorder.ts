@@ -200,7 +200,9 @@ export class Recorder {
 
   event(node: string, event: NodeEvent): void {
     if (event.kind === 'exit' || event.kind === 'timeout') {
-      if (!this.record.phases.some(({ phase, at }) => phase === 'steady-state' && at <= event.at)) return
+      const { previous, phases } = this.record
+      const since = previous?.endedAt ?? phases.find(({ phase }) => phase === 'steady-state')?.at ?? Infinity
+      if (event.at < since) return
       const exit = exitSchema.safeParse(event).data
       // What a silent node answers is recorded already, and explains more.
       if (event.kind === 'timeout' && this.#statusErrors.get(node) === undefined)

@@ -51,9 +51,10 @@ export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }
 function whyAllowed(history: RunHistory, node: string, { name, at, isUnprovoked }: Alarm): string | undefined {
   const { processes, mayEnd, incomplete } = timelineOf(history, node)
   // Tools report each race and assertion once, so an early one counts for as long as its process runs.
-  if (at < Math.min(history.began, processes[0]?.startedAt ?? Infinity)) return 'that process had ended before the run'
+  if (at < Math.min(history.countsFrom, processes[0]?.startedAt ?? Infinity))
+    return 'that process had ended before the run'
   if (name !== PANIC_ALARM) return undefined
-  if (at < history.began && !isUnprovoked) return 'a fault before this run may have caused it'
+  if (at < history.countsFrom && !isUnprovoked) return 'a fault before this run may have caused it'
   if (history.halts.some(it => it.node === node && isWithin([it], at))) return 'the release halted for its upgrade'
   if (isWithin(mayEnd, at)) return 'a fault allowed the node to end then'
   return isWithin(incomplete, at) ? 'a fault had taken a process from the node' : undefined

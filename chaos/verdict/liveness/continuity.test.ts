@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { NodeEvent } from '../../../api/observation.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { PreviousRound, RunRecord } from '../../journal/record.ts'
@@ -65,4 +66,30 @@ test('a heal that was excused gets one more round, and no second', () => {
   const record = laterRound({ wasHealing: true }, unsteady)
   expect(judge(record).result).toBe('inconclusive')
   expect(endOfRound(historyOf(record)).wasHealing).toBeUndefined()
+})
+
+test.each<[string, (at: number) => NodeEvent]>([
+  ['signing', at => ({ at, kind: 'equivocation', producer: 'key-a', height: 1 })],
+  ['alarms', at => ({ at, kind: 'alarm', name: 'panic', text: 'boom', lines: ['boom'] })],
+  [
+    'healed',
+    at => ({
+      at,
+      kind: 'peer',
+      change: 'disconnected',
+      peer: 'a',
+      name: 'a',
+      direction: 'inbound',
+      penalty: 'ban',
+      reason: 'spam',
+    }),
+  ],
+])('the check `%s` judges what a node reported between two rounds, but not in the round before', (finding, eventAt) => {
+  function verdictWith(event: NodeEvent) {
+    const record = laterRound()
+    for (const node of record.testnet.nodes) node.validator = `key-${node.name}`
+    return judge({ ...record, events: [{ node: 'b', event }, ...record.events] })
+  }
+  expect(verdictWith(eventAt(700))).toMatchObject({ result: 'failed', cause: { finding } })
+  expect(verdictWith(eventAt(300)).result).not.toBe('failed')
 })

@@ -212,7 +212,7 @@ function bans(history: RunHistory): Answer[] {
   return proofsOf(
     history.events('peer').flatMap(({ node, event: { at, peer, penalty, reason } }) => {
       const name = history.nodeOf(peer)?.name
-      if (penalty !== 'ban' || at < history.began || name === undefined || twinned.has(name)) return []
+      if (penalty !== 'ban' || at < history.countsFrom || name === undefined || twinned.has(name)) return []
       return {
         at,
         nodes: [node],

@@ -9,7 +9,7 @@ import { highestHead } from '../../model/convergence.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 
 export function checkSigning(history: RunHistory): CheckResult {
-  const { nodes, events, began, record } = history
+  const { nodes, events, countsFrom, record } = history
   const { reportsDoubleSigning, blocks, attackers } = record.testnet
   const honest = new Map(nodes.flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])))
   // Nodes also report what they found before this run, and find it again when they sync.
@@ -17,7 +17,7 @@ export function checkSigning(history: RunHistory): CheckResult {
   const isOfTwin = twinFinder(history)
   const reported = events('equivocation').filter(({ event }) => {
     const { at, producer, height } = event
-    if (at < began) earlier.add(`${producer} ${height}`)
+    if (at < countsFrom) earlier.add(`${producer} ${height}`)
     return !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
   })
   // A beacon node may not know which node has a validator, but all of them belong to the testnet.
