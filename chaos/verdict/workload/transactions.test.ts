@@ -83,7 +83,11 @@ const lostAt = (start: number) => stranded('nowhere', { start })
 const waitingAt = (start: number) => stranded('pool', { start })
 const refuses = refusing(3)
 const losing = (...losesTransactionsOn: LossCause[]) => all(unlimited, testnet({ losesTransactionsOn }))
-const jumpAt = (at: number) => all(losing(), run => void Object.assign(run, { timeJumps: [{ at, byMs: 3_600_000 }] }))
+const jumpAt = (at: number, byMs = 3_600_000) =>
+  all(losing(), run => {
+    run.timeJumps = [{ at, byMs }]
+    for (const sample of run.samples) if (sample.status && sample.at > at) sample.status.jumped = { aheadMs: byMs }
+  })
 const fullPool = (start: number, node = 'a') => sending('full', { ...refusal, isPoolFull: true, start, node })
 const staysFull = all(losing('full-mempool'), fullPool(51_000), fullPool(51_000), fullPool(51_000))
 /** Nodes a and b take x and y with the same nonce, and the chain executes y. */
@@ -232,6 +236,7 @@ testFinding('transactions', [
   ['one that is still in a mempool has not expired', 'promise', 'in no block', waiting, losing('expiry')],
   ['but not long before a fault', 'promise', 'is lost', lostAt(500), losing('expiry')],
   ['any mempool may drop it when the time jumps', 'passed', '1 expired during a fault', lostAt(45_000), jumpAt(45_500)],
+  ['a jump of less than an hour excuses nothing', 'promise', 'is lost', lostAt(45_000), jumpAt(45_500, 3_599_000)],
   ['a jump before it was sent excuses nothing', 'promise', 'is lost', lostAt(45_000), jumpAt(44_500)],
   ['a jump does not excuse one that was overdue', 'promise', 'is lost', lostAt(500), jumpAt(45_500)],
   ['its node reverted blocks', 'passed', '1 lost in a reorg', sending('x', { node: 'b' }), losing('reorg')],

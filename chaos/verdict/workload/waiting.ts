@@ -139,6 +139,9 @@ const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
   return answers.map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
 })
 
+/** Any mempool may drop what has waited so long. A chain whose transactions expire sooner says so in `losesTransactionsOn`. */
+const ANY_MEMPOOL_EXPIRES_MS = 3_600_000
+
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */
 const mayRelay = oncePerNode((history, node) => !isValidatorIn(history, node, { from: history.began, to: Infinity }))
 
@@ -154,8 +157,7 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
-  // Any mempool may drop what has waited for days.
-  const jumps = timeJumps.map(({ at }) => ({ from: at, to: at }))
+  const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= ANY_MEMPOOL_EXPIRES_MS ? { from: at, to: at } : []))
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
     ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
