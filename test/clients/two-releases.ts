@@ -1,4 +1,4 @@
-// The testnet of two-releases.mjs, for processes and for containers.
+// The testnet of ../fixtures/two-releases.mjs, for processes and for containers.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { API_VERSION } from '../../api/metadata.ts'
@@ -14,7 +14,7 @@ const exec = {
 
 /** Copies the chain into the folder of the commands, and returns its Testnet `net`. The node `late-0` joins after the halt. */
 export function twoReleasesTestnet(cli: CommandLine, previous?: object, next?: object): string {
-  cli.file('chain.mjs', readFileSync(join(import.meta.dirname, 'two-releases.mjs'), 'utf8'))
+  cli.file('chain.mjs', readFileSync(join(import.meta.dirname, '../fixtures/two-releases.mjs'), 'utf8'))
   const halt = { command: ['./chain.mjs', 'halt', 'http://{host}:{port.api}', '{height}'] }
   const spec = {
     chain: { protocol: 'exec', blockInterval: '500ms', promises: { blocks: 'leader', finality: 'instant' } },
