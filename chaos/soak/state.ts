@@ -27,6 +27,8 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly last?: JudgedRound | undefined
   /** The latest rounds that were inconclusive. */
   readonly doubted: readonly JudgedRound[]
+  /** The time of all inconclusive rounds, and that between the rounds. */
+  readonly unjudgedMs: number
   /** For each check its latest pass, with the number of rounds in which it has passed. */
   readonly passes: readonly Finding[]
   readonly kept: Required<Pick<Verdict, 'remarks' | 'gaps' | 'known' | 'payers'>>
@@ -48,6 +50,7 @@ export const startOfSoak = (
   rounds: { passed: 0, failed: 0, inconclusive: 0 },
   faults: {},
   doubted: [],
+  unjudgedMs: 0,
   passes: [],
   kept: { remarks: [], gaps: [], known: [], payers: [] },
   skipped: {},
@@ -72,6 +75,8 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     rounds: counted<Result>(state.rounds, [verdict.result]),
     faults: counted(state.faults, faults, verdict.result === 'inconclusive' ? 0 : 1),
     doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
+    unjudgedMs:
+      state.unjudgedMs + (verdict.result === 'inconclusive' ? history.ended : history.began) - history.countsFrom,
     passes: withPasses(state.passes, verdict.findings),
     kept: {
       remarks: different([...kept.remarks, ...remarks], ({ text }) => text),

@@ -52,6 +52,24 @@ describe('the rounds', () => {
     expect(judgeSoak(stateAfter(letters), HOUR_MS, false)).toMatchObject({ result, soak: { decidingRound } })
   })
 
+  test.each<Result>(['passed', 'inconclusive'])(
+    'do not pass if the machine slept for most of the time before a round that is %s',
+    result => {
+      const previous = { endedAt: -0.6 * HOUR_MS, blockIntervalMs: 1_000, hadLoad: false, nodes: [] }
+      const slept = afterRound(
+        stateAfter('ppp'),
+        { number: 4, verdict: verdicts[result] },
+        historyOf({ ...record, previous }),
+      )
+      const state = afterRound(slept, { number: 5, verdict: passed }, history)
+      expect(judgeSoak(state, HOUR_MS, false)).toMatchObject({
+        result: 'inconclusive',
+        reason: expect.stringMatching(/^3[67]m.* of 60m went by/),
+      })
+      expect(judgeSoak(state, 2 * HOUR_MS, false).result).toBe('passed')
+    },
+  )
+
   test('a failure names its round, and keeps its finding', () => {
     const { reason, cause, findings } = judgeSoak(stateAfter('ppf'), 600_000, false)
     expect(reason).toMatch(/^after 10m, in round 3: a crashed/)

@@ -16,6 +16,8 @@ import { countRounds, type SoakState } from './state.ts'
 
 /** A soak can pass if at most this share of its rounds was inconclusive. */
 const DOUBTED_SHARE = 1 / 4
+/** Nor may more of its time be unjudged. One round can take hours, as when the machine sleeps. */
+const UNJUDGED_SHARE = 1 / 2
 
 /** Returns whether another round is to begin. `closing` counts those that have begun after the planned time. */
 export function goesOn(state: SoakState, now: number, closing: number): boolean {
@@ -71,13 +73,13 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
 
 /** A doubt in one round is local: a later round that passes shows that the chain was well, or has recovered. */
 function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): Finding {
-  const { rounds, doubted, aborted, last, plannedMs } = state
+  const { rounds, doubted, unjudgedMs, aborted, last, plannedMs } = state
   const count = countRounds(state)
   const finding = {
     id: 'rounds',
     group: 'validity',
     title: 'Rounds judged',
-    limit: `at most ${percentText(DOUBTED_SHARE)} of the rounds are inconclusive, and not the last`,
+    limit: `at most ${percentText(DOUBTED_SHARE)} of the rounds are inconclusive, and not the last; at most ${percentText(UNJUDGED_SHARE)} of the time is unjudged`,
     figures: rounds,
     evidence: doubted.map(({ number, verdict }) => `round ${number}: ${verdict.reason}`),
   } as const
@@ -89,6 +91,10 @@ function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): F
   if (doubt && (doubt === last || rounds.inconclusive > DOUBTED_SHARE * count)) {
     const value = `${rounds.inconclusive} of ${plural(count, 'round')} had no clear result; in round ${doubt.number}: ${doubt.verdict.reason}`
     return { ...finding, passed: null, cause: doubt.verdict.cause?.kind ?? 'missing-data', value }
+  }
+  if (unjudgedMs > UNJUDGED_SHARE * elapsedMs) {
+    const value = `${age(unjudgedMs)} of ${age(elapsedMs)} went by between the rounds, or in rounds without a clear result`
+    return { ...finding, passed: null, cause: 'missing-data', value }
   }
   const checked = { count: rounds.passed, unit: 'round', ...(doubt && { unjudged: rounds.inconclusive }) }
   return { ...finding, passed: true, value: `${rounds.passed} of ${plural(count, 'round')} passed`, checked }
