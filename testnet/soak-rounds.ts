@@ -51,7 +51,15 @@ export function beginSoak({ experiment, testnet, world }: SoakSubject, startedAt
   const facts = plannedFacts(testnet, world)
   const plannedMs = milliseconds(experiment.spec.soak?.for ?? '0s')
   const spareNode = spareNodeOf(facts)
-  return startOfSoak({ experiment: experiment.metadata.name, testnet: facts, startedAt, plannedMs, spareNode })
+  const allowsLeaving = (experiment.spec.heal.validators?.leave ?? 'forbidden') !== 'forbidden'
+  return startOfSoak({
+    experiment: experiment.metadata.name,
+    testnet: facts,
+    startedAt,
+    plannedMs,
+    spareNode,
+    allowsLeaving,
+  })
 }
 
 /** Returns the next round. `now` is in milliseconds since the epoch. */

@@ -287,6 +287,8 @@ const previousRoundSchema = z.object({
   hadLoad: z.boolean(),
   /** The round ended before its network had healed from its fault, and a doubt excused that. */
   wasHealing: z.literal(true).optional(),
+  /** The validators that must stay in the set, because the soak's faults spare them. */
+  validators: z.array(node).max(MAX_RUN_NODES).optional(),
   /** The last answer of each node whose process ran on. `finalized`: a final block of its chain. */
   nodes: z.array(z.object({ node, startedAt: millis, finalized: ref.optional() })).max(MAX_RUN_NODES),
 })

@@ -3,7 +3,9 @@
 import type { SoakSummary } from '../../api/soak.ts'
 import type { Finding, Remark, Result, Verdict } from '../../api/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
+import type { RunRound } from '../history/rounds.ts'
 import type { PreviousRound } from '../journal/record.ts'
+import { highestHead } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { extendWay, type SoakedWay } from './calendar.ts'
 import { type SoakSeries, withMeasures } from './drift.ts'
@@ -24,6 +26,8 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly experiment: string
   /** With the block interval that the first round has measured. */
   readonly testnet: TestnetFacts
+  /** Whether the experiment lets any validator leave the set. Otherwise only the spare node may. */
+  readonly allowsLeaving?: boolean
   readonly last?: JudgedRound | undefined
   /** The latest rounds that were inconclusive. */
   readonly doubted: readonly JudgedRound[]
@@ -44,7 +48,7 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
 }
 
 export const startOfSoak = (
-  about: Pick<SoakState, 'experiment' | 'testnet' | 'startedAt' | 'plannedMs' | 'spareNode'>,
+  about: Pick<SoakState, 'experiment' | 'testnet' | 'startedAt' | 'plannedMs' | 'spareNode' | 'allowsLeaving'>,
 ): SoakState => ({
   ...about,
   rounds: { passed: 0, failed: 0, inconclusive: 0 },
@@ -85,10 +89,19 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
       payers: [...new Set([...(kept.payers ?? []), ...(verdict.payers ?? [])])].slice(0, MAX_KEPT),
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
-    previous: endOfRound(history),
+    previous: { ...endOfRound(history), validators: stayingValidators(state, verdict, history) },
     spareWeight: history.nodes.find(({ name }) => name === state.spareNode)?.weight,
     way: extendWay(state.way, history),
   }
+}
+
+/** Returns the validators that the next round has to find in the set. The first round has no such list, so the second answers for it. */
+function stayingValidators(state: SoakState, { result }: Verdict, history: RunHistory): string[] {
+  const { eras, names, before, rounds } = history
+  const setsSince = (round?: RunRound) => eras.filter(({ toHeight }) => toHeight >= highestHead(round))
+  const sets = !state.last && result === 'passed' ? setsSince(before.at(-1)).slice(0, 1) : setsSince(rounds.at(-1))
+  if (state.allowsLeaving || sets.length === 0) return []
+  return names.filter(name => name !== state.spareNode && sets.every(({ weights }) => weights.has(name)))
 }
 
 function counted<Key extends string>(

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { CalendarEntry } from '../../api/calendar.ts'
 import type { Result, Verdict } from '../../api/verdict.ts'
 import { Chance } from '../../foundation/chance.ts'
+import { grows, validatorsFrom } from '../../test/fixtures/chaos/growing-runs.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../faults/history-of.ts'
 import { soakHtml } from '../report/html/soak-page.ts'
@@ -109,6 +110,30 @@ describe('the rounds', () => {
     const many = sizesAfter(1_500)
     expect(many.state).toBeLessThan(1.1 * few.state)
     expect(many.page).toBeLessThan(1.1 * few.page)
+  })
+})
+
+describe('a validator that leaves the set', () => {
+  const everyone = [2, 2, 2, 2]
+
+  /** Returns a round without faults, in which the weights change at height 30. */
+  function roundWith(before: number[], after: number[]) {
+    const round = healthyRun()
+    for (const change of [grows(), validatorsFrom(1, before), validatorsFrom(30, after)]) change(round)
+    return { ...round, windows: [], experiment: { ...round.experiment, faults: [] } }
+  }
+
+  test.each<[string, number[][], boolean, object?]>([
+    ['fails the round in which it does', [everyone, everyone, everyone, [2, 0, 2, 2]], false],
+    ['fails a round if it has left before it', [everyone, everyone, [2, 0, 2, 2], [2, 0, 2, 2]], false],
+    ['in the first round fails the second', [everyone, [2, 0, 2, 2], [2, 0, 2, 2], [2, 0, 2, 2]], false],
+    ['may be the spare node', [everyone, everyone, everyone, [2, 2, 2, 0]], true],
+    ['may be any where that is allowed', [everyone, everyone, everyone, [2, 0, 2, 2]], true, { allowsLeaving: true }],
+  ])('%s', (_, [a = [], b = [], c = [], d = []], holds, more = {}) => {
+    const { previous } = afterRound({ ...start, ...more }, { number: 1, verdict: passed }, historyOf(roundWith(a, b)))
+    const { findings } = judge({ ...roundWith(c, d), previous: previous && { ...previous, endedAt: 0, nodes: [] } })
+    const value = expect.stringMatching(holds ? /^no node lost/ : /^b left the validator set at height/)
+    expect(findings.find(({ id }) => id === 'continuity')).toMatchObject({ passed: holds, value })
   })
 })
 

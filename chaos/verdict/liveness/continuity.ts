@@ -7,7 +7,9 @@ import { chainContains } from '../../history/chains.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import type { PreviousRound, RunRecord } from '../../journal/record.ts'
+import { highestHead } from '../../model/convergence.ts'
 import { type Answer, doubts, fails, missedLimit, type NamedResult, orPasses, unlessExcused } from '../answer.ts'
+import { judgePunishment } from './jailing.ts'
 
 /** A chain that has lost less than this share of the time for its steady state had enough. */
 const NEEDED_SHARE = 1 / 2
@@ -18,6 +20,7 @@ export function checkContinuity(history: RunHistory): NamedResult[] {
   if (!previous) return []
   const answers = [
     ...previous.nodes.flatMap(node => changeOf(history, node, previous.endedAt)),
+    ...lostValidators(history, previous),
     ...lostSteadyState(history),
     ...lostLoad(history.record, previous),
   ].map(answer => unlessExcused(history, answer))
@@ -58,6 +61,22 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
   if (!finalized || chainContains(history, first.chain, finalized) !== false) return []
   const text = `${node} no longer has block ${shortHash(finalized.hash)} at height ${finalized.height}, which it had finalized in the round before`
   return [fails('proof', { ...said, text, premises: ['chain'] })]
+}
+
+/** The check `validators` sees only what follows a fault, and a round may let any validator leave for the sake of the spare node. */
+function lostValidators(history: RunHistory, { validators = [], endedAt }: PreviousRound): Answer[] {
+  const startHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
+  // A node that catches up passes through the sets of the past.
+  const eras = history.eras.filter(({ toHeight }) => toHeight >= startHeight)
+  return validators.flatMap(name => {
+    const without = eras.find(({ weights }) => !weights.has(name))
+    if (!without) return []
+    const { at, fromHeight: height } = without
+    const text = `${name} left the validator set at height ${height}`
+    const limit = 'only the spare node leaves the set, unless `heal.validators.leave` allows more'
+    const failure = { text, limit, at, nodes: [name], arose: { from: endedAt, to: at } }
+    return judgePunishment(history, { name, height, text, failure })
+  })
 }
 
 /** In a first run this only makes the test invalid. But this chain has had a steady state. A heal that was excused gets one more round. */
