@@ -15,7 +15,7 @@ import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import { hadLoad } from '../verdict/liveness/continuity.ts'
 
 /** The usage of so many nodes is followed. */
-export const MAX_SOAKED_NODES = 16
+const MAX_SOAKED_NODES = 16
 
 /** `ownBlockTime` is the block time without the part that a late machine may have caused. */
 export type SoakFigure = DriftFigure | 'ownBlockTime'

@@ -46,7 +46,7 @@ export interface RunToRecord extends Pick<OpenRun, 'openJournal'> {
   readonly previous?: PreviousRound | undefined
 }
 
-export interface SoakRunner {
+interface SoakRunner {
   record(round: RunToRecord): Promise<RecordedEnd>
   /** Receives the verdict so far before each round. */
   onVerdict(verdict: Verdict): void
