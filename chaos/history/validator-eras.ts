@@ -76,15 +76,15 @@ export class EraLog {
       eras.push({ ...era, toHeight: Math.max(era.fromHeight - 1, ...reached.values()) })
     }
     const [first] = eras
-    if (!first || eras.some(({ weights }) => weights !== first.weights)) return eras
+    if (!first || this.#hasOtherNames(eras)) return []
+    if (eras.some(({ weights }) => weights !== first.weights)) return eras
     const toHeight = eras.reduce((most, era) => Math.max(most, era.toHeight), 0)
-    return this.#hasOtherNames(first.weights) ? [] : [{ ...first, toHeight }]
+    return [{ ...first, toHeight }]
   }
 
-  /** Whether the set must be that of the file, but calls all its validators by names that Trellis does not know. */
-  #hasOtherNames(weights: Weights): boolean {
-    const testnet = this.#testnet
-    const isOfFile = testnet.validators === 'fixed' && can(testnet, 'members')
-    return isOfFile && !testnet.nodes.some(({ name }) => weights.has(name))
+  /** Whether the chain began with the validators of the file, but calls them all by names that Trellis does not know. */
+  #hasOtherNames(eras: readonly ValidatorEra[]): boolean {
+    const { nodes } = this.#testnet
+    return can(this.#testnet, 'members') && !eras.some(({ weights }) => nodes.some(({ name }) => weights.has(name)))
   }
 }

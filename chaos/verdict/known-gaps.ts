@@ -27,6 +27,12 @@ export const unknownProducers = (testnet: TestnetFacts): Gap => ({
 
 export const unknownValidatorSet: Gap = { reason: 'the clients report no validator set', fix: 'report `validators`' }
 
+/** Returns the gap of a reported set in which Trellis recognizes no node. `example` is one of its names. */
+export const unknownValidatorNames = (example: string): Gap => ({
+  reason: `the validator set has only names that Trellis does not know, such as ${example}`,
+  fix: "let `exec.setup` write each node's name in the set as its `validator` into trellis-identities.json (docs/guides/validators.md#addresses)",
+})
+
 /** The gap of a chain whose file says nothing about its finality. Each line of the fix closes it. */
 export const unknownFinality: Gap = {
   reason: 'no node named a final block',

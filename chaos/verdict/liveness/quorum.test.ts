@@ -131,6 +131,7 @@ describe('a chain that waits while one node is paused', () =>
       validatorsFrom(0, [0, 0, 0, 0, 1, 1, 1, 1]),
       testnet({ validators: 'fixed' }),
     ],
+    ['has halted if a changing one has', 'promise', 'although 3 of 4', waits, validatorsFrom(0, [0, 0, 0, 0, 1, 1])],
   ]))
 
 const endsAt = (second: number) => all(grows({ gapAfter: pausing(second * 1_000, Infinity), end: 100_000 }), bft, four)

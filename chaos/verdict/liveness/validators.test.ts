@@ -128,6 +128,13 @@ describe('the validator set', () =>
     ['loses none, against the expectation', 'promise', 'no validator left', equal, rule({ leave: 'expected' })],
     ['is not reported, against the expectation', 'missing-data', '', rule({ leave: 'expected' })],
     ['is not reported', 'untested', '', testnet({ validators: 'changing' })],
+    [
+      'loses one, but has only unknown names',
+      'untested',
+      /does not know, such as key-x4.*trellis-identities/,
+      validatorsFrom(0, [0, 0, 0, 0, 1, 1, 1, 1]),
+      validatorsFrom(44, [0, 0, 0, 0, 1, 1, 1]),
+    ],
     ['slashes one', 'passed', 'd lost weight at height 44', equal, validatorsFrom(44, [3, 3, 3, 1])],
     [
       'slashes all, which is forbidden',

@@ -8,6 +8,7 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { askedChanges } from '../../faults/validator/asked.ts'
+import { reportedSets } from '../../faults/validator/sets.ts'
 import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
 import {
   DOUBTED_BELOW,
@@ -37,7 +38,7 @@ import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, fails, missedCount, orPasses, passes } from '../answer.ts'
-import { unknownProducers, unknownValidatorSet, unnamedProducers } from '../known-gaps.ts'
+import { unknownProducers, unknownValidatorNames, unknownValidatorSet, unnamedProducers } from '../known-gaps.ts'
 import { missedHarm } from '../missed-harm.ts'
 import type { Work } from './duties.ts'
 import { doingDuties } from './duties.ts'
@@ -119,8 +120,11 @@ const mayNameOthers = ({ record: { testnet }, events }: RunHistory): boolean =>
 const producerGap = (history: RunHistory): Gap =>
   (mayNameOthers(history) ? unknownProducers : unnamedProducers)(history.record.testnet)
 
-const unreportedSet = ({ eras, record }: RunHistory): Gap[] =>
-  eras.length === 0 && record.testnet.validators === 'changing' ? [unknownValidatorSet] : []
+function unreportedSet({ eras, rounds, record: { testnet } }: RunHistory): Gap[] {
+  if (eras.length > 0 || testnet.validators !== 'changing') return []
+  const [name] = reportedSets(rounds, testnet)[0]?.weights.keys() ?? []
+  return [name === undefined ? unknownValidatorSet : unknownValidatorNames(name)]
+}
 
 /** Returns the gaps that the blocks of the steady state already show. */
 export function foreseeValidatorGaps(steady: RunHistory): Gap[] {
