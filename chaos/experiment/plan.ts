@@ -3,6 +3,7 @@
 
 import { isOpen } from '../../api/link.ts'
 import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
+import type { ValidatorChange } from '../../api/validator-changes.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { compile } from '../faults/compile.ts'
@@ -39,6 +40,7 @@ import { triggerText, watchedNodes, whyNeverBegins } from '../model/triggers.ts'
 import { type Experiment, writtenName } from '../model/values.ts'
 import { findDownTargets } from './already-down.ts'
 import { findObstacles } from './obstacles.ts'
+import { testnetAfter, testnetDuring } from './planned-testnet.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -59,6 +61,8 @@ export interface PlannedFault {
   readonly finality?: TestnetFacts['finality']
   /** Present when it acts on the connections to this other testnet. */
   readonly linkTo?: string
+  /** Present when it asks for this change of the validator set. It then lasts until the set shows that, whatever `toMs` says. */
+  readonly change?: ValidatorChange
   /** Present when it hits only this process of each target. */
   readonly process?: string
   /** Milliseconds after the injection begins; null where only the run shows it. */
@@ -109,7 +113,7 @@ export function planExperiment(
 ): ExperimentPlan {
   const compiled = compile(experiment, testnet.nodes)
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
-  const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
+  const faults = compiled.map(fault => plannedFault(fault, compiled, testnetDuring(fault, compiled, testnet)))
   const obstacles = findObstacles({ experiment, compiled, testnet, lacksOf: around.lacksOf })
   const load = describeLoad(testnet, steadyMs + restMs)
   const longestMs = withSoakMs(experiment, steadyMs + restMs, testnet)
@@ -177,6 +181,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
     name,
     kind: action.kind as FaultKind,
     ...(testnetLinkOf(fault) && { linkTo: testnetLinkOf(fault)!.to }),
+    ...(fault.traits.changesValidators && { change: fault.traits.changesValidators.change }),
     ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
@@ -247,7 +252,7 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
         boundary ||
         halt ||
         fault.select.pick === 'next-proposer' ||
-        (before && (height || staggerOf(before) > 0 || before.traits.commands === 'beside-nodes'))
+        (before && (height || hasOpenEnd(before)))
       )
         return `fault ${fault.name}`
       if (before) return clockOf(before)
@@ -256,6 +261,10 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
   all.forEach(clockOf)
   return clocks
 }
+
+/** Whether only the run shows when the fault is over. */
+const hasOpenEnd = (fault: CompiledFault): boolean =>
+  staggerOf(fault) > 0 || fault.traits.commands === 'beside-nodes' || fault.traits.changesValidators !== undefined
 
 /** The faults whose times can be compared with those of this one, and whose targets are known. */
 function onSameClock({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] {
@@ -435,7 +444,7 @@ function finalityWarnings(
 function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): boolean {
   return anySideHasQuorum(
     plannedConnectivity(testnet.nodes, all.filter(isLasting)).at(Number.MAX_SAFE_INTEGER),
-    testnet,
+    testnetAfter(testnet, all),
   )
 }
 
@@ -443,7 +452,7 @@ function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): b
 const everHasQuorum = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): boolean =>
   plannedConnectivity(testnet.nodes, onSameClock(fault, all))
     .between(plannedSpan(fault))
-    .some(({ network }) => anySideHasQuorum(network, testnet))
+    .some(({ network }) => anySideHasQuorum(network, testnetDuring(fault, all, testnet)))
 
 const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean =>
   network.sides().some(([first]) => votingPower(network.heardBy(first!), testnet).hasQuorum)

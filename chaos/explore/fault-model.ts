@@ -2,6 +2,7 @@
 
 import { mayForgetBlocks } from '../../api/promises.ts'
 import { listed } from '../../foundation/listed.ts'
+import { testnetAfter } from '../experiment/planned-testnet.ts'
 import type { StoragePromises } from '../faults/choices.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -15,7 +16,6 @@ import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
 import { mayBeJailed } from './jailed.ts'
-import { testnetAfter } from './planned-testnet.ts'
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
 const BEFORE_WIPE_BLOCKS = 4

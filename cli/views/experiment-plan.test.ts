@@ -6,6 +6,7 @@ import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { runWarnings } from '../../sdk/model/run-warnings.ts'
+import { testnetAt } from '../../test/fixtures/sites.ts'
 import { experimentPlanText, runsPlanText } from './experiment-plan.ts'
 
 const parsed = (text: string): ParsedDocument<unknown> => parseResources(text, 'f.yaml')[0]!
@@ -207,4 +208,27 @@ test.each([
   const document = parsed(`{ ${head}, kind: ChaosExperiment, spec: { testnet: net, ${faults} } }`)
   const [run] = planRuns(document as ParsedDocument<ChaosExperiment>, { testnet: net, world: 'local' }, 0)
   expect(experimentPlanText(run!.plan)).toMatch(line)
+})
+
+test('the plan counts the weights after the changes of the validators that a fault waits for', () => {
+  const document = parsed(`apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: changes }
+spec:
+  testnet: net
+  faults:
+    - { name: early, duration: 5s, select: { names: [v-1] }, kill: {} }
+    - { name: leaves, select: { names: [v-0] }, validator: { change: leave } }
+    - { name: after, when: { after: leaves }, duration: 5s, select: { names: [v-2] }, kill: {} }
+    - { name: returns, stage: 2, select: { names: [v-0] }, validator: { change: join, weight: 200 } }
+    - { name: at, stage: 2, when: { event: validators-changed }, duration: 5s, select: { names: [v-1] }, kill: {} }
+    - { name: later, stage: 3, duration: 5s, select: { names: [v-0] }, kill: {} }
+`) as ParsedDocument<ChaosExperiment>
+  const groups = [{ name: 'v', role: 'validator', count: 4 }]
+  const [text] = planRuns(document, testnetAt('process', { groups }), 0).map(run => experimentPlanText(run.plan))
+  expect(text).toMatch(/early: .*\n.* 75 % of the weight, the quorum/)
+  expect(text).toContain('leaves: validator (leave) from 0 ms until the set shows it, on')
+  expect(text).toMatch(/after: kill when leaves has ended, .*\n.* 67 % of the weight, no quorum/)
+  expect(text).toMatch(/at: .*\n.* 80 % of the weight/)
+  expect(text).toMatch(/later: .*\n.* 60 % of the weight, no quorum/)
 })

@@ -76,16 +76,17 @@ const hits = ({ targets, pick }: PlannedFault, most: number): string =>
   pick ? picked[pick] : `${plural(targets.length, 'node')}: ${listed(targets, most)}`
 
 function faultLines(fault: PlannedFault, { finality, testnet }: ExperimentPlan): string[] {
-  const { name, kind, fromMs, toMs, when, pick, repeat, targets, sides } = fault
+  const { name, kind, change, fromMs, toMs, when, pick, repeat, targets, sides } = fault
   const expectation = (side: PlannedSide): string => expectationOf(side, fault.finality ?? finality)
   const from = fromMs === null ? (when ?? 'after a new block') : `from ${span(fromMs)}`
-  const to = toMs === null ? 'until the end' : fromMs === null ? '' : `to ${span(toMs)}`
+  const end = toMs === null ? 'until the end' : fromMs === null ? '' : `to ${span(toMs)}`
+  const to = change && end ? 'until the set shows it' : end
   const time = [repeat && plural(repeat.times, 'time'), from, to].filter(Boolean).join(' ')
   if (fault.linkTo) return ['', `${name}: ${kind} ${time}, between ${fault.testnet ?? testnet} and ${fault.linkTo}`]
   const varies = repeat && !repeat.hasSameTargets && !pick
   const head = [
     '',
-    `${name}: ${kind} ${time}, ${varies ? 'first ' : ''}on ${fault.process ? `the process ${fault.process} of ` : ''}${hits(fault, MAX_NAMED)}${fault.testnet ? ` of ${fault.testnet}` : ''}`,
+    `${name}: ${kind}${change ? ` (${change})` : ''} ${time}, ${varies ? 'first ' : ''}on ${fault.process ? `the process ${fault.process} of ` : ''}${hits(fault, MAX_NAMED)}${fault.testnet ? ` of ${fault.testnet}` : ''}`,
     ...(fault.isImplied ? ['  Trellis adds this fault, because the previous release halts'] : []),
     ...(pick ? [`  only the run shows which of ${listed(targets, MAX_NAMED)} it hits, and who keeps the quorum`] : []),
   ]

@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import type { LifeThemeName } from '../../api/search.ts'
+import { testnetAfter } from '../../chaos/experiment/planned-testnet.ts'
 import { type CheckedCandidate, kindsOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
 import { placeOfRun } from '../../chaos/explore/life/order.ts'
-import { testnetAfter } from '../../chaos/explore/planned-testnet.ts'
 import { simplifications } from '../../chaos/explore/simplify.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import { endsProcess } from '../../chaos/model/traits.ts'
