@@ -66,6 +66,8 @@ export type Releases = z.infer<typeof releasesSchema>
 export const releaseFactsSchema = releasesSchema.pick({ sideBySide: true, downgrade: true, halt: true })
 export type ReleaseFacts = z.infer<typeof releaseFactsSchema>
 
+export const releaseFactsOf = ({ previous: _, next: __, ...promises }: Releases): ReleaseFacts => promises
+
 interface GroupWithRelease {
   readonly client?: ClientSettings | undefined
   readonly release?: ReleaseName | undefined

@@ -4,7 +4,7 @@ import type { Lacks } from '../api/abilities.ts'
 import { isHonest } from '../api/attack.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import { joinTimeOf } from '../api/join-time.ts'
-import type { ReleaseFacts, Releases } from '../api/releases.ts'
+import { releaseFactsOf } from '../api/releases.ts'
 import { usedNodesOf } from '../api/service.ts'
 import { MAX_LISTED_VALIDATORS, validatorPositions } from '../api/signers.ts'
 import type { Testnet } from '../api/testnet.ts'
@@ -27,8 +27,6 @@ function getsGuessedTransactions({ client }: NodeSpec): boolean {
   const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
   return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
-
-const releaseFactsOf = ({ previous: _, next: __, ...promises }: Releases): ReleaseFacts => promises
 
 /** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
 const unreportedBy = (nodes: readonly NodeSpec[]) =>

@@ -117,7 +117,7 @@ test.each([
 test.each([
   ['epoch', /^$/],
   ['epoc', /did you mean `epoch`/],
-  ['session', /declare it in `spec.chain.calendar`/],
+  ['session', /only `epoch`: declare it in `spec.chain.calendar`/],
   ['unbonding', /without a fixed boundary/],
 ])('the plan for a fault at the boundary %s has the errors %s', (name, text) => {
   const calendar = resolveCalendar({ epoch: { every: 50 }, unbonding: { lasts: '21d' } })

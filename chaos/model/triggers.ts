@@ -137,8 +137,7 @@ function whyNoBoundary(name: string, { calendar = [] }: TestnetFacts): string | 
       ? undefined
       : `\`${name}\` is a wait without a fixed boundary: name a period or a fork, or wait with \`when.after\` and \`when.delay\``
   const names = calendar.filter(hasBoundaries).map(each => each.name)
-  const fix = didYouMean(name, names) ?? `declare it in \`spec.chain.calendar\`, such as \`${name}: { every: 50 }\``
-  return `the calendar of the testnet has no \`${name}\`: ${fix}`
+  return noEntryText(name, names, `declare it in \`spec.chain.calendar\`, such as \`${name}: { every: 50 }\``)
 }
 
 /** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time of the first stage. */
@@ -173,4 +172,10 @@ function aimText({ boundary, blocks = 0 }: Trigger): string | undefined {
 export function watchedText(fault: ExperimentFault, nodes: readonly RunNode[], all: string, some: string): string {
   const names = watchedNodes(fault, nodes).map(({ name }) => name)
   return names.length === 1 ? names[0]! : names.length === nodes.length ? all : `${some} ${listed(names)}`
+}
+
+/** Says that the calendar lacks a name. `suitable` are the entries that could take its place, and `fix` is the advice without a typo. */
+export function noEntryText(name: string, suitable: readonly string[], fix: string): string {
+  const only = suitable.length > 0 ? `, only ${listed(suitable.map(each => `\`${each}\``))}` : ''
+  return `the calendar of the testnet has no \`${name}\`${only}: ${didYouMean(name, suitable) ?? fix}`
 }

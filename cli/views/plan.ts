@@ -1,5 +1,6 @@
 // The text of `trellis plan` for a Testnet.
 
+import type { ReleaseFacts } from '../../api/releases.ts'
 import { isService } from '../../api/roles.ts'
 import { entryText } from '../../chaos/model/calendar.ts'
 import { plural } from '../../foundation/format.ts'
@@ -13,6 +14,12 @@ Trellis adds containers of its own that do this, and removes them when it detach
 
 const TOUCHES_PODS = `Trellis reads the port and the log of these pods, and of later ones with the same labels. It adds an observer pod for each.
 Only a fault acts on them: it adds packet rules to their network, pauses or ends the node's container, or deletes the pod.`
+
+function releasesText({ sideBySide, downgrade, halt }: ReleaseFacts): string {
+  if (sideBySide) return `both run side by side, ${downgrade ? 'and' : 'but no'} nodes can return to the previous one`
+  const where = halt?.height ? `at height ${halt.height}` : 'where an `upgrade` asks for it'
+  return `the previous one halts ${where}, and all nodes then need the next`
+}
 
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number; inPods?: boolean }): string {
   const { chain, promises } = plan
@@ -33,6 +40,8 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
         ]
       : []),
     ...(chain.calendar ? [`calendar: ${chain.calendar.map(entryText).join(', ')}`] : []),
+    ...(chain.validatorChanges ? [`validator changes: ${chain.validatorChanges.join(', ')}`] : []),
+    ...(chain.releases ? [`releases: ${releasesText(chain.releases)}`] : []),
   ]
   const nodes = formatTable<PlannedNode>(
     plan.nodes,

@@ -146,6 +146,11 @@ test.each<[string, ApiSettings, string]>([
     { blocks: { rpc: 'range', params: { to: 9 }, each: 'all' } },
     '`all` found no such block',
   ],
+  [
+    'a list in the place of weights',
+    { head: { get: '/tip', height: 'slot', validators: '[$, $]' }, block },
+    'LIST{address',
+  ],
   ['a wrong method', { head: { rpc: 'tip' }, block }, 'exec.api.head: tip answered {"code":-32601'],
   ['wrong credentials', { headers: {}, block }, 'HTTP 401'],
   ['an unknown function', withHeight('$int(slot)'), '`$int(slot)` failed'],

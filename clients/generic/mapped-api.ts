@@ -96,7 +96,7 @@ const list: Form = { expected: 'a list of texts', read: textsOf, isList: true }
 const forms: Readonly<Record<FieldName, Form>> = {
   height: { expected: 'a whole number', read: wholeNumberOf },
   finalized: { expected: 'a height, or an object with `height` and `hash`', read: refOf },
-  validators: { expected: 'an object with weights', read: weightsOf },
+  validators: { expected: 'an object with weights (`LIST{address: stake}` makes one of a list)', read: weightsOf },
   consensus: { expected: 'an object with `round`', read: consensusOf },
   transactions: { expected: 'a list of ids, or of objects with `id`', read: transactionsOf, isList: true },
   time,

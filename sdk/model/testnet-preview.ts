@@ -2,6 +2,8 @@
 import type { CalendarEntry } from '../../api/calendar.ts'
 import { openLink } from '../../api/link.ts'
 import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
+import { type ReleaseFacts, releaseFactsOf } from '../../api/releases.ts'
+import { type ValidatorChange, validatorChanges } from '../../api/validator-changes.ts'
 import type { NodeAddress } from '../../local/record.ts'
 import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
 
@@ -35,6 +37,9 @@ export interface TestnetPreview {
     readonly accounts: number
     /** Absent without any entry. */
     readonly calendar?: readonly CalendarEntry[]
+    /** What the fault `validator` can ask of any node; absent if nothing. */
+    readonly validatorChanges?: readonly ValidatorChange[]
+    readonly releases?: ReleaseFacts
   }
   /** The promises of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
   readonly promises?: ChainPromises
@@ -48,10 +53,22 @@ export interface TestnetPreview {
 }
 
 export function previewTestnet(
-  { name, protocol, promises, calendar, blockIntervalFrom, genesis, nodes, services = [], links }: ExpandedTestnet,
+  {
+    name,
+    protocol,
+    promises,
+    calendar,
+    blockIntervalFrom,
+    genesis,
+    nodes,
+    services = [],
+    links,
+    releases,
+  }: ExpandedTestnet,
   addresses: ReadonlyMap<string, NodeAddress>,
 ): TestnetPreview {
   const used = [...new Set(nodes.map(node => node.region))]
+  const possible = validatorChanges.filter(change => nodes.some(({ changes }) => changes?.[change]))
   const between = (from: string, to: string): RegionLink =>
     links.find(link => link.from === from && link.to === to) ?? { from, to, link: openLink }
   return {
@@ -66,6 +83,8 @@ export function previewTestnet(
       validators: genesis.validators.length,
       accounts: genesis.accounts.length,
       ...(calendar && { calendar }),
+      ...(possible.length > 0 && { validatorChanges: possible }),
+      ...(releases && { releases: releaseFactsOf(releases) }),
     },
     ...(protocol !== 'trellis' && { promises }),
     nodes: [...nodes, ...services.map(each => ({ ...each, weight: 0 }))].map(

@@ -1,9 +1,9 @@
 // How far a jump goes. Pure.
 
 import type { CalendarEntry } from '../../../api/calendar.ts'
-import { didYouMean } from '../../../api/explain.ts'
 import { nextBoundary } from '../../model/calendar.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { noEntryText } from '../../model/triggers.ts'
 
 export type TimeJumpAction = { readonly kind: 'timeJump'; readonly byMs?: number; readonly to?: string }
 
@@ -23,8 +23,7 @@ export function whyNoDestination(name: string, { calendar = [] }: Chain): string
   if (entry)
     return countsTime(entry) ? undefined : `\`${name}\` counts blocks, which a jump does not make: shorten it instead`
   const names = calendar.filter(countsTime).map(each => each.name)
-  const fix = didYouMean(name, names) ?? `declare it in \`spec.chain.calendar\`, or write a time such as \`by: 21d\``
-  return `the calendar of the testnet has no \`${name}\`: ${fix}`
+  return noEntryText(name, names, 'declare it in `spec.chain.calendar`, or write a time such as `by: 21d`')
 }
 
 /** Returns the milliseconds of a jump from this time of the chain; undefined when its destination is a fork that is not ahead. */
