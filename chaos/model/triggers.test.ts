@@ -10,6 +10,7 @@ import { resolveExperiment } from '../experiment/resolve.ts'
 import { parseResources } from '../experiment/resources.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
 import { compile } from '../faults/compile.ts'
+import { isNearFixedHeight } from './fixed-heights.ts'
 import { latestStarts } from './run-length.ts'
 import type { TestnetFacts } from './testnet-facts.ts'
 import { eventTypes } from './triggers.ts'
@@ -123,6 +124,17 @@ test.each([
   const calendar = resolveCalendar({ epoch: { every: 50 }, unbonding: { lasts: '21d' } })
   const { warnings } = planExperiment(experimentOf(kill('a', `when: { boundary: ${name} }`)), { ...net, calendar })
   expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
+})
+
+test.each([
+  ['the halt of an upgrade', true, 28, 'name: a, upgrade: { height: 30, args: [v2] }'],
+  ['a distant halt', false, 10, 'name: a, upgrade: { height: 30, args: [v2] }'],
+  ['a fork', true, 58, kill('a')],
+  ['a fork that is over', false, 60, kill('a')],
+  ['a period, which comes again', false, 48, kill('a')],
+])('%s cuts the steady state short: %s', (_, isNear, height, fault) => {
+  const calendar = resolveCalendar({ epoch: { every: 50, at: 50 }, prague: { at: 60 } })
+  expect(isNearFixedHeight(height, { ...net, calendar }, compile(experimentOf(fault), net.nodes))).toBe(isNear)
 })
 
 test('each repetition of a fault at a boundary waits for a new one', () => {

@@ -21,8 +21,9 @@ import {
   isOneHead,
   nodesBehind,
 } from '../model/convergence.ts'
+import { firstHaltOf, isNearFixedHeight } from '../model/fixed-heights.ts'
 import { baselineBlocks } from '../model/run-length.ts'
-import { fixedHaltOf, type TestnetFacts } from '../model/testnet-facts.ts'
+import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { slowFinalityFix } from '../verdict/liveness/finalizing.ts'
 import { readHistoryBefore, withinPhase } from './history.ts'
 import { needsFinalBlock } from './obstacles.ts'
@@ -64,7 +65,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
       now() - begun < paceMs ||
       (now() - begun < producersMs && withoutBlock(session).length > 0) ||
       (now() - begun < withinMs / 2 && session.workload.isOpening)
-    if (wantsMore && !isNearHalt(last, testnet)) return undefined
+    if (wantsMore && !isNearFixedHeight(highestHead(last), testnet, session.compiled)) return undefined
     return firstStable(rounds, samples) && true
   }
   const steady = await session.sampler.until(isSteady, begun + withinMs, session.signal)
@@ -73,12 +74,6 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
   if (steady) await withinPhase(session, begun + withinMs, signal => readHistoryBefore(session, signal))
   return steady === true
-}
-
-/** Whether the previous release is about to halt by itself, so that the steady state must end without its optional evidence. */
-function isNearHalt(round: RunRound, testnet: TestnetFacts): boolean {
-  const blocksLeft = (fixedHaltOf(testnet) ?? Infinity) - highestHead(round)
-  return blocksLeft <= baselineBlocks(testnet)
 }
 
 /** Resolves when a node names a final block, or at the deadline. */
@@ -191,7 +186,7 @@ function whyApart({ sampler, record }: Session): string | undefined {
 function whyUnsteady(session: Session): string {
   const { experiment, testnet, sampler } = session
   const { withinMs, finalizing } = experiment.steadyState
-  const haltHeight = fixedHaltOf(testnet) ?? Infinity
+  const haltHeight = firstHaltOf(testnet, session.compiled)
   if (sampler.lastAnswered && highestHead(sampler.lastAnswered) >= haltHeight - 1)
     return `the previous release has reached its halt at height ${haltHeight} too early: start the testnet with the run (\`--on FILE\`), or let it halt later`
   const apart = whyApart(session)
