@@ -168,6 +168,8 @@ function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Distur
     const effect = effectsOf(history).find(effect => effect.window.record === window)
     if (!compiled || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window)) return []
     const { traits } = compiled
+    // A node runs on undisturbed while the chain changes its weight, and the quorum may need it from the first block on.
+    if (traits.changesValidators && !traits.process) return []
     // The user's commands cut and heal one link after the other, which may take long.
     if (effect && traits.splitsNetwork && !can(history.record.testnet, 'linkRules'))
       return window.targets.flatMap(node => [

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { faultOn, grows, pausing, testFindingAfter, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
-import { all, anotherFault, lastWindow } from '../../../test/fixtures/chaos/record-changes.ts'
-import { testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { all, anotherFault, lastWindow, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
+import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { planWarnings, testnetAt } from '../../../test/fixtures/sites.ts'
 import type { ValidatorAction } from './action.ts'
 import { changeWithinMs } from './action.ts'
@@ -38,6 +38,19 @@ describe('the effect', () =>
     ['a reward for all', 'no-effect', 'did not change its weight', doubles, equal, validatorsFrom(30, [4, 4, 4, 4])],
     ['a small reward', 'no-effect', 'did not change its weight', doubles, equal, validatorsFrom(30, [2, 2, 2, 2.4])],
     ['a loss of weight', 'no-effect', 'did not change its weight', doubles, equal, validatorsFrom(30, [2, 2, 2, 1])],
+  ]))
+
+const joinsTwo = all(asking({ change: 'join' }), validatorsFrom(0, [2, 2]), validatorsFrom(25, [2, 2, 0, 2]))
+const standsUntil = (ms: number) =>
+  all(
+    grows({ gapAfter: pausing(25_000, ms) }),
+    testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 }),
+  )
+
+describe('a chain whose quorum needs a new validator', () =>
+  testFinding('halt', [
+    ['may not stand still until that one votes', 'promise', 'although 3 of 3', standsUntil(48_000), joinsTwo],
+    ['may wait for it briefly', 'passed', '', standsUntil(30_000), joinsTwo],
   ]))
 
 const returns = anotherFault({ kind: 'validator', change: 'unjail' }, ['d'], 41_000, 46_000)
