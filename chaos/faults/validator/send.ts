@@ -28,7 +28,13 @@ export function sendChange(sending: Sending, run: FaultRun): Promise<string | un
 
 const NO_SENDER = 'no node that could send the change was running'
 
-/** A request that has failed may still take effect, so it is repeated only after a refusal for now, or if it is made for that. */
+/**
+ * A request that has failed may still take effect, so it is repeated only after a refusal for now, or where a second one does no harm.
+ * A chain refuses an `unjail` until the time in jail is over.
+ */
+export const isWorthRepeating = ({ change }: ChangeRequest, sender: ChangeSender, problem: string): boolean =>
+  sender === 'member' || change === 'unjail' || problem.includes(REFUSED_FOR_NOW)
+
 async function sendOnce({ request, sender, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
   const { net, signal, now } = run
   let problem: string | undefined = NO_SENDER
@@ -36,7 +42,7 @@ async function sendOnce({ request, sender, deadline, isShown }: Sending, run: Fa
     const node = findSender(request.node, sender, net)
     if (node === undefined) continue
     problem = await ask(node, request, run, CHANGE_WITHIN_MS + POLL_MS)
-    if (problem === undefined || !(sender === 'member' || problem.includes(REFUSED_FOR_NOW))) break
+    if (problem === undefined || !isWorthRepeating(request, sender, problem)) break
   }
   return problem
 }

@@ -5,6 +5,7 @@ import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-ta
 import { planWarnings, testnetAt } from '../../../test/fixtures/sites.ts'
 import type { ValidatorAction } from './action.ts'
 import { changeWithinMs } from './action.ts'
+import { isWorthRepeating } from './send.ts'
 
 /** The fault is in force from 20 s to 40 s, in which the chain has the heights 20 to 39. */
 const asking = (fields: Omit<ValidatorAction, 'kind'>, nodes = ['d']) =>
@@ -164,4 +165,11 @@ test.each([
   expect(changeWithinMs(action, { ...pace, calendar: [epoch, day, jail] }, 0) - changeWithinMs(action, pace, 0)).toBe(
     ms,
   )
+})
+
+test.each([
+  ['unjail', true],
+  ['join', false],
+] as const)('a command for %s that has failed is repeated: %s', (change, isRepeated) => {
+  expect(isWorthRepeating({ change, node: 'd', weight: 1 }, 'itself', 'exit code 1')).toBe(isRepeated)
 })
