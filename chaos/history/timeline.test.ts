@@ -144,6 +144,23 @@ test('each process has its cause, and the state of its data', () => {
   ])
 })
 
+test.each([
+  ['a first kill that names it too', 101, 101],
+  ['a first kill that names no process', null, 101],
+  ['an id that no sample has shown', 101, 999],
+])('a kill of a later process with the same id does not explain an earlier start, with %s', (_, first, seen) => {
+  const history = historyWith(
+    killed({ kind: 'kill' }, 22_000, { pid: first }),
+    away(22_000, 25_000),
+    killed({ kind: 'restart' }, 30_000, { pid: 25_000 }),
+    away(30_000, 32_000),
+    reporting(32_000, Infinity, ['b'], { pid: seen }),
+    killed({ kind: 'kill' }, 36_000),
+    away(36_000, 38_000),
+  )
+  expect(timelineOf(history, 'b').processes.map(({ cause }) => cause)).toEqual(['first', 'fault', 'fault', 'fault'])
+})
+
 test.each<[string, RecordChange, object[]]>([
   ['no answers', silent(45_000, 50_000, ['b']), [{ from: 44_500, to: 50_000, isOpen: false }]],
   ['none until the end', silent(55_000, Infinity, ['b']), [{ from: 54_500, to: 59_500, isOpen: true }]],

@@ -175,9 +175,12 @@ function processesOf(
     // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
     // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
-    const hasEnded = (id: number | null): boolean => id === previous.status.pid && id !== pid
+    // A new container uses the same ids again, so only the first such end counts, and only until another process has that id.
+    const reuse = groups.slice(index).find(([answer]) => answer?.status.pid === previous.status.pid)
+    const reusedAt = reuse?.[0]?.status.startedAt ?? Infinity
+    const named = ends.find(end => end.pid === previous.status.pid && end.from < reusedAt)
     const [end] = ends
-      .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || hasEnded(end.pid))
+      .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || end === named)
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
     if (end) ends = ends.slice(ends.indexOf(end) + 1)
     const cause = end && 'how' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
