@@ -201,12 +201,15 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
 /** A CEL expression, with the spec as `self`, that is true when the nodes are clients of other projects. */
 const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
 const published = namesIn(protocolSpecs).filter(name => describeProtocol(name).hasImage)
+/** A CEL expression that is true when the release with which the nodes of `group` start names an image. */
+const hasReleaseImageInCel =
+  "(group.?release.orValue('previous') == 'next' ? self.?releases.?next.?image : self.?releases.?previous.?image).hasValue()"
 
 /** The rules for the API server. On one machine no image is needed. */
 export const protocolRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeignInCel}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods))`,
+    rule: `!(${isForeignInCel}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods) || ${hasReleaseImageInCel})`,
     message: 'is missing: in a cluster, this protocol needs an image with the client',
     fieldPath: '.image',
   },

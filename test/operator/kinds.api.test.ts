@@ -100,6 +100,22 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     },
   )
 
+  test.each([
+    ['previous', undefined, 201],
+    ['next', undefined, 422],
+    ['next', 'next', 201],
+    ['previous', 'next', 422],
+  ])('an image of the %s release alone, for a group with the release %s, gets %i', async (name, release, status) => {
+    const spec = {
+      chain: { protocol: 'cosmos' },
+      releases: { [name]: { image: 'mychain:1' }, sideBySide: true },
+      groups: [{ name: 'a', role: 'validator', release }],
+    }
+    const testnet = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'demo' }, spec }
+    const answer = await create(testnet, 'Testnet')
+    expect(answer.status, answer.body.message).toBe(status)
+  })
+
   const service = { name: 'indexer', image: 'indexer:1', command: ['index'], uses: 'a-0' }
   test.each([
     ['client.arg', withClient({ arg: ['-v'] })],

@@ -4216,7 +4216,7 @@ spec:
                 - rule: "!has(self.groups[0].pods) || self.chain.?protocol.orValue('') == 'exec'"
                   message: "must be exec with `pods`: write that, or apply what `trellis plan FILE --resolved` prints"
                   fieldPath: .chain.protocol
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods))"
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image) || has(group.pods) || (group.?release.orValue('previous') == 'next' ? self.?releases.?next.?image : self.?releases.?previous.?image).hasValue())"
                   message: "is missing: in a cluster, this protocol needs an image with the client"
                   fieldPath: .image
                 - rule: (has(self.seed)) == (has(oldSelf.seed)) && (!(has(self.seed)) || !(has(oldSelf.seed)) || self.seed == oldSelf.seed)
