@@ -259,10 +259,8 @@ export class SupervisedContainer implements SupervisedHandle {
     this.#builds = build?.keep ? { kept: whole } : { kept, other: whole }
     this.#rpc = undefined
     rpc?.close()
-    const swap = this.#interrupt('ImageChanged', whole?.image ?? 'its own image', {
-      takes: 'process',
-      isRequested: true,
-    })
+    const image = whole?.image ?? (whole?.release ? `the ${whole.release} release` : 'its own image')
+    const swap = this.#interrupt('ImageChanged', image, { takes: 'process', isRequested: true })
     try {
       const container = this.#session.engine.docker.getContainer(this.#id)
       await Promise.allSettled([container.kill().then(() => container.wait())])
