@@ -5,7 +5,7 @@ import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and run in phases. Within a phase they start in the order of its list, so the long ones come first.
 /** These install or change the operator, and their verdicts need the machine to themselves. */
-const alone = ['quickstart', 'chaos-partition', 'attach', 'sites']
+const alone = ['quickstart', 'chaos-partition', 'attach', 'sites', 'chain-life']
 /** These mostly wait for pods. Every case that no list names runs beside them. */
 const together = ['clients', 'inside-nodes', 'results', 'faults', 'one-verdict']
 /** One case stops the store of results for a minute. The others run no experiment, so they do not miss it. */
