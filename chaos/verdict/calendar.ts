@@ -3,7 +3,16 @@
 import type { CalendarReport, Finding } from '../../api/verdict.ts'
 import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
-import { boundaryText, movedBy, msUntil, nextBoundaries, untilText } from '../model/calendar.ts'
+import { inFlightMs } from '../history/spans.ts'
+import {
+  type Boundary,
+  boundaryText,
+  hasReached,
+  movedBy,
+  msUntil,
+  nextBoundaries,
+  untilText,
+} from '../model/calendar.ts'
 import { LONGEST_OBSERVE_MS } from '../model/run-length.ts'
 
 /** A chain halts at the block before one that it cannot make, and nodes may disagree only about the block after it. */
@@ -53,5 +62,16 @@ export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: 
       next => msUntil(next, place, blockIntervalMs) <= NEAR_BLOCKS * blockIntervalMs,
     ),
   )
-  return boundary ? `; that was at the boundary ${boundaryText(boundary)}` : ''
+  const named = jumpedBoundary(history, at) ?? boundary
+  return named ? `; that was at the boundary ${boundaryText(named)}` : ''
+}
+
+/** Returns a boundary that the clocks have jumped over just before this time. The next blocks have to make up for it. */
+function jumpedBoundary(history: RunHistory, at: number): Boundary | undefined {
+  const { testnet, timeJumps = [] } = history.record
+  const since = at - inFlightMs(testnet.blockIntervalMs)
+  if (!timeJumps.some(jump => since < jump.at && jump.at <= at)) return undefined
+  return nextBoundaries(testnet.calendar ?? [], positionAt(history, since), testnet.blockIntervalMs).find(
+    next => next.unit === 'ms' && hasReached(positionAt(history, at), next),
+  )
 }

@@ -1,10 +1,19 @@
 import { describe, expect, test } from 'vitest'
 import { resolveCalendar } from '../../../api/calendar.ts'
 import { grows, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
-import { all, anotherFault, type RecordChange, reporting, silent } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  type RecordChange,
+  reporting,
+  runWith,
+  silent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { planErrors, testnetAt } from '../../../test/fixtures/sites.ts'
+import { boundaryClause } from '../../verdict/calendar.ts'
+import { historyOf } from '../history-of.ts'
 import { jumpLengthMs, whyNoDestination } from './length.ts'
 
 const DAY_MS = 86_400_000
@@ -86,3 +95,12 @@ testFinding('halt', [
   ['nodes that have missed a jump may cause one', 'no-effect', 'may not have jumped', missedBy('c', 'd')],
   ['but not if the others have the quorum', 'promise', 'halted at height 25', missedBy('d')],
 ])
+
+test.each([
+  [AT + 500, '; that was at the boundary payout at 1970-01-02T00:00:00Z'],
+  [AT + 10_000, ''],
+])('a failure at %i ms, after a jump over a boundary, gets the clause "%s"', (at, clause) => {
+  const run = runWith(grows(), jump)
+  run.testnet.calendar = resolveCalendar({ payout: { every: '1d' } })
+  expect(boundaryClause(historyOf(run), { at, nodes: [] })).toBe(clause)
+})
