@@ -3,6 +3,7 @@
 import type { TransferLimit } from '../api/bridge.ts'
 import { when } from '../api/check/when.ts'
 import type { RuleViolation } from '../api/errors.ts'
+import { releaseName } from '../api/releases.ts'
 import { bridgesOf, foreignUses, testnetsIn } from '../api/several-testnets.ts'
 import { blockIntervalOf, type Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
@@ -18,6 +19,7 @@ import { checkClientArguments } from './client-arguments.ts'
 import { expand, placements } from './expand.ts'
 import { plannedFacts } from './facts.ts'
 import { experimentOn, longestOpenMs } from './heal-time.ts'
+import { groupImage } from './images.ts'
 import { checkLossLimit } from './load.ts'
 
 /** A transfer takes a few rounds of its relayer, or must wait for finality. */
@@ -70,6 +72,7 @@ export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation
     ...checkAgainst(experiment, testnet.metadata.name, placements(testnet), others),
     ...checkClientArguments(experiment, testnet),
     ...checkImplied(part),
+    ...checkReleaseImages(part),
     ...checkLossLimit(experiment, expanded),
     ...checkSoakOn(experiment, expanded.load, others),
   ]
@@ -84,6 +87,22 @@ const checkImplied = ({ experiment, testnet, others }: ExperimentPart): RuleViol
     `${testnet.metadata.name} would halt for an upgrade, which Trellis cannot add in a run of several testnets`,
     'write `upgrade: {}` into the first stage, and wipe no node after it',
   )
+
+/** A node whose other release has no image would stay in the one that it has, and the run would test nothing. */
+function checkReleaseImages({ experiment, testnet }: ExperimentPart): RuleViolation[] {
+  const { spec } = testnet
+  if (!spec.releases) return []
+  const bare = spec.groups.flatMap(group => {
+    const without = releaseName.options.filter(release => !groupImage(spec, { ...group, release }))
+    return without.length === 1 ? without : []
+  })[0]
+  return when(
+    bare && experimentOn(experiment, testnet).faults.some(({ action }) => 'release' in action && action.release),
+    ['spec', 'faults'],
+    `cannot change the release, because only one release of ${testnet.metadata.name} has an image`,
+    `add \`spec.releases.${bare}.image\` to the testnet`,
+  )
+}
 
 /** Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made so far. */
 export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = written.spec.faults) {

@@ -189,3 +189,20 @@ describe('the library', () => {
     expect(experimentOn(read('halves').value, on(fixed).testnet).limits).toMatchObject([{ is: 'stalls' }])
   })
 })
+
+test('a change of release is refused if only one of the two has an image', () => {
+  const spec = { faults: [{ name: 'roll', replace: { release: 'next' } }] }
+  const client = { exec: { command: ['chaind'], api: 'cometbft' } }
+  const errorsWith = (images: object) => () =>
+    planErrors(
+      testnetAt('pod', {
+        chain: { protocol: 'exec' },
+        groups: [{ ...validators, client }],
+        releases: { ...images, sideBySide: true },
+      }),
+      spec,
+    )
+  const previous = { image: 'chain:1' }
+  expect(errorsWith({ previous })).toThrow('spec.releases.next.image')
+  expect(errorsWith({ previous, next: { image: 'chain:2' } })).not.toThrow()
+})
