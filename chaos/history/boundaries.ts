@@ -1,6 +1,7 @@
 // The boundaries of the calendar that a run has crossed, and those that it still owes after its last fault (ADR 153).
 
 import {
+  BOUNDARY_BLOCKS,
   type Boundary,
   type ChainPosition,
   hasReached,
@@ -101,6 +102,21 @@ export function boundaryWaitOf(history: RunHistory): BoundaryWait | undefined {
   if (!awaited || experiment.expect === 'apart' || !healOf(history)) return undefined
   const limit = history.deadline + LATE_HEIGHT_FACTOR * boundaryReachMs(experiment, testnet)
   const crossedBy = Math.min(limit, Math.max(...owed.map(({ crossedAt = Infinity }) => crossedAt)))
-  const observedUntil = crossedBy + usualObserveMs(experiment.steadyState.finalizing, testnet)
-  return { boundary: awaited.boundary, crossedBy, observedUntil }
+  const observeMs =
+    BOUNDARY_BLOCKS * testnet.blockIntervalMs + usualObserveMs(experiment.steadyState.finalizing, testnet)
+  return { boundary: awaited.boundary, crossedBy, observedUntil: crossedBy + observeMs }
 }
+
+/**
+ * Returns when the healed chain crossed the last boundary that the run has waited for; -Infinity without any. What nodes did before
+ * that does not show that they work beyond it.
+ */
+export function lastCrossedAt(history: RunHistory): number {
+  const { crossedBy = -Infinity } = boundaryWaitOf(history) ?? {}
+  const owed = owedBoundaries(history).filter(({ isInReach }) => isInReach)
+  return Math.max(...owed.map(({ crossedAt = Infinity }) => crossedAt).filter(at => at <= crossedBy))
+}
+
+/** Whether the healed chain has yet to cross a boundary within its reach, or to be observed beyond it. */
+export const isBeforeBoundary = (history: RunHistory): boolean =>
+  history.lastRoundAt < (boundaryWaitOf(history)?.observedUntil ?? 0)

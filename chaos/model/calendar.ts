@@ -3,6 +3,9 @@
 import type { CalendarEntry } from '../../api/calendar.ts'
 import { age, plural } from '../../foundation/format.ts'
 
+/** A chain halts at the block before one that it cannot make, and what a block has caused may show only so many blocks after it. */
+export const BOUNDARY_BLOCKS = 2
+
 /** Where a chain is. `time` is that of its own clocks, in milliseconds since 1970. */
 export interface ChainPosition {
   readonly height: number

@@ -5,6 +5,7 @@ import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../h
 import type { RunHistory } from '../history/history.ts'
 import { inFlightMs } from '../history/spans.ts'
 import {
+  BOUNDARY_BLOCKS,
   type Boundary,
   boundaryText,
   hasReached,
@@ -14,9 +15,6 @@ import {
   untilText,
 } from '../model/calendar.ts'
 import { LONGEST_OBSERVE_MS } from '../model/run-length.ts'
-
-/** A chain halts at the block before one that it cannot make, and nodes may disagree only about the block after it. */
-const NEAR_BLOCKS = 2
 
 /** Returns an item for each period and each fork that the run has crossed or still had ahead. */
 export function calendarReports(history: RunHistory): CalendarReport[] {
@@ -58,8 +56,8 @@ export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: 
   const position = positionAt(history, at)
   const ownHead = history.rounds.findLast(round => round.at <= at)?.digests.get(node ?? '')?.head
   const [boundary] = [position, ...(ownHead ? [{ ...position, height: ownHead.height }] : [])].flatMap(place =>
-    nextBoundaries(calendar, movedBy(place, -NEAR_BLOCKS - 1, blockIntervalMs), blockIntervalMs).filter(
-      next => msUntil(next, place, blockIntervalMs) <= NEAR_BLOCKS * blockIntervalMs,
+    nextBoundaries(calendar, movedBy(place, -BOUNDARY_BLOCKS - 1, blockIntervalMs), blockIntervalMs).filter(
+      next => msUntil(next, place, blockIntervalMs) <= BOUNDARY_BLOCKS * blockIntervalMs,
     ),
   )
   const named = jumpedBoundary(history, at) ?? boundary

@@ -14,7 +14,7 @@ import { serviceHistoryOf } from '../faults/history-of.ts'
 import { testnetLinkOf } from '../faults/link.ts'
 import { powerLossClause } from '../faults/missing-syncs.ts'
 import { recordedPayers } from '../faults/payers.ts'
-import { boundaryWaitOf } from '../history/boundaries.ts'
+import { isBeforeBoundary } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
@@ -193,7 +193,7 @@ export function openFindings(history: RunHistory): OpenQuestion[] {
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
   if (isEarly) return ['healed']
   const open = all.flatMap(({ id, answers }) => (answers.some(({ isOpen }) => isOpen) ? id : []))
-  return history.lastRoundAt < (boundaryWaitOf(history)?.observedUntil ?? 0) ? [...open, 'calendar'] : open
+  return isBeforeBoundary(history) ? [...open, 'calendar'] : open
 }
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */

@@ -4,12 +4,14 @@
 import type { Participation } from '../../../api/observation.ts'
 import { percentText, plural } from '../../../foundation/format.ts'
 import type { BlockFacts } from '../../history/blocks.ts'
+import { lastCrossedAt } from '../../history/boundaries.ts'
 import { MISSED_TURNS, REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { type EmptySlot, emptySlots, whoMissed } from '../../history/slots.ts'
+import { inFlightMs } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
-import { type Answer, type CheckResult, doubts, missedCount, orPasses } from '../answer.ts'
+import { type Answer, type CheckResult, doubts, missedCount, orPasses, passes } from '../answer.ts'
 
 /** Returns the votes that the final chain contains, oldest epoch first. */
 function participations({ events, finalChain }: RunHistory): Participation[] {
@@ -60,6 +62,8 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
   const later = votes.filter(({ beganAt }) => beganAt >= since)
   const last = later.at(-1)
   if (!last) return [doubts('too-short', 'the votes of an epoch since the heal are not counted yet')]
+  // An epoch that begins with a boundary does so before the samples show the crossing.
+  const isOpen = last.beganAt < lastCrossedAt(history) - inFlightMs(history.record.testnet.blockIntervalMs)
   const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
     const count = later.length - 1 - later.findLastIndex(({ absent }) => !absent!.includes(validator))
     if (count === 0) return []
@@ -67,7 +71,7 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
     const from = later.at(-count)!.beganAt
     return [missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
   })
-  return orPasses(silent, shareText(last))
+  return silent.length > 0 ? silent : [passes(shareText(last), isOpen)]
 }
 
 /** The validators that owe work since a time, and the blocks of the final chain since then, newest first. */

@@ -2,6 +2,7 @@
 
 import { listed } from '../../../foundation/listed.ts'
 import { headOfChain } from '../../history/blocks.ts'
+import { lastCrossedAt } from '../../history/boundaries.ts'
 import { chainContains } from '../../history/chains.ts'
 import { CLOCK_MS, DEEP_BLOCKS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
@@ -50,6 +51,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     testnet.finality !== 'reported' && history.stopped.size > 0 && !holdsQuorum(history, voters, Infinity)
   const lead = highestOf(last.views)
   const oldHeight = highestHead(after.find(({ views }) => views.length > 0))
+  const crossedHeight = heightAt(rounds, lastCrossedAt(history))
   const problems = last.views.flatMap(view => {
     const { answers } = timelineOf(history, view.name)
     // Where only the clients know their rules, some kinds of nodes may never name a final block.
@@ -62,7 +64,7 @@ export function checkFinalizing(history: RunHistory): CheckResult {
       finalized.height > view.height
         ? finalized.height <= lead.height + MAX_LAG_BLOCKS
         : chainContains(history, view, finalized) !== false
-    if (isNew && isOnChain && behind < usual + DEEP_BLOCKS) return []
+    if (isNew && finalized.height > crossedHeight && isOnChain && behind < usual + DEEP_BLOCKS) return []
     const from = Math.max(heal.first.at, answers[0]!.at)
     const count = Math.min(behind, blocksBetween(heightAt(rounds, from), lead.height))
     const what = isOnChain

@@ -10,6 +10,7 @@ import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { askedChanges } from '../../faults/validator/asked.ts'
 import { reportedSets } from '../../faults/validator/sets.ts'
 import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
+import { lastCrossedAt } from '../../history/boundaries.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -31,6 +32,7 @@ import {
   validatorsWithoutNode,
 } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
+import { BOUNDARY_BLOCKS } from '../../model/calendar.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { aimedAt } from '../../model/link-rules.ts'
 import { type Weights, weightIn } from '../../model/quorum.ts'
@@ -93,6 +95,12 @@ export function checkValidators(history: RunHistory): CheckResult {
       ...(unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : []),
     ],
   }
+}
+
+/** Returns since when a block shows that a validator has got over the last boundary, and the last change that a fault has made. */
+function pastEventsAt(history: RunHistory): number {
+  const changes = history.windows.flatMap(({ compiled, to }) => (compiled.traits.changesValidators ? to : []))
+  return Math.max(lastCrossedAt(history), ...changes) + BOUNDARY_BLOCKS * history.record.testnet.blockIntervalMs
 }
 
 /** Returns since when the set has the members that it has at the end. */
@@ -192,7 +200,11 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const totalIn = (weights: Weights): number =>
     weightIn(weights, owingNames) + (testnet.attackerWeight ?? 0) + weightIn(validatorsWithoutNode(history, weights))
   const isRotation = hasRotation(testnet)
-  const idle = due.filter(({ name }) => testnet.blocks !== 'leader' && chain.every(({ maker }) => maker !== name))
+  const idleIn = (some: readonly BlockFacts[]): RunNode[] =>
+    due.filter(({ name }) => testnet.blocks !== 'leader' && some.every(({ maker }) => maker !== name))
+  const idle = idleIn(chain)
+  const pastAt = pastEventsAt(history)
+  const unproven = idleIn(chain.filter(({ madeAt }) => madeAt >= pastAt))
   const aimed = new Set(
     windows
       .map(({ compiled }) => aimedAt(compiled))
@@ -229,7 +241,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
     // A block that names no producer may be this validator's, so no wait would prove its absence.
     const isShown = isRotation || aimed.has(name) || chain.every(({ isSigned }) => isSigned)
-    const isAwaited = owed.includes(validator) || (idle.includes(validator) && isProvable && isShown)
+    const isAwaited = owed.includes(validator) || (unproven.includes(validator) && isProvable && isShown)
     return isAwaited ? [{ ...passes(`${name} has had no block yet`, true), delaysStage: true }] : []
   })
   const idleNames = idle.map(({ name }) => name)
@@ -277,6 +289,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const calm = [...blocks.known.values()].filter(({ hash, madeAt }) => unsigned.has(hash) && madeAt < injecting)
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
+  const pastAt = pastEventsAt(history)
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
@@ -288,7 +301,9 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
-    if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS)) return []
+    if (usualShare <= 1 / 2) return []
+    if (last >= 0 && count <= REPEATS)
+      return from < pastAt ? [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }] : []
     if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]
     const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0].height}`
     return [missedCount(history, { from, node: name, count, limit }, text)]
