@@ -196,15 +196,20 @@ export function sampleIntervalMs(
   return Math.ceil(((steadyMs + restMs) * testnet.nodes.length * 2) / MAX_SAMPLES)
 }
 
-/** Returns the experiments of a run's chains with `othersMs`. Each may heal only after the one before it, and a transfer that is sent then has its own time. */
+/**
+ * Returns the experiments of a run's chains with `othersMs`. Each may heal only after the one before it, all wait for the boundaries
+ * of each, and a transfer that is sent then has its own time.
+ */
 export function withWaitForOthers(
   parts: readonly Experiment[],
   bridges: readonly TransferLimit[],
+  paces: readonly Pace[],
 ): readonly Experiment[] {
   const [first, second] = parts
   if (!first || !second) return parts
   const healsMs = parts.reduce((sum, { heal }) => sum + limitAfterFaultsMs(heal), 0)
   const transferMs = Math.max(0, ...bridges.map(({ withinMs, afterCut }) => Math.max(withinMs, afterCut?.mostMs ?? 0)))
-  const othersMs = healsMs + 2 * transferMs + (first.heal.observeMs ?? 0)
+  const calendarsMs = Math.max(0, ...paces.map(pace => boundariesMs(first, pace)))
+  const othersMs = healsMs + calendarsMs + 2 * transferMs + (first.heal.observeMs ?? 0)
   return parts.map(part => ({ ...part, othersMs }))
 }

@@ -69,7 +69,8 @@ export async function injectScript(
   let limits: Limit[] | undefined
   const revise = (): void => {
     const { experiments, bridges } = script.resolve([...steps.values()].map(({ spec }) => spec))
-    for (const [index, experiment] of withWaitForOthers(experiments, bridges).entries())
+    const testnets = sessions.map(({ testnet }) => testnet)
+    for (const [index, experiment] of withWaitForOthers(experiments, bridges, testnets).entries())
       sessions[index]?.revise(index === 0 && limits ? { ...experiment, limits } : experiment)
     limitTransfers(first, bridges)
   }

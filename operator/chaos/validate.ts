@@ -125,7 +125,8 @@ export function planOf(
 ): RunPlan {
   const all = [testnet, ...others]
   const { experiments, bridges } = resolveRun(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
-  const plans = withWaitForOthers(experiments, bridges).map((values, index) =>
+  const paces = experiments.map((values, index) => slowestPaceOf(all[index] ?? testnet, values))
+  const plans = withWaitForOthers(experiments, bridges, paces).map((values, index) =>
     planOn(experiment, values, all[index]!, now),
   )
   const [first, ...rest] = all.map(({ metadata: { uid = '' }, spec }) => {
@@ -147,6 +148,20 @@ export function planOf(
   }
 }
 
+const paceOf = (testnet: ValidTestnet) => ({
+  ...chainPromises(testnet),
+  blockIntervalMs: blockIntervalOf(testnet.spec),
+  checkpointInterval: testnet.spec.chain.finality.checkpointInterval,
+  releases: testnet.spec.releases,
+  calendar: resolveCalendar(calendarOf(testnet.spec)),
+})
+
+function slowestPaceOf(testnet: ValidTestnet, { steadyState }: Experiment) {
+  const pace = paceOf(testnet)
+  const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
+  return { ...pace, blockIntervalMs: longestIntervalMs(interval, steadyState.withinMs) }
+}
+
 function planOn(
   experiment: ValidExperiment,
   values: Experiment,
@@ -154,17 +169,8 @@ function planOn(
   now: number,
 ): RunPlan & { faults: TimetableEntry[] } {
   const compiled = compile(values, placements(testnetDocument(testnet)))
-  const { checkpointInterval } = testnet.spec.chain.finality
-  const calendar = resolveCalendar(calendarOf(testnet.spec))
-  const pace = {
-    ...chainPromises(testnet),
-    blockIntervalMs: blockIntervalOf(testnet.spec),
-    checkpointInterval,
-    releases: testnet.spec.releases,
-    calendar,
-  }
-  const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
-  const slowest = { ...pace, blockIntervalMs: longestIntervalMs(interval, values.steadyState.withinMs) }
+  const pace = paceOf(testnet)
+  const slowest = slowestPaceOf(testnet, values)
   const healMs = healLimitMs(values, slowest)
   const length = longestRun(values, compiled, slowest)
   const { restMs } = runLength(values, compiled, pace)

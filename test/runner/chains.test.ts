@@ -2,7 +2,7 @@
 // @module-tag untimed
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { BridgeRoute, Transfer } from '../../api/bridge.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { joinTestnets } from '../../api/several-testnets.ts'
@@ -43,14 +43,19 @@ const cutOf = (testnet: string): FaultSpec => ({
 })
 const isCut = (toy: ToyNetwork): boolean => toy.nodes.some(({ rows }) => rows.size > 0)
 
-function instantRoute(): BridgeRoute {
+function instantRoute(isRelaying = () => true): BridgeRoute {
   const transfers: Transfer[] = []
   return {
     from: 'toy',
     to: 'hub',
     hasTotals: false,
     send: async ({ amount }) =>
-      void transfers.push({ id: `${amount}`, sent: `${amount}`, arrived: [`${amount}`], refunded: [] }),
+      void transfers.push({
+        id: `${amount}`,
+        sent: `${amount}`,
+        arrived: isRelaying() ? [`${amount}`] : [],
+        refunded: [],
+      }),
     read: async () => ({ transfers }),
   }
 }
@@ -129,4 +134,43 @@ test('a fault on a testnet that the run lacks ends the script, and lifts the fau
     reason: expect.stringContaining('not part of the run'),
   })
   expect(isCut(hub)).toBe(false)
+})
+
+describe('while the second chain goes on to its boundary at height 150', () => {
+  /** `breaks` gets the first chain, and a test of whether the second has crossed. It returns whether the bridge still relays. */
+  async function verdictWith(breaks: (toy: ToyNetwork, hasCrossed: () => boolean) => () => boolean) {
+    const toy = startToyNetwork()
+    const hub = new ToyNetwork(['a', 'b', 'c', 'd'], 'hub')
+    const calendar = [{ name: 'fork', unit: 'blocks', at: 150 } as const]
+    const targets = [toy.target(), hub.target({ testnet: { ...hub.facts, calendar } })]
+    const bridge = { name: 'way', to: 'hub', within: '5s' }
+    const testnet = joinTestnets([testnetOf('toy', { bridges: [bridge] }), testnetOf('hub')])
+    const spec = { testnet: 'toy', faults: [{ ...cutOf('hub'), duration: '1s' }], heal: { observe: '1s' } }
+    const experiment = experimentSchema.parse(documentOf('ChaosExperiment', 'fork', spec))
+    const { experiments, bridges } = resolveRun(experiment, testnet)
+    const route = instantRoute(breaks(toy, () => hub.node('a').head.height >= 150))
+    const record = await recordExperiment({
+      chains: experiments.map((experiment, index) => ({ experiment, target: targets[index] ?? toy.target() })),
+      bridges: {
+        routes: bridges.map(({ name, withinMs }) => ({ bridge: name, withinMs, route })),
+        variablesAt: targets.map(() => () => ({})),
+      },
+    })
+    return judge(record)
+  }
+
+  test('sound chains pass', async () => expect((await verdictWith(() => () => true)).result).toBe('passed'))
+
+  test('a bridge that stops there fails', async () => {
+    const verdict = await verdictWith((_, hasCrossed) => () => !hasCrossed())
+    expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'bridge-way' } })
+  })
+
+  test('a node of the first chain that hangs then fails', async () => {
+    const verdict = await verdictWith((toy, hasCrossed) => {
+      setInterval(() => hasCrossed() && toy.node('c').kill(), 100)
+      return () => true
+    })
+    expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('c hung') })
+  })
 })

@@ -3,13 +3,21 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { pause } from '../../../foundation/pause.ts'
+import { isBeforeBoundary } from '../../history/boundaries.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { withWaitForOthers } from '../../model/run-length.ts'
 import type { JournalProgress } from '../../progress/progress.ts'
 import { reasonOf } from '../../target/reason.ts'
-import { checkBridges, healedSince, isSettledUpTo, probesOf, whyNoTransfer } from '../../verdict/chains/bridge.ts'
+import {
+  checkBridges,
+  healedSince,
+  isSettledUpTo,
+  probedSince,
+  probesOf,
+  whyNoTransfer,
+} from '../../verdict/chains/bridge.ts'
 import { dependenciesOf, upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
 import { PreflightFailed } from '../preflight.ts'
 import { abortForJudge, stepAfterStage } from '../recovery.ts'
@@ -137,6 +145,7 @@ class Run {
     const experiments = withWaitForOthers(
       chains.map(({ experiment }) => experiment),
       bridges?.routes ?? [],
+      chains.map(({ target }) => target.testnet),
     )
     const runs: Promise<RunRecord>[] = chains.map(({ target }, index) =>
       recordChain({
@@ -320,13 +329,17 @@ class Run {
     const steps = [...chains.values()].map(stepAfterStage)
     if (steps.includes('end') || chains.values().some(({ faults }) => !faults)) return true
     for (const watch of this.#watches) {
-      const since = healedSince([chains.get(watch.record.from)!, chains.get(watch.record.to)!])
+      const ends = [chains.get(watch.record.from)!, chains.get(watch.record.to)!]
+      const since = healedSince(ends)
       watch.isSending =
-        since === undefined || probesOf(watch.record, since).every(({ refunded }) => refunded.length > 0)
+        since === undefined ||
+        probesOf(watch.record, probedSince(ends, since)).every(({ refunded }) => refunded.length > 0)
     }
     const answers = checkBridges(this.#first.record.routes ?? [], chains).flatMap(({ answers }) => answers)
     const hasFailed = answers.some(({ holds }) => holds === false)
-    return hasFailed || (!steps.includes('wait') && !answers.some(({ isOpen }) => isOpen))
+    // What one chain does at its boundary may break another one.
+    const isWaiting = steps.includes('wait') || chains.values().some(isBeforeBoundary)
+    return hasFailed || (!isWaiting && !answers.some(({ isOpen }) => isOpen))
   }
 
   /** Returns the history of each chain, and brings `upstream` up to date in its record. */

@@ -9,6 +9,7 @@ import { mayForgetBlocks } from '../../../api/promises.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
+import { lastCrossedAt } from '../../history/boundaries.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -66,6 +67,10 @@ export function healedSince(ends: readonly RunHistory[]): number | undefined {
   return times.every(at => at !== undefined) ? Math.max(...times) : undefined
 }
 
+/** Returns since when a transfer shows that the route works: after the heal, and after the boundaries that its chains have waited for. */
+export const probedSince = (ends: readonly RunHistory[], healedAt: number): number =>
+  Math.max(healedAt, ...ends.map(lastCrossedAt))
+
 /**
  * Returns the transfers that were sent after this time, and so show whether the route works since then. A chain may list a transfer
  * long after its send. So its amount tells which send it was, or where the amounts are not ours, its place in the order.
@@ -109,10 +114,11 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   if (since === undefined)
     return [doubts('too-short', `the transfers cannot be judged before ${from} and ${to} have healed`)]
   const readings = route.readings.filter(({ at, failure }) => at >= since && !failure)
+  const probedAt = probedSince(ends, since)
   const unproven = doubts(
     'missing-data',
-    `after the heal ${whyNoTransfer(route, since)}`,
-    (route.readings.at(-1)?.at ?? 0) < since + withinMs,
+    `after the ${probedAt > since ? 'boundary' : 'heal'} ${whyNoTransfer(route, probedAt)}`,
+    (route.readings.at(-1)?.at ?? 0) < probedAt + withinMs,
   )
   if (readings.length < 2) return [unproven]
   const { at, expired = [] } = readings.at(-1)!
@@ -187,7 +193,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
       true,
     )
   })
-  const works = probesOf(route, since).some(({ arrived }) => arrived.length > 0)
+  const works = probesOf(route, probedAt).some(({ arrived }) => arrived.length > 0)
   return [
     ...wrong,
     ...late,
