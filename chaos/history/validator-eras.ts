@@ -3,6 +3,7 @@
 import { can } from '../../api/abilities.ts'
 import type { RunRecord, Sample } from '../journal/record.ts'
 import type { Weights } from '../model/quorum.ts'
+import type { RunRound } from './rounds.ts'
 
 export interface ValidatorEra {
   /** The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none. */
@@ -34,7 +35,7 @@ export class EraLog {
     this.#names = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
   }
 
-  add({ node, at, status }: Sample): void {
+  add({ node, at, status }: Omit<Sample, 'round'>): void {
     if (!status) return
     if (status.validators) {
       const { fromHeight, members } = status.validators
@@ -87,4 +88,11 @@ export class EraLog {
     const { nodes } = this.#testnet
     return can(this.#testnet, 'members') && !eras.some(({ weights }) => nodes.some(({ name }) => weights.has(name)))
   }
+}
+
+/** Returns the sets that these rounds show, by height. The last one is the newest. */
+export function erasIn(rounds: readonly RunRound[], testnet: RunRecord['testnet']): ValidatorEra[] {
+  const log = new EraLog(testnet)
+  for (const { at, digests } of rounds) for (const [node, status] of digests) log.add({ node, at, status })
+  return log.list()
 }

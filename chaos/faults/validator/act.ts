@@ -4,13 +4,14 @@ import { span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { POLL_MS } from '../../history/constants.ts'
+import { erasIn } from '../../history/validator-eras.ts'
 import { type CompiledFault, endOf } from '../../model/link-rules.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { askedWeight, changeWithinMs, type ValidatorAction } from './action.ts'
 import { shownChanges } from './effect.ts'
+import { isLostInCrash } from './lost.ts'
 import { changeVerbs } from './refusals.ts'
-import { sendChange } from './send.ts'
-import { reportedSets } from './sets.ts'
+import { type Sending, sendChange } from './send.ts'
 
 type Change = CompiledFault<ValidatorAction>
 
@@ -41,9 +42,7 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
   const changes = targets.map(async node => {
     const request = { change: fault.action.change, node, weight: askedWeight(fault.action, node, net.testnet) }
     const sender = net.testnet.nodes.find(({ name }) => name === node)?.changes?.[request.change] ?? 'itself'
-    const problem = await sendChange({ request, sender, deadline, isShown: () => isShown(node) }, run)
-    if (problem !== undefined && !isShown(node)) net.note(`${fault.name}: ${node}: ${problem}`)
-    await net.sampler.until(() => isShown(node) || undefined, deadline, signal)
+    const problem = await sendUntilShown(fault.name, { request, sender, deadline, isShown: () => isShown(node) }, run)
     busy.delete(node)
     const late = `the set did not show the change within ${span(withinMs)} (\`validator.within\`)`
     // The set also shows the leave of a member that could not be added again.
@@ -56,10 +55,27 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
   report({ liftedAt: now(), endedAt: now() })
 }
 
+/** Resolves when the set shows the change or the time is over, with the problem of the last request. */
+async function sendUntilShown(fault: string, sending: Sending, run: FaultRun): Promise<string | undefined> {
+  const { request, sender, deadline, isShown } = sending
+  const { net, signal, now } = run
+  // Votes are repeated anyway, and a member answers only when its cluster has stored the change.
+  const isTransaction = sender === 'itself' || sender === 'another'
+  for (;;) {
+    const sentAt = now()
+    const problem = await sendChange(sending, run)
+    if (problem !== undefined && !isShown()) net.note(`${fault}: ${request.node}: ${problem}`)
+    const isLost = (): boolean => isTransaction && isLostInCrash(net.sampler.rounds, sentAt, net.testnet)
+    const isKnown = await net.sampler.until(() => isShown() || isLost() || undefined, deadline, signal)
+    if (!isKnown || isShown()) return problem
+    net.note(`${fault}: ${request.node}: the request is sent again, because a node that ended may have lost it`)
+  }
+}
+
 /** Returns why the set that the chain has now does not allow the change. */
 function whyNotNow({ fault, targets }: Change, { sampler, testnet }: LiveTestnet): string | undefined {
   const { change } = fault.action
-  const weights = reportedSets(sampler.rounds, testnet).at(-1)?.weights
+  const weights = erasIn(sampler.rounds, testnet).at(-1)?.weights
   if (!weights) return 'no node reports the validator set, which would prove the change (docs/guides/validators.md)'
   const mustBeIn = change === 'leave' || change === 'weight'
   const wrong = targets.find(node => weights.has(node) !== mustBeIn)

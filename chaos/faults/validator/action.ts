@@ -27,16 +27,16 @@ export function askedWeight(
 /** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
 const PERIODS = 2
 
-/** Returns the longest period of the calendar for which a run would wait, in milliseconds; 0 without any. */
-function longestPeriodMs({ calendar = [], blockIntervalMs }: Pace, change: ValidatorChange): number {
+/** Returns how long the periods of the calendar for which a run would wait may delay a change, in milliseconds; 0 without any. */
+export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: ValidatorChange): number {
   const periods = calendar.map(({ unit, every, lasts = 0 }) => {
     // The time in jail is one of the waits.
     const length = every ?? (change === 'unjail' ? lasts : 0)
     return length * (unit === 'blocks' ? blockIntervalMs : 1)
   })
-  return Math.max(0, ...periods.filter(ms => PERIODS * ms <= LONGEST_OBSERVE_MS))
+  return PERIODS * Math.max(0, ...periods.filter(ms => PERIODS * ms <= LONGEST_OBSERVE_MS))
 }
 
 /** Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop the chain. */
 export const changeWithinMs = ({ change, withinMs }: ValidatorAction, pace: Pace, faultsMs: number): number =>
-  withinMs ?? usualWaitMs(pace) + faultsMs + PERIODS * longestPeriodMs(pace, change)
+  withinMs ?? usualWaitMs(pace) + faultsMs + takesEffectMs(pace, change)

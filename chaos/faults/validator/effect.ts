@@ -3,12 +3,13 @@
 import { listed } from '../../../foundation/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
+import { erasIn } from '../../history/validator-eras.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { FaultEffect } from '../effect.ts'
 import { askedWeight, type ValidatorAction } from './action.ts'
 import { changeVerbs } from './refusals.ts'
-import { reportedSets, showsChange, weightReader } from './sets.ts'
+import { showsChange, weightReader } from './sets.ts'
 
 interface Sampled {
   readonly rounds: readonly RunRound[]
@@ -29,18 +30,20 @@ export function shownChanges(
   { fault: { action }, targets }: CompiledFault<ValidatorAction>,
   { rounds, testnet, faults }: Sampled,
 ): Map<string, ShownChange> {
-  const sets = reportedSets(rounds, testnet)
-  const [first] = sets
-  const earlier = sets.findLast(({ at }) => at <= since)
+  const eras = erasIn(rounds, testnet)
+  const [first] = eras
+  // A node that catches up reports the sets of the past, so only those above the newest known one can show the change.
+  const index = eras.findLastIndex(({ at }) => at <= since)
+  const earlier = eras[index]
   const shown = new Map<string, ShownChange>()
   if (!first || !earlier) return shown
-  const weightIn = weightReader(first, testnet, faults)
+  const weightIn = weightReader(first.weights, testnet, faults)
   for (const node of targets) {
     const from = earlier.weights.get(node) ?? 0
-    const terms = { before: weightIn(earlier, node), asked: askedWeight(action, node, testnet) }
-    const set = sets.find(
-      each => each.at > since && showsChange(action.change, { ...terms, now: weightIn(each, node) }),
-    )
+    const terms = { before: weightIn(earlier.weights, node), asked: askedWeight(action, node, testnet) }
+    const set = eras
+      .slice(index + 1)
+      .find(({ weights }) => showsChange(action.change, { ...terms, now: weightIn(weights, node) }))
     if (set) shown.set(node, { height: set.fromHeight, from, to: set.weights.get(node) ?? 0 })
   }
   return shown

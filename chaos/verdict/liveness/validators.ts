@@ -8,7 +8,6 @@ import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { askedChanges } from '../../faults/validator/asked.ts'
-import { reportedSets } from '../../faults/validator/sets.ts'
 import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
 import { lastCrossedAt } from '../../history/boundaries.ts'
 import {
@@ -128,9 +127,9 @@ const mayNameOthers = ({ record: { testnet }, events }: RunHistory): boolean =>
 const producerGap = (history: RunHistory): Gap =>
   (mayNameOthers(history) ? unknownProducers : unnamedProducers)(history.record.testnet)
 
-function unreportedSet({ eras, rounds, record: { testnet } }: RunHistory): Gap[] {
+function unreportedSet({ eras, record: { testnet, samples } }: RunHistory): Gap[] {
   if (eras.length > 0 || testnet.validators !== 'changing') return []
-  const [name] = reportedSets(rounds, testnet)[0]?.weights.keys() ?? []
+  const name = samples.find(({ status }) => status?.validators)?.status?.validators?.members[0]?.key
   return [name === undefined ? unknownValidatorSet : unknownValidatorNames(name)]
 }
 
