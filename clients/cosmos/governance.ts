@@ -12,6 +12,7 @@ import { askCometbft } from '../cometbft/rpc.ts'
 import { commitTimeoutMs } from '../cometbft/spec.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import type { ChainApiParts, Governance } from '../observer/chain-api.ts'
+import { validatorKeyOf } from '../observer/known-nodes.ts'
 import { TRANSFER_GAS_LIMIT } from './fee.ts'
 import { Operators, queryTransport } from './operators.ts'
 import type { ChainFacts } from './preset/accounts.ts'
@@ -29,6 +30,8 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
   const operators = new Operators(parts, target, facts)
   const send = (from: string, words: readonly string[]): Promise<string> =>
     operators.send(from, ['gov', ...words, '--gas', String(GAS_LIMIT)])
+  const isOfGenesis = (node: string): boolean =>
+    genesis.validators.some(({ publicKey }) => publicKey === validatorKeyOf(parts.config, node))
 
   return {
     async proposeUpgrade({ plan, proposer, height: wanted, blockIntervalMs, withinMs }) {
@@ -65,8 +68,11 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
       const { code, log } = (await askCometbft(target, 'tx', { hash }).catch(() => undefined))?.tx_result ?? {}
       return code ? { state: 'failed', reason: `was refused with code ${code}: ${log}` } : { state: 'pending' }
     },
-    vote: async (id, { validator, vote }) =>
-      void (await send(validator, ['vote', String(id), vote === 'approve' ? 'yes' : 'no'])),
+    async vote(id, { validator, vote }) {
+      // This keyring may lack the operator of a node that has joined.
+      if (!isOfGenesis(validator)) await operators.accountOf(validator)
+      await send(validator, ['vote', String(id), vote === 'approve' ? 'yes' : 'no'])
+    },
     appliedHeight: async name => Number((await upgrades.AppliedPlan({ name })).height),
   }
 }

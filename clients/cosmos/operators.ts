@@ -1,6 +1,8 @@
 // Sends transactions for the operators of validators. The chain's own program signs, because only it knows the type of their keys.
 
+import { createHash } from 'node:crypto'
 import { z } from 'zod'
+import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { REFUSED_FOR_NOW } from '../../api/governance.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
@@ -45,6 +47,17 @@ export class Operators {
     const { client, dataDir } = this.#parts.config
     const command = [client.command![0]!, ...words, '--home', dataDir, '--keyring-backend', 'test']
     return commandRunner(this.#parts, COMMAND_WITHIN_MS)(command, input)
+  }
+
+  /** Returns the address of the node's operator. A new one's key follows from the node's name, so every keyring gets the same. */
+  async accountOf(node: string): Promise<string> {
+    const show = async () => (await this.run(['keys', 'show', node, '--address'])).trim()
+    const known = await show().catch(() => undefined)
+    if (known) return known
+    const index = createHash('sha256').update(node).digest().readUInt32BE() >>> 1
+    const path = ['--account', '2', '--index', String(index)]
+    await this.run(['keys', 'add', node, '--recover', ...path], `${DEVELOPER_MNEMONIC}\n`)
+    return await show()
   }
 
   /** Runs `tx` with these words and the key of an operator, and returns the id of the transaction once the pool has it. */

@@ -1,13 +1,11 @@
 // Changes the validators of a Cosmos SDK chain through the modules staking and slashing, as their operators would.
 
-import { createHash } from 'node:crypto'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { bech32 } from '@scure/base'
 import { QueryClientImpl as BankQueries } from 'cosmjs-types/cosmos/bank/v1beta1/query'
 import { QueryClientImpl as StakingQueries } from 'cosmjs-types/cosmos/staking/v1beta1/query'
 import type { Validator } from 'cosmjs-types/cosmos/staking/v1beta1/staking'
-import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { REFUSED_FOR_NOW } from '../../api/governance.ts'
 import { CHANGE_WITHIN_MS, type ChangeRequest } from '../../api/validator-changes.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -44,8 +42,8 @@ export class CosmosValidators {
 
   /** Resolves when the pool has the last transaction of the change. A join may need another one before it. */
   async change({ change, node, weight }: ChangeRequest): Promise<void> {
+    const account = await this.#operators.accountOf(node)
     if (change === 'unjail') return await this.#send(node, ['slashing', 'unjail'])
-    const account = await this.#accountOf(node)
     const address = bech32.encode(`${this.#facts.prefix}valoper`, bech32.decode(account as `${string}1${string}`).words)
     const tokens = BigInt(this.#facts.stake ?? USUAL_STAKE) * BigInt(weight)
     const validator = await this.#validatorAt(address)
@@ -99,23 +97,12 @@ export class CosmosValidators {
     const payers = nodes.filter(({ validator = '' }) => keys.has(validator))
     const payer = payers[nodes.findIndex(({ name }) => name === node) % payers.length]?.name
     if (!payer) throw new Error('no validator of the genesis is left whose operator could fund a new one')
-    const from = await this.#accountOf(payer)
+    const from = await this.#operators.accountOf(payer)
     const coins = await Array.fromAsync(
       this.#facts.denoms,
       async denom => `${(await this.#balanceOf(from, denom)) / FUNDS_DIVISOR}${denom}`,
     )
     await this.#send(payer, ['bank', 'send', payer, account, coins.join()])
-  }
-
-  /** Returns the address of the node's operator. A new one's key follows from the node's name, so every keyring gets the same. */
-  async #accountOf(node: string): Promise<string> {
-    const show = async () => (await this.#operators.run(['keys', 'show', node, '--address'])).trim()
-    const known = await show().catch(() => undefined)
-    if (known) return known
-    const index = createHash('sha256').update(node).digest().readUInt32BE() >>> 1
-    const path = ['--account', '2', '--index', String(index)]
-    await this.#operators.run(['keys', 'add', node, '--recover', ...path], `${DEVELOPER_MNEMONIC}\n`)
-    return await show()
   }
 
   async #balanceOf(address: string, denom: string): Promise<bigint> {

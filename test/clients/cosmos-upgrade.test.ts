@@ -50,3 +50,23 @@ test.skipIf(!program)(
   },
   240_000,
 )
+
+test.skipIf(!program)(
+  'a validator that has joined with most of the stake votes too',
+  async () => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    const genesis = { app_state: { gov: { params: { voting_period: '8s' } } } }
+    const groups = [
+      { name: 'old', role: 'validator', weight: 100 },
+      { name: 'new', role: 'full' },
+    ]
+    await cli.up(testnetYaml('net', { chain: { blockInterval: '500ms', cosmos: { genesis } }, groups }))
+    const faults = [
+      { name: 'joins', select: { groups: ['new'] }, validator: { change: 'join', weight: 1_000 } },
+      { name: 'v2', when: { after: 'joins' }, upgrade: { plan: 'v2', args } },
+    ]
+    await expectVerdict(cli, 'passed', { faults })
+  },
+  240_000,
+)

@@ -4,8 +4,10 @@ import pLimit from 'p-limit'
 import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/governance.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
+import { erasIn } from '../../history/validator-eras.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/convergence.ts'
+import { weightsOf } from '../../model/quorum.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { NodeControls } from '../../target/target.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
@@ -25,12 +27,13 @@ export async function passProposal(
 ): Promise<string | undefined> {
   const { signal, now, testnet } = net
   const sending = { signal, timeoutMs: SENDING_MS }
-  const voters = testnet.nodes.flatMap(({ name, weight }) => (weight > 0 ? name : []))
+  // Only the operators of the genesis are sure to have the deposit.
+  const proposer = testnet.nodes.find(({ weight }) => weight > 0)?.name ?? ''
   let sent: SentProposal | undefined
   while (!sent) {
     try {
       const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
-      sent = await leadingClient(net).proposeUpgrade({ plan, proposer: voters[0]!, height, ...times }, sending)
+      sent = await leadingClient(net).proposeUpgrade({ plan, proposer, height, ...times }, sending)
     } catch (error) {
       // After any other error the proposal may have been sent, or can never be.
       if (!reasonOf(error).includes(REFUSED_FOR_NOW) || signal.aborted || now() >= deadline)
@@ -41,7 +44,7 @@ export async function passProposal(
   const { height: haltHeight, transaction } = sent
   net.reportStart(start.fault, { upgrade: { plan, height: haltHeight, transaction } })
   const proposal = `the proposal of the plan ${plan} at height ${haltHeight}`
-  const undecided = new Set(voters)
+  const voted = new Set<string>()
   let refusal = ''
   let last = 'it is in no block'
   // Nodes that end at their halt may not say in time that it has passed.
@@ -54,13 +57,14 @@ export async function passProposal(
     if (found?.state === 'failed') return `${proposal} ${found.reason}${refusal}`
     if (found?.state === 'voting') last = 'its voting period goes on'
     // A second vote only replaces the first, so it is repeated after any error.
-    if (found?.state === 'voting' && undecided.size > 0) {
+    const undecided = votersOf(net).filter(name => !voted.has(name))
+    if (found?.state === 'voting' && undecided.length > 0) {
       refusal = ''
       const client = leadingClient(net)
-      await pLimit(CONCURRENT_VOTES).map([...undecided], async validator => {
+      await pLimit(CONCURRENT_VOTES).map(undecided, async validator => {
         try {
           await client.vote(found.id, { validator, vote }, sending)
-          undecided.delete(validator)
+          voted.add(validator)
         } catch (error) {
           refusal ||= `; ${validator} could not vote: ${reasonOf(error)}`
         }
@@ -69,6 +73,12 @@ export async function passProposal(
     await pause(POLL_MS / 2, signal)
   }
   return undefined
+}
+
+/** Returns the nodes in the set that the chain has now, which may have changed since the genesis. */
+function votersOf({ sampler, testnet }: LiveTestnet): string[] {
+  const weights = erasIn(sampler.rounds, testnet).at(-1)?.weights ?? weightsOf(testnet.nodes)
+  return testnet.nodes.flatMap(({ name }) => (weights.has(name) ? name : []))
 }
 
 const readProposal = async (net: LiveTestnet, sent: SentProposal): Promise<ProposalState> =>
