@@ -9,13 +9,14 @@ import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } fr
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { forgivenMs } from '../../history/lateness.ts'
+import { oncePerHistory } from '../../history/once.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
-import { holdsQuorum, validatorSetsIn, validatorsAt } from '../../history/validator-sets.ts'
+import { holdsQuorum, validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
-import { votingPower, weightIn, weightsOf } from '../../model/quorum.ts'
+import { votingPower, type Weights, weightIn, weightsOf } from '../../model/quorum.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, type Miss, missedLimit, passes } from '../answer.ts'
 import { blocksOwed, healthOf, startedUpAt } from '../health.ts'
@@ -113,7 +114,26 @@ export function blockWithinMs(
 
 /** Returns the longest that these nodes may need for a block, under the sets of that time. */
 export const blockOwedWithinMs = (history: RunHistory, healthy: ReadonlySet<string>, time: TimeSpan | number): number =>
-  Math.max(...validatorSetsIn(history, time).map(weights => blockWithinMs(history.record.testnet, weights, healthy)))
+  Math.max(
+    ...validatorSetsIn(history, time).map(weights => {
+      // A node that is not in the set may be a validator under a key that Trellis does not know.
+      const mayBeAway = history.names.some(name => !healthy.has(name) && !weights.has(name))
+      const working = mayBeAway ? healthy : healthy.union(atWorkWithoutNode(history, weights, time))
+      return blockWithinMs(history.record.testnet, weights, working)
+    }),
+  )
+
+const blocksByProducer = oncePerHistory(history => Map.groupBy(history.events('block'), ({ event }) => event.producer))
+
+/** Returns the validators without a node that have made blocks both before that time and after it. */
+function atWorkWithoutNode(history: RunHistory, weights: Weights, time: TimeSpan | number): Set<string> {
+  const { from, to } = typeof time === 'number' ? { from: time, to: time } : time
+  const isAtWork = (key: string): boolean => {
+    const blocks = blocksByProducer(history).get(key) ?? []
+    return blocks.some(({ event }) => event.at < from) && blocks.some(({ event }) => event.at > to)
+  }
+  return new Set(validatorsWithoutNode(history, weights).keys().filter(isAtWork))
+}
 
 type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 

@@ -225,3 +225,24 @@ describe('a chain that is slower after the fault', () =>
       byStranger,
     ],
   ]))
+
+const longWait = all(
+  grows({ gapAfter: pausing(45_000, 65_000), end: 90_000 }),
+  bft,
+  validatorsFrom(0, [9, 9, 9, 9, 1, 1, 1]),
+)
+/** The three validators without a node make the blocks up to this time in turn. */
+const strangersUntil =
+  (until: number): RecordChange =>
+  ({ events }) => {
+    for (const { event } of events)
+      if (event.kind === 'block' && event.at < until)
+        Object.assign(event, { producer: `key-x${4 + (event.height % 3)}` })
+  }
+
+describe('a chain that waits for 20 s beside three validators without a node', () =>
+  testFinding('halt', [
+    ['may wait for their turns if they are silent', 'passed', '', longWait],
+    ['may if they have stopped', 'passed', '', longWait, strangersUntil(45_000)],
+    ['has halted if they are at work', 'promise', 'halted at height 45', longWait, strangersUntil(Infinity)],
+  ]))
