@@ -35,4 +35,5 @@ export const regressions: readonly Regression[] = [
     'never failed a chain that halted after one more block, before the nodes had recovered',
     'lottery-none',
   ],
+  ['has-silent-stake', 750, 'was blamed for a hang that no record can tell from missed answers', 'turns-instant'],
 ]
