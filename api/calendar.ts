@@ -8,6 +8,8 @@ export const MAX_CALENDAR_ENTRIES = 32
 export const SIGNING_WINDOW = 'signing-window'
 /** The newest blocks, below which every node may delete its own. Only these two names mean something to a verdict. */
 export const RETAINED_BLOCKS = 'retained-blocks'
+/** The wait before a jailed validator may return. A search asks for a return only if it is short. */
+export const JAIL_TIME = 'jail'
 const MAX_BLOCKS = 1_000_000_000
 
 export const calendarName = z

@@ -15,7 +15,7 @@ import { actsOnProcesses, endsProcess } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
-import { mayBeJailed } from './jailed.ts'
+import { findJailedTarget, mayBeJailed } from './jailed.ts'
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
 const BEFORE_WIPE_BLOCKS = 4
@@ -34,6 +34,9 @@ export function whyBeyondFaultModel(
   // The upgrade of a wiped node is part of its way back.
   const stages = stagesOf(faults.filter(({ fault }) => !fault.isImplied))
   for (const [index, stage] of stages.entries()) {
+    const absent = findJailedTarget(stages.slice(0, index + 1), testnet)
+    if (absent)
+      return `${absent} may be in jail by then, and the chain need not change a validator that is not in its set`
     // A jailing alone leaves a sound set. But each faulty validator is then a larger share of it.
     const hasFaulty = testnet.validators === 'changing' && stage.some(fault => makesFaulty(fault, testnet))
     const jailed = hasFaulty ? mayBeJailed(stages.slice(0, index + 1), testnet) : new Set<string>()

@@ -1,6 +1,7 @@
 // Which validators a chain with a signing window may jail under planned faults. They stay out of the set in all later stages.
 
 import { type CompiledFault, untilHealOf } from '../model/link-rules.ts'
+import { canSpare } from '../model/quorum.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { downtimeRuleOf } from '../model/windows.ts'
 
@@ -13,9 +14,23 @@ export function mayBeJailed(stages: readonly (readonly CompiledFault[])[], testn
   if (!rule) return new Set()
   const blocksAway = (name: string, faults: readonly CompiledFault[]): number =>
     faults
-      .filter(({ selected }) => selected.has(name))
+      .filter(({ selected, traits }) => selected.has(name) && (!traits.changesValidators || traits.process))
       .reduce((sum, fault) => sum + untilHealOf(fault) / testnet.blockIntervalMs + RECOVERY_BLOCKS, 0)
   const pairs = stages.map((stage, index) => [...(stages[index - 1] ?? []), ...stage])
   const names = testnet.nodes.map(({ name }) => name)
   return new Set(names.filter(name => pairs.some(faults => blocksAway(name, faults) > rule.tolerated)))
+}
+
+/** Returns a node that the last of these stages wants to leave or to change its weight, and that may be in jail by then. */
+export function findJailedTarget(
+  stages: readonly (readonly CompiledFault[])[],
+  testnet: TestnetFacts,
+): string | undefined {
+  const targets = (stages.at(-1) ?? []).flatMap(({ traits: { changesValidators }, targets }) =>
+    changesValidators?.change === 'leave' || changesValidators?.change === 'weight' ? targets : [],
+  )
+  // A chain that has no quorum makes no block that a validator could miss.
+  const earlier = stages.slice(0, -1).map(stage => stage.filter(({ selected }) => canSpare(selected, testnet)))
+  const jailed = mayBeJailed(earlier, testnet)
+  return targets.find(name => jailed.has(name))
 }

@@ -1,5 +1,6 @@
 // The events in the life of a chain that a search can bring about: changes of the validators, of the release, and of the date.
 
+import { JAIL_TIME, SIGNING_WINDOW } from '../../api/calendar.ts'
 import { isProducer } from '../../api/roles.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { ValidatorChange } from '../../api/validator-changes.ts'
@@ -116,13 +117,14 @@ const weight: LifeEvent = {
 /** A validator is away for longer than every near period or window of the calendar, which may get it jailed. */
 const jail: LifeEvent = {
   kind: 'unjail',
-  whyNone: `${NO_CHANGE}, or the calendar has no window that is short enough for a jailing`,
+  whyNone: `${NO_CHANGE}, or the calendar has no window or time in jail that is short enough`,
   draw: (choose, taken) => {
     const spare = choose.unneeded()
     const node = freeValidators(choose, taken, 'unjail').find(({ name }) => spare.includes(name))
     const { testnet } = choose.space
     const windowMs = longestNearMs(testnet, [...nearPeriods(testnet), ...nearWindows(testnet)])
-    if (!node || windowMs === 0) return []
+    const needed = testnet.calendar?.filter(({ name }) => name === SIGNING_WINDOW || name === JAIL_TIME) ?? []
+    if (!node || windowMs === 0 || longestNearMs(testnet, needed) > windowMs) return []
     const durationMs = windowMs + choose.blocks(PAST_WINDOW_BLOCKS)
     return [
       { kind: 'kill', action: { kill: {} }, nodes: [node.name], durationMs },

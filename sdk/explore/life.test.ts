@@ -149,3 +149,23 @@ describe('the fault model follows the changes of the set', () => {
     expect(check(candidateWith(faults))).toEqual(isAllowed ? expect.any(Object) : expect.stringMatching(/quorum|twice/))
   })
 })
+
+describe('on a chain that jails', () => {
+  const jailing = (jail: string) => ({
+    chain: { protocol: 'cosmos', calendar: { 'signing-window': { lasts: 12 }, jail: { lasts: jail } } },
+    groups: [{ name: 'miner', role: 'validator', count: 5 }],
+  })
+  const { check, candidateWith, state } = searchOf(jailing('60s'), { asWritten: true })
+
+  test('a validator returns only if its time in jail is short enough for a run', () => {
+    expect(state.notDrawn).not.toHaveProperty('unjail')
+    expect(searchOf(jailing('10m'), { asWritten: true }).state.notDrawn).toHaveProperty('unjail')
+  })
+
+  test('one that may be in jail is not asked to leave', () => {
+    const away = { select: { names: ['miner-0'] }, duration: '20s', kill: {} }
+    const leaves = (name: string) => ({ select: { names: [name] }, stage: 2, validator: { change: 'leave' as const } })
+    expect(check(candidateWith([away, leaves('miner-0')]))).toContain('may be in jail')
+    expect(check(candidateWith([away, leaves('miner-1')]))).toBeTypeOf('object')
+  })
+})
