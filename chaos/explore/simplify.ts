@@ -5,6 +5,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { milliseconds } from '../../api/units.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
+import { hasBoundaries } from '../model/calendar.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
 import { stopsNodes } from '../model/traits.ts'
@@ -51,7 +52,8 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
         }
   }
   // A chain may fail at a boundary of its calendar whatever has happened before.
-  if (checked.testnet.calendar && faults.length > 0) yield { step: 'no faults', candidate: withFaults(candidate, []) }
+  if (checked.testnet.calendar?.some(hasBoundaries) && faults.length > 0)
+    yield { step: 'no faults', candidate: withFaults(candidate, []) }
   const stages = new Map(stagesIn(candidate).map(stage => [stage[0]!.name, stage]))
   for (const kept of smallerLists([...stages.keys()].reverse(), stages.size))
     yield {

@@ -190,11 +190,13 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       // Not every combination of the settings is a valid testnet, or can have the faults that are due.
       for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
         const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${key}/settings/${attempt}`), {
-          reduce: mayReduce && run % WHOLE_EVERY !== 0 && attempt === 0,
+          reduce: mayReduce && (number ?? run) % WHOLE_EVERY !== 0 && attempt === 0,
           isAsWritten: theme.isAsWritten && attempt === 0,
           hasOneValidator: theme.hasOneValidator,
         })
-        const own = isDeterministic ? withSeed(candidateOf(variant, []), `${seed}-${run + 1}`).testnet : variant
+        const own = isDeterministic
+          ? withSeed(candidateOf(variant, []), `${seed}-${number === undefined ? key : number + 1}`).testnet
+          : variant
         const terms = termsOn(own)
         const checked =
           terms &&
