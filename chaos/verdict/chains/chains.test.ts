@@ -288,7 +288,10 @@ test.each([
   ['of a small part of it', { at: 25_000, byMs: 2_000 }, /^failed: the light client client-0 on zone expired/],
   ['after the expiry', { at: 40_000, byMs: 3_600_000 }, /^failed: the light client client-0 on zone expired/],
 ])('a light client expires in a run with a jump %s', (_, jump, expected) => {
-  const jumped: RecordChange = run => void Object.assign(run, { timeJumps: [jump] })
+  const jumped: RecordChange = run => {
+    Object.assign(run, { timeJumps: [jump] })
+    for (const { at, status } of run.samples) if (status && at > jump.at) status.jumped = { aheadMs: jump.byMs }
+  }
   expect(outcomeOf(twoChains([route({ 25: unpaid }, expired)], jumped, jumped))).toMatch(expected)
 })
 
