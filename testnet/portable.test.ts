@@ -206,3 +206,13 @@ test('an experiment that does not fit the first chain of a file says how to choo
     expect.objectContaining({ fix: expect.stringContaining('move that to the top') }),
   )
 })
+
+test.each([
+  ['validator-leaves', undefined, true],
+  ['rolling-kills', 'allowed', undefined],
+])('on a changing set, %s has `leave: %s`, and lets only absent validators go: %s', (name, leave, mayJailAbsent) => {
+  const heals = [...library].flatMap(([each, { value }]) =>
+    each === name ? experimentOn(value, chains.cometbft).heal : [],
+  )
+  expect(heals.map(heal => [heal.validators?.leave, heal.mayJailAbsent])).toEqual([[leave, mayJailAbsent]])
+})

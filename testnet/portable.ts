@@ -82,11 +82,7 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
     ...(limits && { limits: limits.filter(holds) }),
     steadyState: { ...steadyState, withinMs: steadyMs },
     heal: {
-      // Such a chain does not say for how long a validator may be away.
-      ...(facts.validators === 'changing' &&
-        !downtimeRuleOf(facts) && {
-          validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' },
-        }),
+      ...allowedLeaves(facts, compiled),
       ...heal,
       withinMs: stretch(heal.withinMs),
       ...(facts.blockIntervalFrom === 'measurement' && { withinBlocks: heal.withinMs / WRITTEN_INTERVAL_MS }),
@@ -115,6 +111,14 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
     { testnet: { ...facts, validators: 'fixed' }, faults: own },
     storagePromises(testnet, expanded),
   )
+}
+
+/** Returns who may leave the set of a chain that does not say for how long a validator may be away. */
+function allowedLeaves(facts: TestnetFacts, faults: readonly CompiledFault[]): Partial<Experiment['heal']> {
+  if (facts.validators !== 'changing' || downtimeRuleOf(facts)) return {}
+  // An experiment about changes must notice one that takes out the wrong validator.
+  if (faults.some(({ traits }) => traits.changesValidators)) return { mayJailAbsent: true }
+  return { validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }
 }
 
 /** Lets a fault that aims at a period which the chain calls otherwise aim at the longest one that a run can wait for. */

@@ -85,6 +85,8 @@ export interface Experiment {
     readonly lostBlocks: number
     readonly includedWithinMs?: number | undefined
     readonly validators?: Record<'leave' | 'join' | 'loseWeight', (typeof setChangeRules)[number]>
+    /** A validator that a fault has disturbed may leave the set, although the chain has no signing window. */
+    readonly mayJailAbsent?: true
     readonly observeMs?: number | undefined
   }
   /** The longest wait after a stage for the other testnets of the run, and for the transfers between them. */

@@ -13,6 +13,7 @@ type Heal = Experiment['heal']
 type DrawnElsewhere =
   | 'withinMs'
   | 'withinBlocks'
+  | 'mayJailAbsent'
   | 'steps'
   | 'askedMs'
   | 'samples'

@@ -34,7 +34,16 @@ interface Misses {
 export function judgePunishment(history: RunHistory, punishment: Punishment): Answer {
   const { name, text, failure } = punishment
   const rule = downtimeRuleOf(history.record.testnet)
-  if (!rule) return fails('promise', failure)
+  if (!rule) {
+    const { injecting, lastRoundAt, record } = history
+    const until = failure.at ?? lastRoundAt
+    const wasPresent = healthOf(history)
+      .get(name)
+      ?.some(({ from, to }) => from <= injecting && until <= to)
+    return record.experiment.heal.mayJailAbsent && !wasPresent
+      ? { ...passes(`${text}, after a fault had disturbed it`), nodes: [name] }
+      : fails('promise', failure)
+  }
   // The check of double signing decides whether that was the validator's fault.
   const key = history.nodeOf(name)?.validator
   if (history.events('equivocation').some(({ event }) => event.producer === key && event.height < punishment.height))

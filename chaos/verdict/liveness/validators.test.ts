@@ -57,6 +57,7 @@ const churn = all(...Array.from({ length: 17 }, (_, turn) => validatorsFrom(4 * 
 const strangerLeaves = all(validatorsFrom(0, [2, 2, 2, 2, 2]), validatorsFrom(44, [2, 2, 2, 2]))
 const rule = (changed: object) =>
   heal({ validators: { leave: 'forbidden', join: 'allowed', loseWeight: 'allowed', ...changed } })
+const mayJail = heal({ mayJailAbsent: true })
 const mayLeave = rule({ leave: 'allowed' })
 /** In one answer, b reports a set without d. */
 const reports = (at: number, fromHeight: number) =>
@@ -135,6 +136,8 @@ describe('the validator set', () =>
       validatorsFrom(0, [0, 0, 0, 0, 1, 1, 1, 1]),
       validatorsFrom(44, [0, 0, 0, 0, 1, 1, 1]),
     ],
+    ['loses one that was away, which may be jailed', 'passed', 'disturbed', jailed, stops(44), mayJail, paused(['d'])],
+    ['loses another one instead', 'promise', 'd left', jailed, stops(44), mayJail, paused(['c'])],
     ['slashes one', 'passed', 'd lost weight at height 44', equal, validatorsFrom(44, [3, 3, 3, 1])],
     [
       'slashes all, which is forbidden',
