@@ -3,7 +3,6 @@
 import type { SoakSummary } from '../../api/soak.ts'
 import type { Finding, Remark, Result, Verdict } from '../../api/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
-import type { RunRound } from '../history/rounds.ts'
 import type { PreviousRound } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
@@ -89,17 +88,15 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
       payers: [...new Set([...(kept.payers ?? []), ...(verdict.payers ?? [])])].slice(0, MAX_KEPT),
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
-    previous: { ...endOfRound(history), validators: stayingValidators(state, verdict, history) },
+    previous: { ...endOfRound(history), validators: stayingValidators(state, history) },
     spareWeight: history.nodes.find(({ name }) => name === state.spareNode)?.weight,
     way: extendWay(state.way, history),
   }
 }
 
-/** Returns the validators that the next round has to find in the set. The first round has no such list, so the second answers for it. */
-function stayingValidators(state: SoakState, { result }: Verdict, history: RunHistory): string[] {
-  const { eras, names, before, rounds } = history
-  const setsSince = (round?: RunRound) => eras.filter(({ toHeight }) => toHeight >= highestHead(round))
-  const sets = !state.last && result === 'passed' ? setsSince(before.at(-1)).slice(0, 1) : setsSince(rounds.at(-1))
+/** Returns the validators that the next round has to find in the set. */
+function stayingValidators(state: SoakState, { eras, names, rounds }: RunHistory): string[] {
+  const sets = eras.filter(({ toHeight }) => toHeight >= highestHead(rounds.at(-1)))
   if (state.allowsLeaving || sets.length === 0) return []
   return names.filter(name => name !== state.spareNode && sets.every(({ weights }) => weights.has(name)))
 }

@@ -123,10 +123,13 @@ describe('a validator that leaves the set', () => {
     return { ...round, windows: [], experiment: { ...round.experiment, faults: [] } }
   }
 
+  test('fails the first round as it does any run', () => {
+    expect(judge(roundWith(everyone, [2, 0, 2, 2])).cause).toMatchObject({ finding: 'validators' })
+  })
+
   test.each<[string, number[][], boolean, object?]>([
     ['fails the round in which it does', [everyone, everyone, everyone, [2, 0, 2, 2]], false],
     ['fails a round if it has left before it', [everyone, everyone, [2, 0, 2, 2], [2, 0, 2, 2]], false],
-    ['in the first round fails the second', [everyone, [2, 0, 2, 2], [2, 0, 2, 2], [2, 0, 2, 2]], false],
     ['may be the spare node', [everyone, everyone, everyone, [2, 2, 2, 0]], true],
     ['may be any where that is allowed', [everyone, everyone, everyone, [2, 0, 2, 2]], true, { allowsLeaving: true }],
   ])('%s', (_, [a = [], b = [], c = [], d = []], holds, more = {}) => {

@@ -63,7 +63,7 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
   return [fails('proof', { ...said, text, premises: ['chain'] })]
 }
 
-/** The check `validators` sees only what follows a fault, and a round may let any validator leave for the sake of the spare node. */
+/** The check `validators` sees only what follows the steady state, and a round may let any validator leave for the sake of the spare node. */
 function lostValidators(history: RunHistory, { validators = [], endedAt }: PreviousRound): Answer[] {
   const startHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
   // A node that catches up passes through the sets of the past.
