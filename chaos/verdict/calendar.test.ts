@@ -27,6 +27,9 @@ const endOf = (runUntil: (end: number) => RecordChange): number | undefined =>
     second => openFindings(historyOf(runWith(runUntil(second * 1_000), calendar))).length === 0,
   )
 
+const awaitsValidators = (run: RecordChange): boolean =>
+  checkValidators(historyOf(runWith(run))).answers.some(({ isOpen }) => isOpen)
+
 test('a sound chain is observed for a few blocks beyond the boundary', () =>
   expect(endOf(end => all(grows({ end }), bft, unsignedFrom(Infinity)))).toBe(68))
 
@@ -55,7 +58,17 @@ test('the run goes on until each validator has signed a block beyond the last ch
   const changes = faultOn({ kind: 'validator', change: 'weight', weight: 2 }, ['a'])
   const sets = all(validatorsFrom(0, [99, 99, 99, 1]), validatorsFrom(39, [100, 99, 99, 1]))
   const run = (unsigned: number) => all(grows({ end: 46_000, makerOf }), bft, changes, sets, unsignedFrom(unsigned))
-  const isOpen = (unsigned: number) =>
-    checkValidators(historyOf(runWith(run(unsigned)))).answers.some(({ isOpen }) => isOpen)
-  expect([43, Infinity].map(isOpen)).toEqual([true, false])
+  expect([43, Infinity].map(run).map(awaitsValidators)).toEqual([true, false])
+})
+
+test('the run goes on until the votes of an epoch beyond the boundary are counted', () => {
+  const countedFrom =
+    (beganAt: number): RecordChange =>
+    ({ events }) => {
+      for (const { event } of events)
+        if (event.kind === 'block' && event.height === 69)
+          Object.assign(event, { participation: { epoch: 1, share: 1, absent: [], beganAt } })
+    }
+  const run = (beganAt: number) => all(grows(), testnet({ blocks: 'duties' }), calendar, countedFrom(beganAt))
+  expect([52_000, 60_000].map(run).map(awaitsValidators)).toEqual([true, false])
 })
