@@ -4,15 +4,13 @@ import { can } from '../../../api/abilities.ts'
 import { shortHash } from '../../../api/hash.ts'
 import { span } from '../../../foundation/format.ts'
 import { chainContains } from '../../history/chains.ts'
+import { RULED_OUT_PACE } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/timeline.ts'
 import type { PreviousRound, RunRecord } from '../../journal/record.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { type Answer, doubts, fails, missedLimit, type NamedResult, orPasses, unlessExcused } from '../answer.ts'
 import { judgePunishment } from './jailing.ts'
-
-/** A chain that has lost less than this share of the time for its steady state had enough. */
-const NEEDED_SHARE = 1 / 2
 
 /** Returns nothing for a run that is no later round of a soak. */
 export function checkContinuity(history: RunHistory): NamedResult[] {
@@ -85,7 +83,8 @@ function lostSteadyState(history: RunHistory): Answer[] {
   if (record.steady || record.aborted !== null || record.previous?.wasHealing) return []
   const text = `the chain has not returned to its steady state in ${span(to - from)}: ${record.notes.at(-1)}`
   const limit = 'a steady state within `steadyState.within`, as in the first round'
-  return [missedLimit(history, { from, to, missedMs: NEEDED_SHARE * (to - from) }, { text, limit })]
+  // The limit leaves room for a slow chain, so only a machine that has slowed it even more is an excuse.
+  return [missedLimit(history, { from, to, missedMs: (1 - RULED_OUT_PACE) * (to - from) }, { text, limit })]
 }
 
 function lostLoad(record: RunRecord, previous: PreviousRound): Answer[] {

@@ -12,6 +12,7 @@ import { processEnds, timelineOf } from '../../history/timeline.ts'
 import { isValidatorIn, validatorSetsIn } from '../../history/validator-sets.ts'
 import { type FinalChainBlock, workloadOf } from '../../history/workload.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
+import { LONGEST_OBSERVE_MS } from '../../model/run-length.ts'
 import { healthOf } from '../health.ts'
 
 export type LossExcuse = LossCause | 'offered-once'
@@ -139,9 +140,6 @@ const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
   return answers.map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
 })
 
-/** Any mempool may drop what has waited so long. A chain whose transactions expire sooner says so in `losesTransactionsOn`. */
-const ANY_MEMPOOL_EXPIRES_MS = 3_600_000
-
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */
 const mayRelay = oncePerNode((history, node) => !isValidatorIn(history, node, { from: history.began, to: Infinity }))
 
@@ -157,7 +155,8 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
-  const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= ANY_MEMPOOL_EXPIRES_MS ? { from: at, to: at } : []))
+  // No run demands that a mempool keeps a transaction for longer. A chain that drops one sooner says so in `losesTransactionsOn`.
+  const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= LONGEST_OBSERVE_MS ? { from: at, to: at } : []))
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
     ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
