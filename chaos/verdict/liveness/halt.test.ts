@@ -289,3 +289,21 @@ describe('before the first fault', () => {
     ['it is still starting', 'passed', '', grows(), hung(1_000, 16_000, ['b'])],
   ])
 })
+
+test('a halt has the height of the chain, although a node that lags shows the block before it last', () => {
+  // No sample shows the parent of the last block, until `d` has it a round after the others have got the last one.
+  const lagging: RecordChange = ({ samples }) => {
+    const top = samples.findLast(({ at }) => at <= 30_000)?.status
+    const [, parent, ...older] = top?.recent ?? []
+    const first = samples.findIndex(({ status }) => status?.head.hash === top?.head.hash)
+    const late = samples.slice(first).find(({ node }) => node === 'd')?.status
+    if (!top || !parent || !late) throw new Error('the run has no block before its halt')
+    for (const { status } of samples)
+      if (status?.head.hash === parent)
+        Object.assign(status, { head: { hash: older[0], height: top.head.height - 2 }, recent: older })
+    Object.assign(late, { head: { hash: parent, height: top.head.height - 1 }, recent: [parent, ...older] })
+  }
+  const reasonWith = (...changes: RecordChange[]) => finding('halt', bft, withoutD, allAlong, ...changes).value
+  expect(reasonWith()).toContain('halted at height')
+  expect(reasonWith(lagging)).toBe(reasonWith())
+})

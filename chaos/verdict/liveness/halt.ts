@@ -184,6 +184,7 @@ function pausesOf(history: RunHistory): Pause[] {
   const first = history.before.findLast(({ at }) => at <= since)
   const seen = new Set<string | undefined>(first?.views.map(({ recent }) => recent[0]))
   const pauses = [{ from: since, to: since, nextAt: Infinity, height: highestHead(first) }]
+  let newest: readonly string[] = []
   for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
     const health = isWithin(undisturbed, seenAt - 1) ? healthOf(history) : blocksOwed(history)
     if (!isWithin(health.get(name)!, seenAt - 1)) continue
@@ -192,7 +193,10 @@ function pausesOf(history: RunHistory): Pause[] {
     else {
       seen.add(recent[0])
       last.nextAt = seenAt
-      pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height })
+      // A node that is a block behind may show a head that no sample had, although the chain is beyond it.
+      const isOlder = newest.includes(recent[0] ?? '')
+      if (!isOlder) newest = recent
+      pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height: isOlder ? last.height : height })
     }
   }
   // The usual wait in which the first fault came is no part of a halt that the fault has caused.
