@@ -2,9 +2,11 @@
 
 import { isCrash } from '../../../api/node-exit.ts'
 import { plural, utcTimeText } from '../../../foundation/format.ts'
+import { crossingsOf } from '../../history/boundaries.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { FaultWindow, NodeExit } from '../../journal/record.ts'
 import type { BranchHistory } from '../../model/branch-history.ts'
+import { boundaryText } from '../../model/calendar.ts'
 import { staggerOf } from '../../model/link-rules.ts'
 import { bands, chart, LEFT, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
 import { branchChip, crashMark, ROW, runMark, type Stretch } from './head-run.ts'
@@ -15,6 +17,7 @@ import { type Stall, stallLabel, stallMark } from './stalls.ts'
 export const MAX_CHART_ROWS = 60
 /** Faults with a lane. */
 const MAX_LANES = 16
+const MAX_BOUNDARY_LINES = 100
 const LANE = 22
 /** Largest width of a letter of a fault's name. */
 const FAULT_LETTER = 8
@@ -65,6 +68,7 @@ export function headsChart(
     bands(history, axis, 4, bottom),
     ...lanes.map(([name, windows], index) => faultLane(history, name, windows, index, axis)),
     ...rows,
+    ...boundaryLines(history, top, bottom, axis),
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: bottom, y2: bottom }),
     timeTicks(axis, bottom),
     // The script of the timeline moves it into the picture.
@@ -74,6 +78,19 @@ export function headsChart(
   )
   return element('div', { id: 'heads' }, picture)
 }
+
+/** A thin line through all rows for each boundary of the calendar, unless they are too many to tell apart. */
+function boundaryLines(history: RunHistory, top: number, bottom: number, axis: TimeAxis): string[] {
+  return chartedCrossings(history)
+    .filter(({ at }) => at >= axis.from && at <= axis.to)
+    .map(({ at, boundary }) => {
+      const place = { x1: axis.x(at), x2: axis.x(at), y1: top - 4, y2: bottom }
+      return element('line', { class: 'boundary', ...place }, textElement('title', {}, boundaryText(boundary)))
+    })
+}
+
+export const chartedCrossings = (history: RunHistory) =>
+  crossingsOf(history).length <= MAX_BOUNDARY_LINES ? crossingsOf(history) : []
 
 /** A line through all rows, with its time below the axis. */
 function badMoment(at: number, top: number, bottom: number, axis: TimeAxis): string {

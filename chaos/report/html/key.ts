@@ -25,7 +25,10 @@ export function patterns(): string {
 const entry = (picture: string, name: string): string =>
   element('li', {}, element('svg', { viewBox: '0 0 26 14', 'aria-hidden': 'true' }, picture), escaped(name))
 
-export function branchKey(history: BranchHistory, { hasStall = false, hasCrash = false } = {}): string {
+export function branchKey(
+  history: BranchHistory,
+  { hasStall = false, hasCrash = false, hasBoundary = false } = {},
+): string {
   const box = { x: 0, y: 0, width: 26, height: 14 }
   const listed = longestBranches(history, MAX_LISTED)
   const more = history.fates.size - listed.length
@@ -38,6 +41,7 @@ export function branchKey(history: BranchHistory, { hasStall = false, hasCrash =
     hasSilence ? entry(branchBox(null, box), 'no answer') : '',
     hasStall ? entry(element('rect', { class: 'stall', ...box }), 'no new block') : '',
     hasCrash ? entry(crashMark(13, 7), 'a crash') : '',
+    hasBoundary ? entry(element('path', { class: 'boundary', d: 'M13 0V14' }), 'a boundary of the calendar') : '',
     entry(element('rect', { class: 'band', ...box }), 'a fault in force'),
   )
 }

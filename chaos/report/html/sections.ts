@@ -11,7 +11,7 @@ import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { delaySpreads } from './delays.ts'
-import { crashedProcesses, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
+import { chartedCrossings, crashedProcesses, headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
 import { branchLines, heightsChart, lineChart, peersChart } from './line-charts.ts'
 import { element, textElement } from './markup.ts'
@@ -40,6 +40,7 @@ export function headsSection(
     headsChart(history, branches, axis, { stalls, badAt }),
     branchKey(branches, {
       hasStall: [...stalls.values()].flat().length > 0,
+      hasBoundary: chartedCrossings(history).length > 0,
       hasCrash: crashedProcesses(history).length > 0,
     }),
     note(

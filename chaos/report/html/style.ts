@@ -96,6 +96,7 @@ svg text.fault-name{fill:#16181d}
 .l0{stroke:var(--b0)}.l1{stroke:var(--b1);stroke-dasharray:7 4}.l2{stroke:var(--b2);stroke-dasharray:2 3}.l3{stroke:var(--b3);stroke-dasharray:10 3 2 3}.l4{stroke:var(--b4);stroke-dasharray:4 2}.l5{stroke:var(--b5);stroke-dasharray:12 4}.l6{stroke:var(--b6);stroke-dasharray:1 4}.l7{stroke:var(--b7)}
 .finalized{stroke:var(--soft);stroke-dasharray:1 3}
 .marker{stroke-width:1.5;stroke-dasharray:none;fill:var(--page)}
+.boundary{stroke:var(--ink);stroke-width:1.5;stroke-dasharray:2 3}
 .bar{fill:var(--b0)}.bar.over{fill:var(--b1)}.limit{stroke:var(--bad);stroke-width:2;stroke-dasharray:5 3}
 .whisker{stroke:var(--soft);stroke-width:1.5}.median{stroke:var(--ink);stroke-width:2.5}
 .key{display:flex;flex-wrap:wrap;gap:4px 18px;margin:6px 0 0;padding:0;list-style:none;font-size:13px;color:var(--soft)}
