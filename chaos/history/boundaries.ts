@@ -22,8 +22,6 @@ export interface Crossing {
   readonly boundary: Boundary
   /** When a node first showed a block at the boundary or beyond it, on the clock of the record. */
   readonly at: number
-  /** The highest head at that moment. */
-  readonly height: number
 }
 
 /** The next boundary of an entry after the last fault. */
@@ -59,8 +57,7 @@ export const crossingsOf = oncePerHistory(({ record, rounds }): Crossing[] => {
     if (position.height <= reached.height) continue
     for (const entry of calendar) {
       const boundary = lastBoundary(entry, position)
-      if (boundary && !hasReached(reached, boundary))
-        crossings.push({ boundary, at: round.at, height: position.height })
+      if (boundary && !hasReached(reached, boundary)) crossings.push({ boundary, at: round.at })
     }
     reached = position
   }
