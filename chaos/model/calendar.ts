@@ -69,17 +69,18 @@ export const boundaryText = ({ name, unit, at }: Boundary): string => `${name} a
 
 /** Returns `epoch every 50 blocks`, `unbonding lasts 21d`, or the like. */
 export function entryText({ name, unit, every, at, lasts }: CalendarEntry): string {
-  if (lasts !== undefined) return `${name} lasts ${lengthText(unit, lasts)}`
-  const period = every === undefined ? '' : ` every ${lengthText(unit, every)}`
+  if (lasts !== undefined) return `${name} lasts ${calendarLengthText(unit, lasts)}`
+  const period = every === undefined ? '' : ` every ${calendarLengthText(unit, every)}`
   return `${name}${period}${at === undefined ? '' : ` ${period ? 'from' : 'at'} ${placeText(unit, at)}`}`
 }
 
 /** Returns `12 blocks`, or `3h12m`. */
 export const untilText = ({ unit, at }: Boundary, position: ChainPosition): string =>
-  lengthText(unit, at - valueAt(unit, position))
+  calendarLengthText(unit, at - valueAt(unit, position))
 
 const placeText = (unit: CalendarEntry['unit'], at: number): string =>
   unit === 'blocks' ? `height ${at}` : new Date(at).toISOString().replace('.000', '')
 
-const lengthText = (unit: CalendarEntry['unit'], length: number): string =>
-  unit === 'blocks' ? plural(length, 'block') : age(length).replace(/(?<=\D)0\D$/, '')
+/** Returns `50 blocks`, or `21d`. */
+export const calendarLengthText = (unit: CalendarEntry['unit'], length: number): string =>
+  unit === 'blocks' ? plural(length, 'block') : age(length)

@@ -2,12 +2,12 @@
 
 import type { CalendarEntry } from '../../api/calendar.ts'
 import type { CalendarReport } from '../../api/verdict.ts'
-import { age, plural } from '../../foundation/format.ts'
 import { crossingsOf, positionAt } from '../history/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import {
   boundaryText,
   type ChainPosition,
+  calendarLengthText,
   hasReached,
   lastBoundary,
   nextBoundary,
@@ -56,7 +56,7 @@ export const reportWay = (calendar: readonly CalendarEntry[], way: SoakedWay): C
   calendar.flatMap((entry): CalendarReport[] => {
     const { name, unit, lasts } = entry
     if (lasts !== undefined) {
-      const text = `the end of ${name}, which lasts ${unit === 'blocks' ? plural(lasts, 'block') : age(lasts)}`
+      const text = `the end of ${name}, which lasts ${calendarLengthText(unit, lasts)}`
       return [distanceTo(entry, way) > 0 ? { name, crossings: 0, unreached: text } : { name, crossings: 1, last: text }]
     }
     const crossings = way.crossings[name] ?? 0
