@@ -12,7 +12,7 @@ import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { endOf } from '../model/link-rules.ts'
-import { usualObserveMs } from '../model/run-length.ts'
+import { LONGEST_OBSERVE_MS, usualObserveMs } from '../model/run-length.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import {
   type Candidate,
@@ -30,8 +30,6 @@ import type { SearchExecutor, TrialRun } from './trial.ts'
 /** The copies of a stage on one testnet. A failure that it causes one time in four then shows in 4 of 5 runs. */
 const DENSE_COPIES = 6
 const MAX_CONTROL_RUNS = 3
-/** The maximum of `heal.observe`. */
-const MAX_OBSERVE_MS = 3_600_000
 /** After so many the finding is known to fail without faults, and is followed no more. */
 const CONTROL_FAILURES = 2
 
@@ -135,7 +133,7 @@ function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate 
   const control = withFaults(candidate, [])
   const { heal, ...spec } = control.experiment.spec
   const usualMs = heal?.observe ? milliseconds(heal.observe) : usualObserveMs(isFinalByVotes(testnet.finality), testnet)
-  const observe = tenthsText(Math.min(MAX_OBSERVE_MS, endOf(faults) + usualMs))
+  const observe = tenthsText(Math.min(LONGEST_OBSERVE_MS, endOf(faults) + usualMs))
   return {
     ...control,
     experiment: { ...control.experiment, spec: { ...spec, expect: 'healed', heal: { ...heal, observe } } },

@@ -11,6 +11,7 @@ import { usualWaitMs } from '../model/run-length.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { type FaultChoices, type FaultDraft, tenthsText } from './choices.ts'
+import { CHANGE_PERIODS } from './validator/action.ts'
 
 /** The `when` of a drawn fault, as a file has it. */
 export interface DrawnTrigger {
@@ -42,8 +43,6 @@ export interface LifeEvent {
 
 /** With fewer validators than this, most chains stop for any fault, and some refuse the change. */
 const FEWEST_VALIDATORS = 3
-/** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
-const CHANGE_PERIODS = 2
 /** A new weight is the old or the usual one times one of these. Three times an equal weight of four is half of all. */
 const WEIGHT_FACTORS = [0.1, 0.5, 1.5, 2, 3]
 /** An absence lasts so many blocks longer than the window in which a chain counts missed blocks. */

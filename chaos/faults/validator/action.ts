@@ -25,7 +25,7 @@ export function askedWeight(
 }
 
 /** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
-const PERIODS = 2
+export const CHANGE_PERIODS = 2
 
 /** Returns how long the periods of the calendar for which a run would wait may delay a change, in milliseconds; 0 without any. */
 export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: ValidatorChange): number {
@@ -34,7 +34,7 @@ export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: 
     const length = every ?? (change === 'unjail' ? lasts : 0)
     return length * (unit === 'blocks' ? blockIntervalMs : 1)
   })
-  return PERIODS * Math.max(0, ...periods.filter(ms => PERIODS * ms <= LONGEST_OBSERVE_MS))
+  return CHANGE_PERIODS * Math.max(0, ...periods.filter(ms => CHANGE_PERIODS * ms <= LONGEST_OBSERVE_MS))
 }
 
 /** Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop the chain. */
