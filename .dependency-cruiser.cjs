@@ -6,7 +6,7 @@ const world = [...base, ...presets, 'testnet', 'runtime', 'chaos']
 const recorded = [...base, 'chaos/(model|journal|history)']
 const judged = [...recorded, 'chaos/(faults|verdict)']
 const serving = [...base, 'runtime/(config|http|observe|node-child)', 'chaos/workload/standing-load']
-const reading = [...serving, 'clients/(observer|presets|generic)']
+const reading = [...serving, 'clients/(observer|presets|generic|generator)']
 
 /** What each folder or file may import beside itself. A file follows the last row that matches it, and needs one. */
 const layers = {
@@ -39,6 +39,7 @@ const layers = {
 
   'clients/spec': [],
   'clients/presets': base,
+  'clients/generator': base,
   'clients/setup': [...base, 'runtime/node-process', 'clients/families/recipes'],
   'clients/observer': serving,
   'clients/observer/listed': [...reading, 'runtime/node-process', 'testnet/spec', 'clients/families/readers'],
@@ -82,7 +83,7 @@ const pure = within([
   'node/(chain|gossip|sync|peers)',
   'chaos/(model|history|faults|experiment|progress|verdict|soak|explore)',
   'chaos/target/(target|processes|reason)',
-  'clients/(spec|presets|families)',
+  'clients/(spec|presets|families|generator)',
   `${family}/(spec|preset)`,
 ])
 const rows = Object.keys(layers)

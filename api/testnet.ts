@@ -8,6 +8,7 @@ import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { bridgeSchema, MAX_BRIDGES } from './bridge.ts'
 import { calendarSchema } from './calendar.ts'
 import { exposeSchema } from './expose.ts'
+import { generatorSettingsSchema } from './generator-options.ts'
 import { RATE_MEANING } from './link.ts'
 import { API_VERSION, documentHeader, leadingName, objectName } from './metadata.ts'
 import { places } from './places.ts'
@@ -356,6 +357,11 @@ const load = z.strictObject({
     .optional()
     .describe(
       'What one run may spend. Sending stops at either limit. Default: none on nodes that Trellis starts, and the default of `transactions` on nodes that already run.',
+    ),
+  generator: generatorSettingsSchema
+    .optional()
+    .describe(
+      'What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.',
     ),
 })
 export const builtInLoad = load.parse({})

@@ -230,6 +230,17 @@ export interface ReleaseReport {
   readonly programs?: 'same' | 'different'
 }
 
+/** What came of one type of generated transactions. Those that were nested in others count too. */
+export interface ExercisedType {
+  readonly name: string
+  readonly sent: number
+  readonly succeeded: number
+  /** The most frequent reason for which one did not succeed, also in a simulation. */
+  readonly usualError?: string
+  /** Present if none was to be generated. */
+  readonly whyLeftOut?: string
+}
+
 /** The worst first. */
 const results = ['failed', 'inconclusive', 'passed'] as const
 export type Result = (typeof results)[number]
@@ -267,6 +278,8 @@ export interface Verdict {
   readonly calendar?: readonly CalendarReport[] | undefined
   /** Absent when no node has changed to another of the Testnet's `releases`. */
   readonly releases?: readonly ReleaseReport[] | undefined
+  /** All types that the generator knows; absent unless a fault has generated transactions. */
+  readonly exercised?: readonly ExercisedType[] | undefined
   /** The user's accounts from which Trellis has spent, for people; absent without any. */
   readonly payers?: readonly string[] | undefined
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */

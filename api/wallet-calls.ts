@@ -58,7 +58,8 @@ export const walletCalls = {
     }),
     result: z.array(sent),
   },
+  submit: { argument: z.array(text).max(MAX_BATCH), result: z.array(sendResultSchema) },
   query: { argument: z.array(query).max(MAX_BATCH), result: z.array(queryResultSchema) },
   results: { argument: z.looseObject({ hash: text, height: count }), result: blockResultsSchema.nullable() },
   survey: { argument: surveyRequestSchema, result: surveyResultSchema.nullable() },
-} satisfies Record<keyof Wallet, { argument: z.ZodType; result: z.ZodType }>
+} satisfies Record<Exclude<keyof Wallet, 'generator'>, { argument: z.ZodType; result: z.ZodType }>

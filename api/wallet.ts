@@ -6,8 +6,12 @@
 
 import { listed } from '../foundation/listed.ts'
 import type { SurveyRequest, SurveyResult } from './answers.ts'
+import type { TransactionGenerator } from './generator.ts'
 import type { BlockRef } from './observation.ts'
 import type { BlockResults, QueryResult, SendResult } from './operations.ts'
+import type { WalletPreparation } from './preparation.ts'
+
+export type { WalletPreparation }
 
 /** What a wallet can do. */
 export interface WalletTerms {
@@ -67,21 +71,6 @@ export type WalletQuery =
   | { readonly kind: 'read'; readonly key: string; readonly height?: number | undefined }
   | { readonly kind: 'events'; readonly fromHeight: number; readonly toHeight: number }
 
-/** How far a wallet has come with what must be on the chain before its first order. */
-export interface WalletPreparation {
-  /**
-   * `waiting`: call the same node again soon. `unable`: the file gives this node no way to send. `failed`: it has one,
-   * which did not work this time. After those two, another node may be able to.
-   */
-  readonly state: 'ready' | 'waiting' | 'unable' | 'failed'
-  /** Why it is unable or has failed, with the fix. */
-  readonly reason?: string | undefined
-  /** What this call has taken from the user's account, in the chain's smallest unit. */
-  readonly cost?: string | undefined
-  /** The accounts with the user's funds that this call has spent from, or that the orders will. */
-  readonly payers?: readonly string[] | undefined
-}
-
 export interface PreparationRequest extends Pick<SendRequest, 'budget'> {
   /** The file does not let Trellis spend the user's funds. A wallet that needs them answers with `withoutPermission`. */
   readonly sparesUser?: boolean | undefined
@@ -111,6 +100,10 @@ export interface Wallet {
   cursors(accounts: readonly number[]): Promise<readonly (string | null)[]>
   /** Signs and sends each order once, those of one account in their order. Returns one result for each. */
   send(request: SendRequest): Promise<readonly (SentTransaction | UnsentOrder)[]>
+  /** Sends what a generator has signed, in order, and returns one result for each. */
+  submit?(raw: readonly string[]): Promise<readonly SendResult[]>
+  /** Returns the node's generator for the run with this name. Unlike the wallet, it remembers what it has learned. */
+  generator?(run: string): TransactionGenerator
   /** Asks the node as an application would, never a cache. Returns one result for each query. */
   query(queries: readonly WalletQuery[]): Promise<readonly QueryResult[]>
   /** Reads a block and its receipts from the node. Returns null when the node lacks any part of them. */

@@ -83,7 +83,7 @@ interface GoModFile {
 }
 
 /** Returns what the command printed. @throws its errors, without its progress */
-async function runGo(cwd: string, ...args: string[]): Promise<string> {
+export async function runGo(cwd: string, ...args: string[]): Promise<string> {
   // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
   // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.
   const GOFLAGS = '-p=2 -buildvcs=false -gcflags=all=-dwarf=false'

@@ -89,6 +89,8 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
   const { kind, name } = value as Record<string, unknown>
   const inField = (field: string, inner: unknown): unknown => {
     if (kind === 'Secret' && (field === 'data' || field === 'stringData')) return inSecret(inner, field, replace)
+    // Generated transactions are public, whatever their fields are called.
+    if (field === 'drafts') return inner
     // These are the keys of a node, those of CometBFT, and the accounts from which a load node spends.
     if (field === 'keys' || field === 'priv_key' || (field === 'accounts' && parent === 'load'))
       return everyText(inner, replace)

@@ -11,6 +11,7 @@ import { isPresetFile, type PresetFile, presetFiles } from '../api/protocols.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { validatorChanges } from '../api/validator-changes.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
+import { withContractFiles } from './contract-files.ts'
 import { readInput } from './input-file.ts'
 import { shownPath } from './shown-path.ts'
 
@@ -36,10 +37,14 @@ const commandFields = new Set([
   ...validatorChanges,
 ])
 
-/** Returns the kind Testnet for this file, to which the paths of presets are relative. */
+/** Returns the kind Testnet for this file, to which the paths of presets and contracts are relative. */
 export const testnetKindIn = (file: string): Kind<Testnet> => ({
   ...testnetKind,
-  resolve: plain => resolvePresets(plain, from => readPreset(from, dirname(file), dirname(file), 1)),
+  resolve: plain =>
+    withContractFiles(
+      resolvePresets(plain, from => readPreset(from, dirname(file), dirname(file), 1)),
+      dirname(file),
+    ),
 })
 
 /** Tells whether a preset file that comes with Trellis says how to send transactions. */

@@ -5,11 +5,12 @@ import { TRANSACTION_OVERHEAD_BYTES } from '../api/check/chain.ts'
 import { apiSettingsOf } from '../api/client-api.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { hasOwnQuery, sendsTransactions } from '../api/exec.ts'
+import { generatorOptionsOf } from '../api/generator-options.ts'
 import { attachedLoadLimit, builtInLoad, type Testnet } from '../api/testnet.ts'
 import { byteCount } from '../api/units.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { LoadFacts } from '../chaos/model/load.ts'
-import { describeApi } from '../clients/families/specs.ts'
+import { describeApi, executionSpecs } from '../clients/families/specs.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /**
@@ -35,9 +36,31 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
     ...(asked && !hasListedNodes(spec) && { senders: nodes.flatMap(({ name, load }) => (load ? name : [])) }),
     ...(limit && { limit }),
     ...(whyNoSending && { whyNoSending }),
+    ...generatorFactsOf(spec, nodes),
     ...(payers && { payers }),
     ...(bridgePayers.length > 0 && { bridgePayers }),
   }
+}
+
+function generatorFactsOf(
+  spec: Testnet['spec'],
+  nodes: readonly NodeSpec[],
+): Pick<LoadFacts, 'generator' | 'whyNoGenerator'> {
+  const { execution } = spec.chain
+  const hasGenerator = nodes.some(({ client }) => {
+    const { api, submit, accounts = [] } = client?.settings.exec ?? {}
+    const reader = execution
+      ? executionSpecs[execution]
+      : describeApi(api ? apiSettingsOf(api).standard : client?.client.api)
+    return !submit && (reader.hasGenerator === 'with-accounts' ? accounts.length > 0 : reader.hasGenerator)
+  })
+  if (!hasGenerator) return {}
+  if (isAttached(spec) && !spec.load?.generator)
+    return {
+      whyNoGenerator:
+        'generated transactions may halt a chain, so nodes that already run get them only on request; write `generator: {}` in `spec.load`',
+    }
+  return { generator: generatorOptionsOf(spec.load?.generator) }
 }
 
 /** Names the user's funds that the workload needs. The genesis of a built-in protocol funds accounts of Trellis' own. */

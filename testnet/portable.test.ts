@@ -63,6 +63,7 @@ const changing = [...joining, 'validator-leaves', 'weight-changes', 'unbonding-e
 const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated, ...atEpochs]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
+const needGenerator = ['all-transactions']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
 
 test.each<[Chain, string[]]>([
@@ -88,7 +89,9 @@ test.each<[Chain, string[]]>([
   'on %s only those are refused that need what it lacks, and the others ask for nothing impossible',
   (chain, refused) => {
     const plans = [...library.keys()].map(name => ({ name, plan: planOf(name, chain) }))
-    expect(new Set(plans.flatMap(({ name, plan }) => (typeof plan === 'string' ? name : [])))).toEqual(new Set(refused))
+    expect(new Set(plans.flatMap(({ name, plan }) => (typeof plan === 'string' ? name : [])))).toEqual(
+      new Set([...refused, ...(chain === 'bitcoin' ? [] : needGenerator)]),
+    )
     const warnings = plans.flatMap(({ name, plan }) =>
       typeof plan === 'string' ? [] : plan.warnings.map(({ text }) => `${name}: ${text}`),
     )

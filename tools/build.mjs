@@ -165,7 +165,7 @@ await Promise.all([
 replaceFile(join(OUT_FOLDER, NATIVE_ZEBRA), readFileSync(join(ZEBRA_FOLDER, NATIVE_ZEBRA)))
 if (isForDemo) process.exit(0)
 await bundle({
-  entryPoints: { 'node-webrtc': '@libp2p/webrtc', ...entryPointsOf('keeper', 'dial-agent', 'execution', 'agent') },
+  entryPoints: { 'node-webrtc': '@libp2p/webrtc', ...entryPointsOf('keeper', 'dial-agent', 'agent') },
 })
 // The programs of the operator's image share most of their code.
 await bundleInParts('operator', {
@@ -174,6 +174,7 @@ await bundleInParts('operator', {
 // This one is copied into other images, so it is a single file.
 await bundle({ entryPoints: entryPointsOf('command-server') })
 await bundleInParts('sidecar')
+await bundleInParts('execution')
 await bundleInParts('engine-agent')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = stubs('sim/stubs', {

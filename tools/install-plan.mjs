@@ -16,6 +16,7 @@ const notInDemo = [
   'jsonata',
   'node-datachannel',
   'preact',
+  'protobufjs',
   'react',
   'tar',
   'zx',

@@ -33,6 +33,7 @@ const ofAll = [
   'load.rate',
   'load.payload',
   'load.limit',
+  'load.generator',
   'network.topology.shape',
   ...['protocol', 'blockInterval', 'finality', 'promises', 'calendar'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes'].map(field => `groups.${field}`),

@@ -3,6 +3,7 @@
 import { familyHints } from '../../clients/families/specs.ts'
 import { hasListedNodes } from '../attached.ts'
 import type { Path, RuleViolation } from '../errors.ts'
+import { checkGeneratorSettings } from '../generator-options.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkAttached } from './attached.ts'
@@ -32,7 +33,7 @@ import { checkVariations } from './variations.ts'
 
 /** All violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
-  const unresolved = checkResolved(testnet)
+  const unresolved = [...checkResolved(testnet), ...checkGeneratorSettings(testnet.spec.load?.generator)]
   if (unresolved.length > 0) return unresolved
   const { groups, compose } = testnet.spec
   if (compose || hasListedNodes({ groups }) || groups.some(({ commands }) => commands)) {

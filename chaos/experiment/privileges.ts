@@ -60,6 +60,10 @@ export const harmlessFields = [
   'faults[].when.line',
   // The name in a proposal of the chain's governance.
   'faults[].upgrade.plan',
+  // The content of transactions and queries, which reach only the API of the chain, as those of any user do.
+  'faults[].transactions.drafts[].at',
+  'faults[].transactions.drafts[].type',
+  'faults[].transactions.drafts[].content',
   // An entry counts as the field that it varies.
   'variations',
 ]

@@ -5,6 +5,7 @@ import { listed } from '../../foundation/listed.ts'
 import { testnetAfter } from '../experiment/planned-testnet.ts'
 import type { StoragePromises } from '../faults/choices.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import { onlySends } from '../faults/transactions/action.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
 import { actsOnLinks, type CompiledFault, disturbsForGood, endOf, isLasting } from '../model/link-rules.ts'
 import { canSpare, isSafeWith, votingPower } from '../model/quorum.ts'
@@ -31,8 +32,8 @@ export function whyBeyondFaultModel(
   // The network heals between two stages. But a chain may remove a validator that has signed twice for good.
   const gone = new Set<string>()
   let before = testnet
-  // The upgrade of a wiped node is part of its way back.
-  const stages = stagesOf(faults.filter(({ fault }) => !fault.isImplied))
+  // The upgrade of a wiped node is part of its way back. And a chain must survive any transaction at any time.
+  const stages = stagesOf(faults.filter(each => !each.fault.isImplied && !onlySends(each)))
   for (const [index, stage] of stages.entries()) {
     const absent = findJailedTarget(stages.slice(0, index + 1), testnet)
     if (absent)

@@ -1,6 +1,7 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
 import type { ThemeName } from '../../api/search.ts'
+import { asRecorded } from './as-recorded.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -147,7 +148,7 @@ async function tryDrawn(
 ): Promise<void> {
   const drawn = plan.draw(number)
   if (!drawn) return
-  const run = withBegunStages(await executor.run(drawn.candidate, true))
+  const run = asRecorded(executor, withBegunStages(await executor.run(drawn.candidate, true)))
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++

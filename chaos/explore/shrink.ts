@@ -1,6 +1,6 @@
 // Makes a find smaller while the same finding fails, and then measures how often it does.
 import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
-import { confirm } from './confirm.ts'
+import { confirm, isCertain } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
 import { failsLike } from './symptom.ts'
@@ -22,9 +22,12 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
   const run = runs[index]
   if (!run) return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  const outcome = executor.isDeterministic
-    ? { run, fails: 1, of: 1 }
-    : await confirm(executor, { ...find, candidate: run.candidate })
+  // The steps of a long list would take twice as long, so one run suffices there if it alone shows a bug that has never been missed.
+  const needsOneRun = steps[index]?.isOneOfMany && find.fails === find.of && isCertain(run, find.finding)
+  const outcome =
+    executor.isDeterministic || needsOneRun
+      ? { run, fails: 1, of: 1 }
+      : await confirm(executor, { ...find, candidate: run.candidate })
   if ('run' in outcome) return adoptForm(executor, find, outcome)
   find.refusedSteps.push(steps[index]!.step)
   return undefined

@@ -5,6 +5,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { milliseconds } from '../../api/units.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
+import { onlySends } from '../faults/transactions/action.ts'
 import { hasBoundaries } from '../model/calendar.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
@@ -30,6 +31,8 @@ export interface Simplification {
   readonly candidate: Candidate
   /** True when it only changes a time. */
   readonly isOfTime?: boolean
+  /** True when it is one of the many steps that shorten a list of transactions. */
+  readonly isOneOfMany?: boolean
 }
 
 /** With fewer validators, another failure easily takes the place of the one that is shrunk. */
@@ -49,6 +52,7 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
           step: `${fault.name}: ${step}`,
           candidate: replaced(candidate, fault.name, onTestnetOf(fault, simpler)),
           isOfTime,
+          isOneOfMany: onlySends(compiled[index]!),
         }
   }
   // A chain may fail at a boundary of its calendar whatever has happened before.

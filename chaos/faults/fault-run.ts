@@ -9,6 +9,7 @@ import type { RunRound } from '../history/rounds.ts'
 import type { ValidatorEra } from '../history/validator-eras.ts'
 import type { FaultEvidence, StartEvidence } from '../journal/entries.ts'
 import type { FaultStart, FaultWindow, RunRecord } from '../journal/record.ts'
+import type { DraftOrder } from '../model/drafts.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
@@ -123,6 +124,8 @@ export interface FaultRun {
   leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
   /** Gives a jump of the time to all nodes and services of all testnets. Resolves with those that may not have it. */
   announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
+  /** Lets the workload send drafts, and returns a function that ends that; undefined if the run has no generator. */
+  sendDrafts(order: DraftOrder): (() => void) | undefined
   /** Runs a command of the user, at most once. */
   step(command: UserCommand): Promise<void>
   /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */

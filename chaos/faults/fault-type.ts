@@ -7,6 +7,7 @@ import type { KindRules } from '../../api/check/rules.ts'
 import type { ProcessFault } from '../../api/host-faults.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import type { RunRecord } from '../journal/record.ts'
 import type { Cut } from '../model/grudge.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { Select, SelectableNode } from '../model/select.ts'
@@ -99,8 +100,10 @@ interface FaultSearch<Action> {
   extraHealMs?(action: Action, testnet: TestnetFacts): number
   /** The fields that shrinking tries to leave out. */
   readonly extras?: readonly string[]
+  /** Returns the fields of a fault that repeats what this one did at random until a time; undefined if there are none. */
+  asRecorded?(fault: CompiledFault<Action>, record: RunRecord, until: number): WrittenAction | undefined
   /** Returns other faults that shrinking tries in its place, each with a name for that step. */
-  simpler?(fault: CompiledFault<Action>): SimplerFault[]
+  simpler?(fault: CompiledFault<Action>): Iterable<SimplerFault>
   /** Returns the nodes of which shrinking tries fewer. Default: the selected ones. */
   shrinkableTargets?(fault: CompiledFault<Action>): readonly string[]
 }

@@ -18,8 +18,9 @@ export function needsOfTraits(traits: FaultTraits): Ability[] {
   if (process && !needs.has('deletePod')) needs.add(process)
   if (whyOnlyKernel(traits)) needs.add('packets')
   if ((link || splitsNetwork) && !needs.has('split')) needs.add('linkRules')
-  // A fault that steers the chain gives orders to the nodes, and so does one that acts in no other way.
-  if (traits.leasesHostFault || ends === 'when-done' || needs.size === 0) needs.add('supervisor')
+  // A fault that steers the chain gives orders to the nodes, and so does one that acts in no other way and
+  // does not list its needs.
+  if (traits.leasesHostFault || ends === 'when-done' || (needs.size === 0 && !traits.needs)) needs.add('supervisor')
   return [...needs]
 }
 

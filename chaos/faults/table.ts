@@ -28,6 +28,7 @@ import { replaceFault } from './replace.ts'
 import { restartFault } from './restart.ts'
 import { runStepFault } from './run.ts'
 import { timeJumpFault } from './time-jump/time-jump.ts'
+import { transactionsFault } from './transactions/transactions.ts'
 import { twinsFault } from './twins/twins.ts'
 import { upgradeFault } from './upgrade/upgrade.ts'
 import { validatorFault } from './validator/validator.ts'
@@ -55,6 +56,7 @@ const faultTypes = {
   run: runStepFault,
   timeJump: timeJumpFault,
   validator: validatorFault,
+  transactions: transactionsFault,
 }
 type FaultTypes = typeof faultTypes
 

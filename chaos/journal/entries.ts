@@ -34,6 +34,7 @@ const factsSchema = runRecordSchema
     historyBefore: true,
     workload: true,
     ownWorkload: true,
+    generator: true,
     upstream: true,
     timeJumps: true,
   })
@@ -69,6 +70,9 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   entry('check', { check: checkRunSchema.partial().required({ name: true }) }),
   entry('operations', { operations: shape.operations.unwrap() }),
   entry('block-reading', { reading: shape.blockReadings.unwrap().element }),
+  entry('drafts', { drafts: shape.drafts.unwrap() }),
+  entry('draft-results', { results: shape.draftResults.unwrap() }),
+  entry('draft-obstacle', { obstacle: shape.notes.element }),
   entry('answers', { check: shape.answerChecks.unwrap().element }),
   entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),
   /** The interruptions from this position on were taken back. */

@@ -79,6 +79,17 @@ export class RecordFold {
       case 'block-reading':
         addPiece(record, entry)
         break
+      case 'drafts':
+        record.drafts ??= []
+        record.drafts.push(...entry.drafts)
+        break
+      case 'draft-results':
+        record.draftResults ??= []
+        record.draftResults.push(...entry.results)
+        break
+      case 'draft-obstacle':
+        record.generator = { ...existing(record.generator, 'generator'), obstacle: entry.obstacle }
+        break
       case 'answers':
         record.answerChecks ??= []
         record.answerChecks.push(entry.check)

@@ -6,6 +6,7 @@ import { attackReportSchema } from '../../api/attack.ts'
 import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
 import { countedCallsSchema } from '../../api/failpoints.ts'
+import { draftResultSchema, draftSchema, transactionTypesSchema } from '../../api/generator-calls.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
@@ -28,6 +29,7 @@ import { usageSchema } from '../../api/usage.ts'
 import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { MAX_RECORDED_DRAFTS } from '../model/drafts.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, recordedName as node, text } from '../model/record-fields.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
@@ -214,6 +216,17 @@ const workloadSchema = z.object({
   lookups: z.object({ due: count, made: count }),
 })
 
+/** The generator of transactions that the run has used. */
+const generatorSchema = z.object({
+  node,
+  types: transactionTypesSchema,
+  /** The last thing that kept drafts from being sent. */
+  obstacle: message.optional(),
+})
+
+/** `at`: when it became due. */
+const recordedDraftSchema = z.object({ fault: text, at: millis, draft: draftSchema })
+
 const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
 export type PhaseName = (typeof phaseNames)[number]
 
@@ -346,6 +359,14 @@ const nodeRecordSchema = z.object({
   gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
   workload: workloadSchema.optional(),
   ownWorkload: ownWorkloadRunSchema.optional(),
+  generator: generatorSchema.optional(),
+  /** What the fault `transactions` was to send. Each is recorded before any node sees it. */
+  drafts: z.array(recordedDraftSchema).max(MAX_RECORDED_DRAFTS).optional(),
+  /** A transaction has one when it is sent, one if it has met a full mempool, and one with its outcome. */
+  draftResults: z
+    .array(draftResultSchema)
+    .max(3 * MAX_RECORDED_DRAFTS)
+    .optional(),
   /** What the workloads did, in the order in which the operations ended. */
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),
   /** The results of the blocks of all branches since the workload began. */
@@ -472,6 +493,8 @@ export type FaultStart = z.infer<typeof startSchema>
 export type PreviousRound = z.infer<typeof previousRoundSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type WorkloadFacts = z.infer<typeof workloadSchema>
+export type GeneratorFacts = z.infer<typeof generatorSchema>
+export type RecordedDraft = z.infer<typeof recordedDraftSchema>
 export type Interruption = z.infer<typeof interruptionSchema>
 export type RunRecord = z.infer<typeof runRecordSchema>
 export type NodeExit = NonNullable<RunRecord['exits']>[number]

@@ -1,6 +1,7 @@
 // What the workload of a run sends, at which rate and to which nodes.
 
 import { z } from 'zod'
+import type { GeneratorOptions } from '../../api/generator.ts'
 import { whyNotPermitted } from '../../api/wallet.ts'
 import { plural } from '../../foundation/format.ts'
 import { text } from './record-fields.ts'
@@ -21,6 +22,10 @@ export const loadFactsSchema = z.object({
   limit: z.object({ transactions: z.int().min(0), fees: text.optional() }).optional(),
   /** Why nothing is sent, where the file shows that, and after a semicolon the fix. */
   whyNoSending: text.optional(),
+  /** The options of the generator of transactions; absent where the run can have none. */
+  generator: z.custom<GeneratorOptions>().optional(),
+  /** Why the chain's generator must not be used, and after a semicolon the fix. */
+  whyNoGenerator: text.optional(),
   /** The user's funds that the workload needs, as far as the file shows them. */
   payers: z.string().optional(),
   /** Those from which the transfers of each bridge are sent. */

@@ -13,6 +13,7 @@ import { gapNames } from '../verdict/gaps.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { releaseSentence } from '../verdict/releases.ts'
 import { driftTable, soakFacts } from './drift-text.ts'
+import { exercisedSummary } from './exercised.ts'
 import { fidelityDetails } from './fidelity.ts'
 import { aligned, type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
@@ -98,6 +99,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
       ['Faults', isAborted || soak ? [] : [targetTexts(verdict).join('; ')], 1],
       ['Releases', (verdict.releases ?? []).map(releaseSentence), 2],
+      ['Exercised', exercisedSummary(verdict), 1],
       ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
       ['Not reached', verdict.result === 'passed' || soak ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],

@@ -1,9 +1,11 @@
 // The verdict as lines for a terminal: its summary, and on request before that all findings, the remarks and the figures.
 
+import { stripVTControlCharacters } from 'node:util'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { clockText } from '../history/wording.ts'
 import { DRIFT_NOTE, driftTable } from './drift-text.ts'
+import { exercisedSummary, unexercisedTexts } from './exercised.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
 import { imageLines } from './image-lines.ts'
 import { aligned, type LineOptions, page, type ResultTone } from './lines.ts'
@@ -54,6 +56,8 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
   return [
     ...groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.flatMap(findingLines)]),
     ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks] : []),
+    ...exercisedSummary(verdict),
+    ...unexercisedTexts(verdict).flatMap(text => wrap(`- ${stripVTControlCharacters(text)}`, columns, '  ')),
     '',
     ...[...targetTexts(verdict), ...(verdict.processes ?? [])].flatMap(text => wrap(text, columns)),
     ...(verdict.soak

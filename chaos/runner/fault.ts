@@ -43,6 +43,7 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     hold: (actuator, options) => hold(actuator, compiled, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
     announceJump: jump => context.session.shared.announceJump(jump),
+    sendDrafts: order => context.session.workload.sendDrafts(order),
     step: command => runStep(context.session, command, context.window),
     maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })

@@ -77,6 +77,10 @@ export async function faultProblems(session: Session, added: CompiledFault): Pro
 export const gapProblems = (session: Session, steady?: RunHistory): string[] =>
   findGapObstacles(runOf(session), steady).map(obstacleText)
 
+/** Returns why the run has no generator of transactions although it needs one. */
+export const generatorProblems = ({ workload: { whyNoGenerator } }: Session): string[] =>
+  whyNoGenerator === undefined ? [] : [`${CANNOT_PASS}, because no transactions can be generated: ${whyNoGenerator}`]
+
 /** Returns whether the run would be refused if no node named a final block before its first fault. */
 export const needsFinalBlock = (session: Session): boolean =>
   session.testnet.finality === 'reported' &&

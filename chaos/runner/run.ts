@@ -11,7 +11,7 @@ import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
 import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
-import { brokenChecks, gapProblems } from './obstacles.ts'
+import { brokenChecks, gapProblems, generatorProblems } from './obstacles.ts'
 import { OwnWorkload } from './own-workload.ts'
 import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
 import { abortForJudge, recover } from './recovery.ts'
@@ -92,6 +92,7 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
       // The steady state is the baseline of all comparisons, so it must have the same load as the rest of the run.
       await own?.start()
       const isReady = (await reachSteadyState(session)) && (await services.untilCaughtUp())
+      if (isReady) await refuseUnlessFailed(session, generatorProblems(session))
       if (isReady && refusesGaps) await refuseUnlessFailed(session, gapProblems(session, session.history()))
       const steady = await shared.steady(isReady)
       session.recorder.set({ steady })

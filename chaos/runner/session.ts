@@ -5,6 +5,7 @@ import { compile } from '../faults/compile.ts'
 import type { LiveTestnet } from '../faults/fault-run.ts'
 import { historyOf } from '../faults/history-of.ts'
 import { hasOpenLength } from '../faults/table.ts'
+import { planGenerator } from '../faults/transactions/action.ts'
 import { type Halt, haltsOf } from '../history/halts.ts'
 import { neverUpgraded, type RunHistory } from '../history/history.ts'
 import type { RunRound } from '../history/rounds.ts'
@@ -135,6 +136,7 @@ export class Session implements LiveTestnet {
     this.workload = new Workload({
       ...asUsers,
       isStopped: node => this.isStopped(node) || this.#isLearner.get(node) === true,
+      generatorPlan: planGenerator(this.compiled, testnet.nodes),
       setFacts: workload => this.recorder.set({ workload }),
       lastRound: () => this.sampler.rounds.at(-1),
       heightOf: hash => this.recorder.observations.readAll().blocks.heights.get(hash),

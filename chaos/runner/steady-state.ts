@@ -57,14 +57,20 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
   const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
   const paceMs = isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
+  const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
+  // The transfers wait for the generator, and the baseline should have them.
+  let loadedAt = begun
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
+    const awaitsGenerator = session.workload.awaitedGenerator !== undefined
+    if (awaitsGenerator) loadedAt = now()
     const last = rounds.at(-1)
-    if (!last || now() - begun < baselineBlocks(testnet) * testnet.blockIntervalMs || !isOneHead(last)) return undefined
+    if (!last || now() - begun < baselineMs || !isOneHead(last)) return undefined
     if (finalizing && !isFinalizing(last, testnet)) return undefined
     const wantsMore =
       now() - begun < paceMs ||
+      awaitsGenerator ||
       (now() - begun < producersMs && withoutBlock(session).length > 0) ||
-      (now() - begun < withinMs / 2 && session.workload.isOpening)
+      (now() - begun < withinMs / 2 && (session.workload.isOpening || now() - loadedAt < baselineMs))
     if (wantsMore && !isNearFixedHeight(highestHead(last), testnet, session.compiled)) return undefined
     return firstStable(rounds, samples) && true
   }
@@ -191,6 +197,8 @@ function whyUnsteady(session: Session): string {
     return `the previous release has reached its halt at height ${haltHeight} too early: start the testnet with the run (\`--on FILE\`), or let it halt later`
   const apart = whyApart(session)
   if (apart) return apart
+  const { awaitedGenerator } = session.workload
+  if (awaitedGenerator) return `the generator of transactions was not ready in time: ${awaitedGenerator}`
   const last = sampler.rounds.at(-1)!
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
   if (withinMs <= baselineMs)

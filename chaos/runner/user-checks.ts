@@ -9,6 +9,7 @@ import {
   type UserCheck,
 } from '../../api/user-checks.ts'
 import { pause } from '../../foundation/pause.ts'
+import { onlySends } from '../faults/transactions/action.ts'
 import { failedStep } from '../history/command-runs.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -88,7 +89,7 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
         continue
       }
       // Only the judge can say whether a fault explains the silence of a node.
-      const mayBeDown = isUnanswered && check.node && record.windows.some(({ targets }) => targets.includes(node))
+      const mayBeDown = isUnanswered && check.node && wasHit(session, node)
       const isLast = run.tries === 0 || ((exitCode ?? CANNOT_TELL) < CANNOT_TELL && !mayBeDown)
       const isSame = missed && missed.exitCode === exitCode
       if (!isLast && isSame && (from < missed!.from + KEPT_MISS_EVERY_MS || (check.node && session.isDown(node)))) {
@@ -127,3 +128,10 @@ async function* makeTries(
     await pause(everyMs, over)
   } while (!over.aborted)
 }
+
+/** Whether a fault that can silence a node has begun at this one. */
+const wasHit = ({ record, compiled }: Session, node: string): boolean =>
+  record.windows.some(
+    ({ fault, targets }) =>
+      targets.includes(node) && !compiled.some(each => each.fault.name === fault && onlySends(each)),
+  )

@@ -1,9 +1,11 @@
 // The wallet beside a client's observer, as the runner reaches it.
+
 import { z } from 'zod'
 import type { Wallet } from '../../api/wallet.ts'
 import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
 import { callNode, type NodeEndpoint, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
+import { remoteGenerator } from './remote-generator.ts'
 
 /** A call may take several requests to the client. Their own limits should end first, because those keep the ids. */
 const CALL_WITHIN_MS = 15_000
@@ -37,6 +39,8 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
         if (!wasNotDelivered(error)) throw error
         return request.orders.map(() => ({ kind: 'unsent' as const, reason: reasonOf(error) }))
       }),
+    submit: raw => call('submit', walletCalls.submit.result, raw, raw.length),
+    generator: run => remoteGenerator(endpoint, run),
     query: queries => call('query', walletCalls.query.result, queries, queries.length),
     results: ({ hash, height }) => call('results', walletCalls.results.result, { hash, height }),
     survey: request => call('survey', walletCalls.survey.result, request),

@@ -5,6 +5,7 @@ import { serviceHistoryOf } from '../faults/history-of.ts'
 import { unlessMissed } from '../faults/missed-targets.ts'
 import { whyFailpointMissed } from '../faults/starts.ts'
 import { faultTypeOf } from '../faults/table.ts'
+import { onlySends } from '../faults/transactions/action.ts'
 import { ENDING_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOff } from '../history/history.ts'
@@ -33,6 +34,10 @@ export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
     return { window, ...effect }
   }),
 )
+
+/** Returns the faults that do something to nodes or links. Only their end can be what lets a chain go on. */
+export const disturbancesOf = ({ windows }: Pick<RunHistory, 'windows'>): Window[] =>
+  windows.filter(({ compiled }) => !onlySends(compiled))
 
 /** Returns the partitions that were in force, one-way ones included. */
 export const partitionsOf = ({ windows }: Pick<RunHistory, 'windows'>): Window[] =>

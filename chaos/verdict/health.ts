@@ -4,6 +4,7 @@ import { can } from '../../api/abilities.ts'
 import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
+import { onlySends } from '../faults/transactions/action.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
@@ -161,12 +162,13 @@ function undisturbed(
   )
 }
 
-/** Every fault touches its targets, unless it found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
+/** Every fault touches its targets, unless it only sends or found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
 function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Disturbance & { readonly node: string })[] {
   return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
     const effect = effectsOf(history).find(effect => effect.window.record === window)
-    if (!compiled || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window)) return []
+    if (!compiled || onlySends(compiled) || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window))
+      return []
     const { traits } = compiled
     // A node runs on undisturbed while the chain changes its weight, and the quorum may need it from the first block on.
     if (traits.changesValidators && !traits.process) return []

@@ -31,6 +31,7 @@ import { chainHistories } from './chains/upstream.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import type { Premise } from './excuses.ts'
+import { exercisedTypes } from './exercised.ts'
 import { testsOnChain, withGapsJudged } from './gaps.ts'
 import { knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
 import { checkOwnLimits } from './limits/limits.ts'
@@ -242,6 +243,7 @@ export function judgeChain(
   const releases = releaseReports(history)
   const caveats = caveatsOf({ known, gaps, untestedNodes, releases })
   const calendar = calendarReports(history)
+  const exercised = exercisedTypes(history)
   const payers = recordedPayers(record, routes)
   const findings = [
     ...judged.flatMap(result => findingOf(result) ?? []),
@@ -278,6 +280,7 @@ export function judgeChain(
     ...(untestedNodes.length > 0 && { untestedNodes }),
     ...(calendar.length > 0 && { calendar }),
     ...(releases.length > 0 && { releases }),
+    ...(exercised.length > 0 && { exercised }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     remarks: [...remarks, ...measured.remarks],

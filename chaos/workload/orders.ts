@@ -1,7 +1,7 @@
 // Numbers the orders of a workload and hands them to wallets, within the limit on what it may spend.
 
 import { unknownAfter } from '../../api/operations.ts'
-import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletPreparation } from '../../api/wallet.ts'
+import type { SendRequest, SentTransaction, UnsentOrder, WalletPreparation } from '../../api/wallet.ts'
 import type { LoadFacts } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { SenderParts } from './sender.ts'
@@ -40,14 +40,15 @@ export class OrderDesk {
     return isSpent ? `spec.load.limit.fees allows only ${this.#limit.fees}` : undefined
   }
 
-  /** Lets the wallet take its next step towards the first order, with half of the remaining fees at most. */
-  async prepare(wallet: Wallet, sparesUser = false): Promise<WalletPreparation> {
+  /** Takes the next step of a preparation, with half of the remaining fees at most. */
+  async prepare<Step extends WalletPreparation>(
+    takeStep: (budget: string | undefined) => Promise<Step>,
+  ): Promise<Step | WalletPreparation> {
     const budget = this.#fees / 2n
     this.#fees -= budget
     this.#open++
     try {
-      const request = { sparesUser, ...(this.#limit?.fees && { budget: String(budget) }) }
-      const step = (await wallet.prepare?.(request)) ?? { state: 'ready' }
+      const step = await takeStep(this.#limit?.fees ? String(budget) : undefined)
       this.#fees += budget - BigInt(step.cost ?? 0)
       return step
     } catch (error) {
@@ -55,6 +56,17 @@ export class OrderDesk {
     } finally {
       this.#open--
     }
+  }
+
+  /**
+   * Counts a generated transaction, or returns why the limit allows none. They leave half of it to the transfers, which
+   * must go on after the faults. Their fees are paid from their funding, which has been counted.
+   */
+  chargeGenerated(): string | undefined {
+    if (this.#limit && this.#transactions <= Math.ceil(this.#limit.transactions / 2))
+      return `the rest of spec.load.limit.transactions (${this.#limit.transactions}) was kept for the transfers`
+    this.#transactions--
+    return undefined
   }
 
   readonly send: SenderParts['send'] = async ({ wallet }, wanted) => {

@@ -11,10 +11,13 @@ import type { RunRound } from '../history/rounds.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import type { RecordedEvent, RunRecord, WorkloadFacts } from '../journal/record.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import type { DraftOrder, GeneratorPlan } from '../model/drafts.ts'
 import { type LoadStream, maySpend, planLoad } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
 import { FailingWallets } from './failing-wallets.ts'
+import { GeneratedLoad } from './generated/generated-load.ts'
+import { GeneratorOpening } from './generated/opening.ts'
 import { OperationLog } from './operation-log.ts'
 import { OrderDesk } from './orders.ts'
 import { WorkloadReader } from './reader.ts'
@@ -48,6 +51,8 @@ export interface WorkloadParts {
   /** The longest time that the run can take. */
   readonly lengthMs: number
   readonly wallet: (node: string) => Wallet | undefined
+  /** Present if a fault needs a generator of transactions. */
+  readonly generatorPlan?: GeneratorPlan | undefined
   readonly lastRound: () => RunRound | undefined
   /** Whether a node is known not to answer now, even if it did in the last round. */
   readonly isStopped: (node: string) => boolean
@@ -66,6 +71,9 @@ export class Workload {
   readonly #light = new Set<string>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
+  /** Present until the generator that the run needs is ready. */
+  #opening: GeneratorOpening | undefined
+  #generated: GeneratedLoad | undefined
   /** The user's accounts from which it has spent. */
   #payers: string[] = []
   /** Why sending has not begun, by node. */
@@ -81,7 +89,18 @@ export class Workload {
     this.#parts = parts
     this.#streams = planLoad(testnet, parts.lengthMs)
     this.#log = new OperationLog(parts.append)
-    this.#desk = new OrderDesk(Math.floor(parts.now()).toString(36), testnet.load)
+    const run = Math.floor(parts.now()).toString(36)
+    this.#desk = new OrderDesk(run, testnet.load)
+    this.#opening =
+      parts.generatorPlan &&
+      new GeneratorOpening({
+        plan: parts.generatorPlan,
+        run,
+        options: testnet.load.generator ?? {},
+        maySpend: maySpend(testnet.load),
+        spend: takeStep => this.#spend(takeStep),
+        signal: this.#ended.signal,
+      })
     this.#failing = new FailingWallets(parts.now)
     for (const { name, role } of testnet.nodes) {
       if (role === 'light') this.#light.add(name)
@@ -95,7 +114,7 @@ export class Workload {
   /** Sends and reads until the signal aborts. Requests that are open then get the outcome `unknown`. */
   async run(signal: AbortSignal): Promise<void> {
     const { now } = this.#parts
-    const opening = this.#open(signal).then(() => this.#keepFunded(signal))
+    const opening = this.#open(signal).then(() => Promise.all([this.#keepFunded(signal), this.#generated?.run(signal)]))
     for (let recordAt = 0; !signal.aborted; await pause(this.#stepMs, signal)) {
       this.#step()
       if (now() < recordAt) continue
@@ -111,6 +130,24 @@ export class Workload {
   /** Whether it is on its way to the first transaction, for which the faults should wait. */
   get isOpening(): boolean {
     return this.#streams.length > 0 && this.#wallets.size > 0 && !this.#traffic && !this.#obstacle?.whyNoSending
+  }
+
+  /** What the generator that the run needs is waiting for; undefined once it is ready, or can never be. */
+  get awaitedGenerator(): string | undefined {
+    return this.#opening && this.whyNoGenerator === undefined
+      ? (this.#opening.reason ?? this.#obstacle?.whyUnsent ?? 'no node takes transactions')
+      : undefined
+  }
+
+  /** Why the run cannot have the generator that it needs. */
+  get whyNoGenerator(): string | undefined {
+    if (!this.#opening) return undefined
+    return this.#obstacle?.whyNoSending ?? (this.#opening.isHopeless ? this.#opening.reason : undefined)
+  }
+
+  /** Begins to send the drafts of a fault. Returns a function that ends that; undefined without a generator. */
+  sendDrafts(order: DraftOrder): (() => void) | undefined {
+    return this.#generated?.begin(order)
   }
 
   /** Notes a head, which may be replaced before a sample shows it. */
@@ -271,13 +308,45 @@ export class Workload {
       if (state !== 'failed' || !this.#obstacles.get(node.name)?.whyNoSending)
         this.#obstacles.set(node.name, state === 'unable' ? { whyNoSending: why } : { whyUnsent: why })
       if (!canPay && state !== 'waiting') failures++
+      // The funding of the generator changes a key, so it comes before the opening reads.
+      if (canPay && !(await this.#openGenerator())) continue
       const { reader } = this.#reading
       if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES)) return this.#begin(node, cursors, reader)
     }
   }
 
-  async #prepare({ wallet }: ReadNode): Promise<WalletPreparation> {
-    const step = await this.#desk.prepare(wallet, !maySpend(this.#parts.record.testnet.load))
+  /** Takes the next step towards the generator. Returns whether there is none left to wait for. */
+  async #openGenerator(): Promise<boolean> {
+    const { record, generatorPlan, append, now } = this.#parts
+    const opening = this.#opening
+    if (!opening || !generatorPlan) return true
+    const ready = await opening.step(this.#findNodes())
+    if (!ready) return opening.isHopeless
+    this.#opening = undefined
+    this.#generated = new GeneratedLoad({
+      ...ready,
+      seed: record.experiment.seed,
+      firstLabel: generatorPlan.firstLabel,
+      nodes: () => this.#findNodes().filter(node => canSend(node) && node.isCurrent),
+      charge: () => this.#desk.chargeGenerated(),
+      append,
+      now,
+    })
+    return true
+  }
+
+  #prepare({ wallet }: ReadNode): Promise<WalletPreparation> {
+    const sparesUser = !maySpend(this.#parts.record.testnet.load)
+    return this.#spend(
+      async budget => (await wallet.prepare?.({ sparesUser, ...(budget && { budget }) })) ?? { state: 'ready' },
+    )
+  }
+
+  /** Takes a step of a preparation within the limit on fees, and records who has paid. */
+  async #spend<Step extends WalletPreparation>(
+    takeStep: (budget: string | undefined) => Promise<Step>,
+  ): Promise<Step | WalletPreparation> {
+    const step = await this.#desk.prepare(takeStep)
     const known = this.#payers.length
     this.#payers = [...new Set([...this.#payers, ...(step.payers ?? [])])].slice(0, MAX_PAYERS)
     if (this.#payers.length > known) this.#record()
@@ -302,7 +371,8 @@ export class Workload {
     this.#streams = planLoad(record.testnet, lengthMs, usualRate)
     this.#traffic = new WorkloadTraffic({
       streams: this.#streams,
-      terms,
+      // The last account funds the generator.
+      terms: this.#generated ? { ...terms, accounts: Math.max(0, terms.accounts - 1) } : terms,
       cursors,
       keepsMempool: record.testnet.losesTransactionsOn?.includes('restart') === false,
       mayOverflow:
@@ -357,6 +427,8 @@ function endingWith(signal: AbortSignal, wallet: Wallet): Wallet {
     terms: () => call(() => wallet.terms()),
     cursors: accounts => call(() => wallet.cursors(accounts)),
     send: request => call(() => wallet.send(request)),
+    submit: raw => call(async () => (await wallet.submit?.(raw)) ?? []),
+    ...(wallet.generator && { generator: wallet.generator }),
     query: queries => call(() => wallet.query(queries)),
     results: block => call(() => wallet.results(block)),
   }

@@ -120,6 +120,10 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
     },
     surveys: [bitcoinAnswers(rpc)],
     wallet: load => bitcoinWallet(rpc, hasStartingBlocks ? coinsOf(load) : undefined, config.client.isReadOnly),
+    async generator() {
+      const { BitcoinGenerator } = await import('./generator/generator.ts')
+      return new BitcoinGenerator(rpc, hasStartingBlocks)
+    },
     async start(onBlock, signal) {
       rpc.follow(onBlock, signal)
       if (hasStartingBlocks) await begin(signal)

@@ -1,15 +1,12 @@
 // Sends from the coins of the starting blocks. An account of the workload is one coin, which is spent again and again.
-import { type SendResult, unknownAfter } from '../../api/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { RpcError } from '../observer/json-rpc.ts'
 import { canPayFee, coinEffects, firstCursor, makePayment, movedCoin, PAYMENT_FEE } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 import { STARTING_HEIGHT } from './preset/blocks.ts'
 import { readCoin, readRawBlock } from './queries.ts'
+import { outcomeOfError } from './submission.ts'
 
-/** The code of a definite refusal. A transaction that is in a block can also get -25, "missing inputs". */
-const REJECTED = -26
 const MAX_REMEMBERED_HEADS = 64
 
 type Cursors = ReadonlyMap<number, string>
@@ -89,11 +86,3 @@ export class CoinPayments {
 }
 
 const unsent = (reason: string): UnsentOrder => ({ kind: 'unsent', reason })
-
-function outcomeOfError(error: Error): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'> {
-  const reason = error.message
-  // btcd gives the same code for a transaction that it has.
-  const isRefused = error instanceof RpcError && error.code === REJECTED && !/already[ -](have|in|known)/.test(reason)
-  const isPoolFull = /mempool (full|min fee not met)/.test(reason)
-  return { ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)), ...(isPoolFull && { isPoolFull }) }
-}

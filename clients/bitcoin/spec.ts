@@ -19,12 +19,13 @@ export const bitcoinApiSpec = {
   // After a reorg, Bitcoin Core takes back at most 25 transactions that build on each other. btcd takes all.
   promises: { ...bitcoinProtocol.promises, losesTransactionsOn: ['restart', 'full-mempool', 'reorg'] },
   fields: ['startingBlocks'],
+  hasGenerator: true,
   payers: ({ startingBlocks }) => !startingBlocks && NODE_WALLETS,
   blockRequest: { rpc: 'getblock', params: ['$hash'] },
   statusRequest: { rpc: 'getblockchaininfo', params: [] },
   weakens: isMarked => ({ survivesCrash: 'unknown', ...(!isMarked && { blockTimes: 'other' }) }),
 } as const satisfies WithPromises<ApiSpec>
 
-export const btcdApiSpec: ApiSpec = { seedsChain: true }
+export const btcdApiSpec: ApiSpec = { seedsChain: true, hasGenerator: true }
 
 export const btcdPorts = { p2p: 18_555, api: 18_556 }

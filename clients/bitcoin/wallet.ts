@@ -12,6 +12,7 @@ import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 import { nodePayments } from './node-payments.ts'
 import { readCoin, readListedBlock, readRawBlock } from './queries.ts'
 import { NODE_WALLETS } from './spec.ts'
+import { submitInOrder } from './submission.ts'
 
 /** Each item is a request of its own. */
 const BATCH = 64
@@ -56,6 +57,7 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
     cursors: accounts => payments.cursors(accounts),
     // Bitcoin Core refuses more than 16 open requests, and its sends never wait for a block.
     send: request => onWalletConnections(() => payments.send(request)),
+    submit: raw => onWalletConnections(() => submitInOrder(rpc, raw)),
     query(queries) {
       const headers = new Map()
       async function answer(query: WalletQuery): Promise<QueryResult> {

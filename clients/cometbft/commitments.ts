@@ -23,7 +23,7 @@ function encode({ code, data, gas_wanted: wanted = '0', gas_used: used = '0' }: 
 }
 
 /** Returns the root of the tree of RFC 6962 over at least one leaf. */
-function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
+export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   if (leaves.length === 1) return sha256(LEAF, leaves[0]!)
   const split = 2 ** (31 - Math.clz32(leaves.length - 1))
   return sha256(INNER, merkleRoot(leaves.slice(0, split)), merkleRoot(leaves.slice(split)))

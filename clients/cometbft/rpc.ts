@@ -38,6 +38,7 @@ const gas = z
 const executed = z.object({
   code: z.int(),
   codespace: z.string().optional(),
+  log: z.string().optional(),
   gas_wanted: gas,
   gas_used: gas,
   data: z.string().nullish(),

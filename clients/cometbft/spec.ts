@@ -148,6 +148,7 @@ export const cometbftApiSpec = {
   intendedPanic: 'rejected msg on chID |RPC (?:HTTP handler|panic recovery).*(?:leveldb: closed|write tcp )',
   guessesTransactions: true,
   paysFromAccounts: true,
+  hasGenerator: 'with-accounts',
   payers: ({ addresses }) => addresses.length > 0 && addresses.join(', '),
 } as const satisfies WithPromises<ApiSpec>
 

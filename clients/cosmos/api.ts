@@ -38,6 +38,12 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   // CosmJS is large, so it is loaded only for a fault or a wallet.
   const governance = async () => (await import('./governance.ts')).cosmosGovernance(parts, target, readFacts())
 
+  const accountsOf = (keys: readonly string[]) =>
+    keys.map(privateKey => ({
+      privateKey,
+      address: bech32Address(cosmosPublicKey(Uint8Array.fromHex(privateKey)), readFacts().prefix),
+    }))
+
   async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
     const failures = failuresByHeight.get(height) ?? (await failedTransactions(target, height, count))
     failuresByHeight.set(height, failures)
@@ -81,17 +87,25 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     wallet: load =>
       deferredWallet(async () => {
         const { openCosmosWallet } = await import('./wallet.ts')
-        const facts = readFacts()
-        const accounts = (load?.accounts ?? workloadKeys()).map(privateKey => ({
-          privateKey,
-          address: bech32Address(cosmosPublicKey(Uint8Array.fromHex(privateKey)), facts.prefix),
-        }))
         return openCosmosWallet({
           calls: new CometbftCalls(target, TRANSFERS_PER_REQUEST),
           genesisHash,
-          facts,
-          accounts,
+          facts: readFacts(),
+          accounts: accountsOf(load?.accounts ?? workloadKeys()),
         })
       }),
+    async generator() {
+      const { CosmosGenerator } = await import('./generator/generator.ts')
+      const { nodes, genesis } = parts.config
+      const keys = new Set(genesis.validators.map(({ publicKey }) => publicKey))
+      const voters = nodes.filter(({ validator = '' }) => keys.has(validator)).map(({ name }) => name)
+      const { vote } = await governance()
+      return new CosmosGenerator({
+        calls: new CometbftCalls(target, TRANSFERS_PER_REQUEST),
+        accounts: accountsOf(workloadKeys()),
+        gasPrice: readFacts().gasPrice,
+        voters: voters.map(validator => id => vote(id, { validator, vote: 'approve' })),
+      })
+    },
   }
 }

@@ -1,4 +1,5 @@
 import type { Wallet } from '../../api/wallet.ts'
+import { submitTo } from '../observer/lasting-wallet.ts'
 
 /** Returns a wallet that is opened by its first call, and again after that has failed. */
 export function deferredWallet(open: () => Promise<Wallet>): Wallet {
@@ -13,6 +14,7 @@ export function deferredWallet(open: () => Promise<Wallet>): Wallet {
     terms: async () => (await wallet()).terms(),
     cursors: async accounts => (await wallet()).cursors(accounts),
     send: async request => (await wallet()).send(request),
+    submit: async raw => submitTo(await wallet(), raw),
     query: async queries => (await wallet()).query(queries),
     results: async block => (await wallet()).results(block),
   }

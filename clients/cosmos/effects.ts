@@ -9,8 +9,8 @@ import { decodeTransfer, isUnordered } from './transfer.ts'
 const OUT_OF_GAS = { codespace: 'sdk', code: 11 }
 
 const attribute = z.object({ key: z.string(), value: z.string().nullish() })
-const eventsSchema = z.compile(z.array(z.object({ type: z.string(), attributes: z.array(attribute).nullish() })))
-type ChainEvent = z.infer<typeof eventsSchema>[number]
+export const eventsSchema = z.compile(z.array(z.object({ type: z.string(), attributes: z.array(attribute).nullish() })))
+export type ChainEvent = z.infer<typeof eventsSchema>[number]
 
 /** The balances that the workload follows. */
 export interface FollowedBalances {

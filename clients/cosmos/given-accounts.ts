@@ -37,5 +37,9 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
         const payers = accounts.map(({ address }) => address)
         return withParts(wallet, { prepare: async request => preparationPaidBy(payers, request) })
       }),
+    async generator() {
+      const { CosmosGenerator } = await import('./generator/generator.ts')
+      return new CosmosGenerator({ calls: new CometbftCalls(target), accounts: given, voters: [] })
+    },
   }
 }

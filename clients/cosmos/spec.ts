@@ -217,6 +217,10 @@ export const cosmosProtocol = {
   fundsIbc: true,
 } as const satisfies WithPromises<ProtocolSpec>
 
-export const cosmosApiSpec: ApiSpec = { takesProposals: true, intendedPanic: cometbftApiSpec.intendedPanic }
+export const cosmosApiSpec: ApiSpec = {
+  takesProposals: true,
+  hasGenerator: true,
+  intendedPanic: cometbftApiSpec.intendedPanic,
+}
 
 export const cosmosPorts = { ...cometbftPorts, grpc: 9_090, rest: 1_317, 'evm-rpc': 8_545, 'evm-websocket': 8_546 }

@@ -95,6 +95,13 @@ class CosmosWallet implements Wallet {
     return request.orders.map((_, index) => sent[index] ?? unsent)
   }
 
+  submit(raw: readonly string[]) {
+    return broadcast(
+      this.#parts.calls,
+      raw.map(each => Uint8Array.fromBase64(each)),
+    )
+  }
+
   /** Signs the orders from the first on, as far as the budget goes. */
   async #sign({ run, orders, payloadBytes, budget }: SendRequest) {
     const { chainId } = this.#parts.facts

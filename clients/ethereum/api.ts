@@ -140,6 +140,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     },
     surveys: [ethereumAnswers(apiTargetOf(client))],
     wallet: load => new EthereumWallet(config, load?.accounts),
+    generator: async () => new (await import('./generator/generator.ts')).EthereumGenerator(config),
     time: () => askDateHeader(client),
     async start() {},
   }

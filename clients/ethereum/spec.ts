@@ -33,6 +33,7 @@ const fork = (name: (typeof LATER_FORKS)[number], short?: number): PeriodSpec =>
 })
 
 export const gethExecution: ExecutionSpec = {
+  hasGenerator: true,
   oldest: { version: 'v1.17.1', why: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks' },
   // At about this height, a block above `GETH_PIVOT_BLOCKS` is final.
   firstSnapshotHeight: 80,
@@ -55,6 +56,7 @@ export const ethereumApiSpec = {
   readsKeyFile: true,
   validatorChanges: { join: 'all', leave: 'all' },
   paysFromAccounts: true,
+  hasGenerator: true,
   payers: ({ addresses }) =>
     addresses.length > 0
       ? `${addresses.length > 1 ? 'the richest of ' : ''}${addresses.join(', ')}`

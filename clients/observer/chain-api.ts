@@ -2,6 +2,7 @@
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 
 import type { ChainParameters } from '../../api/access.ts'
+import type { TransactionGenerator } from '../../api/generator.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
@@ -101,6 +102,11 @@ export interface ChainApi {
   readonly surveys?: readonly ApiSurvey[]
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
+  /**
+   * Loads the family's generator and returns a new one, which is funded by an account of `wallet()`. The observer keeps it
+   * for a whole run, also when the client restarts, so it must not depend on `start` or on what this API has read.
+   */
+  readonly generator?: () => Promise<TransactionGenerator>
   /**
    * Adds a block to the head, and returns its hash if that is known, or null if it was not its turn. Absent where the client makes blocks by itself.
    * @throws ContractError when the client refuses

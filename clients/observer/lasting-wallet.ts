@@ -1,4 +1,5 @@
 // The wallet of an observed node, across the restarts of its client.
+import type { SendResult } from '../../api/operations.ts'
 import type { Wallet } from '../../api/wallet.ts'
 import type { ChainApi } from './chain-api.ts'
 import { onSendConnections, onWalletConnections } from './json-request.ts'
@@ -15,12 +16,19 @@ export const idleWallet: Wallet = {
   results: async () => null,
 }
 
+/** Passes signed transactions to the wallet. Rejects if it takes none. */
+export async function submitTo(wallet: Wallet, raw: readonly string[]): Promise<readonly SendResult[]> {
+  if (!wallet.submit) throw new Error('this node takes no generated transactions')
+  return await wallet.submit(raw)
+}
+
 /** Returns the wallet with some of its methods replaced. */
 export const withParts = (wallet: Wallet, parts: Partial<Wallet>): Wallet => ({
   ...(wallet.prepare && { prepare: request => wallet.prepare!(request) }),
   terms: () => wallet.terms(),
   cursors: accounts => wallet.cursors(accounts),
   send: request => wallet.send(request),
+  ...(wallet.submit && { submit: raw => submitTo(wallet, raw) }),
   query: queries => wallet.query(queries),
   results: block => wallet.results(block),
   ...parts,
@@ -51,6 +59,7 @@ export function lastingWallet(
     terms: () => onWalletConnections(() => current().terms()),
     cursors: accounts => onWalletConnections(() => current().cursors(accounts)),
     send: request => onSendConnections(() => current().send(request)),
+    submit: raw => onSendConnections(() => submitTo(current(), raw)),
     query: queries => onWalletConnections(() => current().query(queries)),
     results: block => onWalletConnections(() => current().results(block)),
   }

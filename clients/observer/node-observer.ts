@@ -15,6 +15,7 @@ import { lastingWallet } from './lasting-wallet.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
+import { runGenerators } from './run-generator.ts'
 import { type ClientReading, ClientView } from './view.ts'
 
 export interface NodeObserverParts
@@ -56,6 +57,7 @@ export class NodeObserver {
   load: StandingLoad | undefined
   #parts: NodeObserverParts
   readonly #stopped = new AbortController()
+  readonly #generators = runGenerators(() => this.api.generator)
   #current: Reading | undefined
 
   constructor(parts: NodeObserverParts) {
@@ -95,6 +97,7 @@ export class NodeObserver {
     return {
       ...lastingWallet(() => this.api, create, this.#parts.config.client.isReadOnly),
       survey: request => onWalletConnections(() => this.#reading.answers.survey(request)),
+      ...(!this.#parts.config.client.isReadOnly && { generator: this.#generators }),
     }
   }
 

@@ -13,8 +13,13 @@ export function installBundle(folder: string, files: readonly string[]): void {
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
 }
 
-/** Installs the sidecar as `installBundle` does, with the parts that this bundle loads on demand. */
+/** Returns the files of a program beside this bundle, with the parts that it loads on demand. */
+export const filesOfProgram = (name: string): string[] => [
+  `${name}.js`,
+  ...readdirSync(import.meta.dirname).filter(file => file.startsWith(`${name}-part-`) && file.endsWith('.js')),
+]
+
+/** Installs the sidecar as `installBundle` does. */
 export function installSidecar(folder: string): void {
-  const parts = readdirSync(import.meta.dirname).filter(file => /^sidecar-part-.*\.js$/.test(file))
-  installBundle(folder, ['sidecar.js', ...parts])
+  installBundle(folder, filesOfProgram('sidecar'))
 }

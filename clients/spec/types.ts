@@ -38,7 +38,7 @@ export interface ProtocolSpec {
 }
 
 /** A value of `chain.execution`. */
-export interface ExecutionSpec {
+export interface ExecutionSpec extends Pick<ApiSpec, 'hasGenerator'> {
   /** The oldest release that works, and what is wrong with older ones. */
   readonly oldest: { readonly version: string; readonly why: string }
   /** The lowest height at which a node can start from a snapshot. */
@@ -80,6 +80,8 @@ export interface ApiSpec {
   }) => string | false
   /** Whether another build may accept Trellis' transactions although its application has no use for them. */
   readonly guessesTransactions?: true
+  /** Whether its reader has a generator of transactions, or has one only if the file has `exec.accounts`. */
+  readonly hasGenerator?: true | 'with-accounts'
   /** Whether its reader can propose an upgrade, and vote on it. */
   readonly takesProposals?: true
   /** The changes of the validator set for which its reader can vote, where the file promises that the set changes. */

@@ -34,12 +34,14 @@ function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
   const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, regions, ...rest } = network
+  // Only the runner reads the settings of the generator.
+  const { generator: _generator, ...sent } = load ?? {}
   return digest({
     network: { ...rest, regions: regions.map(({ name }) => name) },
     defaults: ofProcess(defaults),
     group: ofProcess(group),
     overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
-    ...((group.role === 'load' || runsClients({ chain })) && { load }),
+    ...((group.role === 'load' || runsClients({ chain })) && { load: load && sent }),
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
     ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),

@@ -2145,6 +2145,70 @@ export interface TestnetDocument {
          */
         fees?: string
       }
+      /**
+       * What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.
+       */
+      generator?: {
+        /**
+         * Types of transactions that are generated although they are left out by default. A name may contain `*`, and may leave out what comes before a dot. At most 256 items.
+         *
+         * @maxItems 256
+         */
+        include?: string[]
+        /**
+         * Types that are never generated, written in the same way. At most 256 items.
+         *
+         * @maxItems 256
+         */
+        exclude?: string[]
+        /**
+         * The values to choose from, by `TYPE.field` or `field`.
+         */
+        values?: {
+          /**
+           * @minItems 1
+           * @maxItems 256
+           *
+           * Items: A value.
+           */
+          [k: string]: unknown[]
+        }
+        /**
+         * Whether messages that only governance may send go through proposals. A sound chain may halt on absurd parameters. Default: `false`.
+         */
+        governance?: boolean
+        /**
+         * Your own contracts on an EVM chain. At most 16 items.
+         *
+         * @maxItems 16
+         */
+        contracts?: {
+          /**
+           * The name with which the types of its functions begin. For example `Vault`. At most 63 characters.
+           */
+          name: string
+          /**
+           * A JSON file with its `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`. At most 512 characters.
+           */
+          file?: string
+          /**
+           * Its ABI. Default: that in `file`. At most 1024 items.
+           *
+           * @maxItems 1024
+           */
+          abi?: {
+            [k: string]: unknown
+          }[]
+          /**
+           * The code that creates it, from which it is deployed unless it has an `address`. Default: that in `file`. At most 393216 characters.
+           */
+          bytecode?: string
+          /**
+           * Where the chain has it already. At most 42 characters.
+           */
+          address?: string
+        }[]
+      }
     }
     /**
      * How experiments may inject faults into this testnet.
@@ -2887,7 +2951,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
      * @maxItems 64
      */
@@ -3447,6 +3511,49 @@ export interface ExperimentDocument {
          * Time limit until the chain's set shows the change, after which the run is inconclusive. Default: 64 block intervals or `1m`, whichever is longer, plus the time of the other faults, plus twice the longest period of the calendar that takes at most 30 minutes. For `unjail` its waits count as periods. A duration, from `1s` to `12h`.
          */
         within?: string
+      }
+      /**
+       * Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.
+       */
+      transactions?: {
+        /**
+         * Generated transactions per second, besides queries and simulations. Not with `drafts`. Default: `10`. From 0.01 to 200.
+         */
+        rate?: number
+        /**
+         * Sends these instead of generating any. `trellis shrink` writes such a list. From 1 to 2000 items.
+         *
+         * @minItems 1
+         * @maxItems 2000
+         */
+        drafts?: {
+          /**
+           * A number that no other draft of the experiment has. From 0 to 999999999.
+           */
+          label: number
+          /**
+           * When it is due, counted from the start of the fault. Default: `0s`. A duration, such as `2.5s`. At most 32 characters.
+           */
+          at?: string
+          /**
+           * `simulate` and `query` go to the node with the generator, and are never in a block. Default: `send`.
+           */
+          action?: 'send' | 'simulate' | 'query'
+          /**
+           * The type of the transaction, or the name of the query. At most 256 characters.
+           */
+          type: string
+          /**
+           * The index of the generator's account that signs it. From 0 to 1000.
+           */
+          from?: number
+          /**
+           * The rest, in the notation of the chain's family. Its texts may contain placeholders, such as `{account.2}`.
+           */
+          content: {
+            [k: string]: unknown
+          }
+        }[]
       }
     }[]
     /**

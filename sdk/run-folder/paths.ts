@@ -34,7 +34,8 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
     if (typeof value === 'object' && value !== null) {
       if (field === 'scripts' && 'path' in value) return { ...value, path: write(resolve(from, `${value.path}`)) }
       // Their keys are the user's, and their values are no commands.
-      if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod'].includes(field)) return value
+      if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod', 'drafts', 'generator'].includes(field))
+        return value
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
     }
     if (FILE_FIELDS.includes(field) && typeof value === 'string' && !isAbsolute(value))

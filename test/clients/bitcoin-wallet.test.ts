@@ -1,39 +1,15 @@
 // The wallet of the Bitcoin API with one real node, which has no index and mines on request.
 // @module-tag full
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { z } from 'zod'
+import { expect, test } from 'vitest'
 import type { SentTransaction } from '../../api/wallet.ts'
-import { bitcoindDialect } from '../../clients/bitcoin/bitcoind-dialect.ts'
 import { bitcoinWallet } from '../../clients/bitcoin/wallet.ts'
-import type { ChainApiParts } from '../../clients/observer/chain-api.ts'
-import { patiently } from './application.ts'
-import { hasClient, settingsOf } from './testnet.ts'
-
-async function startNode() {
-  const { command = 'bitcoind', env, args = [] } = JSON.parse(settingsOf('bitcoind'))
-  const home = await mkdtemp(join(tmpdir(), 'trellis-bitcoin-'))
-  const host = `127.18.${(process.pid >> 8) & 255}.${process.pid & 255}`
-  const api = [`-rpcbind=${host}`, '-rpcport=18443', '-rpcallowip=127.0.0.0/8', '-rpcuser=u', '-rpcpassword=p']
-  const alone = ['-regtest', `-datadir=${home}`, '-connect=0', '-fallbackfee=0.001', '-keypool=1']
-  const child = spawn(command, [...alone, ...api, ...args], { env: { ...process.env, ...env }, stdio: 'ignore' })
-  onTestFinished(async () => {
-    if (child.kill('SIGKILL')) await once(child, 'exit')
-    await rm(home, { recursive: true })
-  })
-  const rpc = bitcoindDialect({ config: { client: { speaks: { url: `http://u:p@${host}:18443` } } } } as ChainApiParts)
-  await expect.poll(() => rpc.best(), patiently).toMatchObject({ height: 0 })
-  return { rpc, ask: (method: string, ...params: unknown[]) => rpc.ask(z.unknown(), method, ...params) }
-}
+import { startBitcoind } from './bitcoin-node.ts'
+import { hasClient } from './testnet.ts'
 
 const withNode = test.skipIf(!(await hasClient('bitcoind')))
 
 withNode('follows its coins through conflicts, a restart and a reorg that drops a long chain', async () => {
-  const { rpc, ask } = await startNode()
+  const { rpc, ask } = await startBitcoind()
   await rpc.begin()
   const mine = (count: number) => ask('generatetodescriptor', count, 'raw(6a)').then(() => rpc.best())
   const wallet = bitcoinWallet(rpc, [0, 1])
@@ -73,7 +49,7 @@ withNode('follows its coins through conflicts, a restart and a reorg that drops 
 })
 
 withNode("sends from the node's own wallet once that has coins, but never within a budget", async () => {
-  const { rpc, ask } = await startNode()
+  const { rpc, ask } = await startBitcoind()
   const wallet = bitcoinWallet(rpc, undefined)
   expect((await wallet.terms()).whyNoSending).toContain("fund the node's wallet")
   await ask('createwallet', 'own')

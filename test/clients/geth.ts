@@ -65,7 +65,7 @@ export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<stri
 }
 
 /** The first check of a proof loads tables. On a busy machine that takes longer than geth allows a request. */
-async function untilBlobsCanBeChecked(node: ExecutionConfig): Promise<void> {
+export async function untilBlobsCanBeChecked(node: ExecutionConfig): Promise<void> {
   // The precompiled contract of EIP-4844, with the proof that the empty blob is 0 at 0.
   const proof = {
     to: pad('0x0a', { size: 20 }),
@@ -73,7 +73,7 @@ async function untilBlobsCanBeChecked(node: ExecutionConfig): Promise<void> {
   }
   let answer: RpcAnswer = {}
   await until('geth checks a proof', { withinMs: 60_000, describe: () => JSON.stringify(answer) }, async () => {
-    answer = await call(node, 'eth_call', proof, 'latest')
+    answer = await call(node, 'eth_call', proof, 'latest').catch((error: Error) => ({ error: error.message }))
     return answer.result
   })
 }

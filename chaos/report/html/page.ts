@@ -15,6 +15,7 @@ import { RESTORE_NOTE, type ShownScene } from '../scene.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
+import { exercisedSections } from './exercised.ts'
 import { findingsSection, leadOf } from './findings.ts'
 import { patterns } from './key.ts'
 import { element, escaped, textElement } from './markup.ts'
@@ -84,6 +85,7 @@ export function verdictHtml(
     ...(others[0] ? [textElement('h2', {}, `More about ${record.testnet.name}`)] : []),
     ...trafficSections(history, axis),
     phasesSection(verdict),
+    ...exercisedSections(verdict),
     replayFigure(history, branches, axis),
     heightsSection(history, branches, axis),
     peersSection(history, axis),

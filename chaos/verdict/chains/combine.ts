@@ -26,6 +26,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
   const untestedNodes = gather(it => it.untestedNodes)
   const calendar = gather(it => it.calendar)
   const releases = gather(it => it.releases)
+  const exercised = gather(it => it.exercised)
   const payers = gather(it => it.payers)
   const known = gather(it => it.known)
   const processes = gather(it => it.processes)
@@ -68,6 +69,7 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     ...(untestedNodes.length > 0 && { untestedNodes }),
     ...(calendar.length > 0 && { calendar }),
     ...(releases.length > 0 && { releases }),
+    ...(exercised.length > 0 && { exercised }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
     ...(images.length > 0 && { images }),
@@ -133,6 +135,7 @@ function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
       ...(unreached && { unreached: on(unreached) }),
     })),
     releases: verdict.releases?.map(it => ({ ...it, nodes: qualified(it.nodes) })),
+    exercised: verdict.exercised?.map(type => ({ ...type, name: `${type.name} (${testnet})` })),
     payers: payers?.map(payer => `${payer} (${testnet})`),
     known: known?.map(it => ({ ...it, nodes: asInLogs(it.nodes) })),
     images: images?.map(it => ({ ...it, users: qualified(it.users) })),

@@ -2,6 +2,7 @@
 
 import type { PhaseFigures } from '../../../api/verdict.ts'
 import { meanOf } from '../../../foundation/significance.ts'
+import { onlySends } from '../../faults/transactions/action.ts'
 import { type BlockFacts, lastChain, proposedAfter } from '../../history/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -44,10 +45,10 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
   return all.from < all.to ? all : { from, to }
 }
 
-/** The time in which any of the faults was in force, without overlaps, in order. Steps and implied upgrades count only where there is no other fault. */
+/** The time in which any of the faults was in force, without overlaps, in order. Steps, transactions and implied upgrades count only where there is no other fault. */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
   const others = windows.filter(
-    ({ compiled }) => compiled.traits.commands !== 'beside-nodes' && !compiled.fault.isImplied,
+    ({ compiled }) => compiled.traits.commands !== 'beside-nodes' && !compiled.fault.isImplied && !onlySends(compiled),
   )
   return unionOf((others.length > 0 ? others : windows).map(heldByAll))
 }

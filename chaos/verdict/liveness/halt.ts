@@ -19,6 +19,7 @@ import { highestHead } from '../../model/convergence.ts'
 import { votingPower, type Weights, weightIn, weightsOf } from '../../model/quorum.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, type Miss, missedLimit, passes } from '../answer.ts'
+import { disturbancesOf } from '../effects.ts'
 import { blocksOwed, healthOf, startedUpAt } from '../health.ts'
 import { lackOfQuorumText, lostQuorumOf, validatorCountText } from './lost-quorum.ts'
 import { stateOf } from './network-state.ts'
@@ -40,7 +41,7 @@ export function checkHalt(history: RunHistory): CheckResult {
       ({ from, nextAt }) =>
         history.injecting < nextAt &&
         nextAt < history.faults!.to &&
-        history.windows.every(({ to }) => to <= from || to >= nextAt),
+        disturbancesOf(history).every(({ to }) => to <= from || to >= nextAt),
     )
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
   const sinceFaults = all.filter(({ nextAt }) => history.injecting < nextAt)
@@ -218,7 +219,7 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   const limitMs = blockOwedWithinMs(history, healthy, middle)
   // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
   const leastMs = blockWithinMs(history.record.testnet) / 2
-  const lifted = history.windows.find(window => {
+  const lifted = disturbancesOf(history).find(window => {
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { BugSymptom } from '../../../api/known-bugs.ts'
 import type { LossCause } from '../../../api/promises.ts'
+import { drafted } from '../../../test/fixtures/chaos/drafts.ts'
 import { faultOn, grows, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
@@ -219,6 +220,14 @@ testFinding('transactions', [
   ['it loses to the original', 'passed', '1 beaten', rivals(replacement)],
 
   ['its mempool was full', 'passed', '1 lost to a full mempool', lost, fullPool(25_100), losing('full-mempool')],
+  [
+    'only a generated transaction has shown that',
+    'passed',
+    '1 lost to a full mempool',
+    lost,
+    drafted([{ result: 'refused', poolFullAt: 25_100 }]),
+    losing('full-mempool'),
+  ],
   ['the chain promises to keep it', 'promise', 'is lost', lost, fullPool(25_100), losing('restart')],
   ['it was full long before', 'promise', 'is lost', lost, fullPool(20_000), losing('full-mempool')],
   ['it was full long after', 'promise', 'is lost', lostAt(500), fullPool(25_000), losing('full-mempool')],

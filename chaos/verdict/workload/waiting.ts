@@ -4,6 +4,7 @@ import { hashKey } from '../../../api/hash.ts'
 import type { OperationOf } from '../../../api/operations.ts'
 import { type LossCause, mayHaveLeader } from '../../../api/promises.ts'
 import { INCLUDING_BLOCKS, REPEATS, RETURNS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
+import { followDrafts } from '../../history/drafts.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -135,9 +136,12 @@ export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan
   return calm.some(time => time.to - time.from >= leastMs && hadRoom(history, node, time))
 }
 
-const fullPools = oncePerHistory(({ record: { operations = [] } }) => {
-  const answers = operations.filter(operation => operation.kind === 'send' && operation.isPoolFull)
-  return answers.map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
+const fullPools = oncePerHistory(({ record }) => {
+  const sends = (record.operations ?? []).filter(operation => operation.kind === 'send' && operation.isPoolFull)
+  const generated = followDrafts(record).flatMap(({ node, poolFullAt: at }) =>
+    node !== undefined && at !== undefined ? { node, start: at, end: at } : [],
+  )
+  return [...sends, ...generated].map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
 })
 
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */

@@ -14,6 +14,8 @@ const MATURITY = 100
 const SMALL_COINS = 8_192
 const SMALL_VALUE = 600_000n
 const RUN_COINS = 512
+/** The others are for generated payments. */
+export const SPARE_COINS = SMALL_COINS - RUN_COINS
 
 /** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
 const ACCOUNT_VALUE = 100_000_000n
@@ -121,6 +123,9 @@ export function startingCoin(coin: number) {
   const { id, outputs } = startingCoinbase(2)
   return { id, output: outputs - LOAD_COINS + coin - RUN_COINS, value: LOAD_VALUE }
 }
+
+/** Returns the output that holds one of the SPARE_COINS. */
+export const spareCoin = (index: number) => ({ id: startingCoinbase(1).id, output: RUN_COINS + index })
 
 const coinbases = new Map<number, { readonly id: string; readonly outputs: number }>()
 const startingCoinbase = (height: number) =>

@@ -1,11 +1,11 @@
 // Copies a node with its native packages into a folder, from which it runs in the image of its execution client.
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { installBundle } from '../../sidecar/install.ts'
+import { filesOfProgram, installBundle } from '../../sidecar/install.ts'
 
 /** Installs the bundle of the node, as `installBundle` does. */
 export function installNode(folder: string): void {
-  installBundle(folder, ['execution.js', 'signature-worker.js', 'node_modules'])
+  installBundle(folder, [...filesOfProgram('execution'), 'signature-worker.js', 'node_modules'])
   // In an image of Alpine this package looks only for a build for musl, although Node.js runs with our C library there.
   const build = join(folder, 'node_modules/sodium-native/prebuilds', `linux-${process.arch}`)
   cpSync(build, `${build}-musl`, { recursive: true })

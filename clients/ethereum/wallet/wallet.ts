@@ -4,6 +4,7 @@
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import type { BlockRef } from '../../../api/observation.ts'
+import { type SendResult, unknownAfter } from '../../../api/operations.ts'
 import type {
   PreparationRequest,
   SendRequest,
@@ -20,7 +21,7 @@ import {
   type EthereumAccount,
   type EthereumAccounts,
 } from '../preset/accounts.ts'
-import { unlessRefused } from '../rpc.ts'
+import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
 import { BatchingRpc } from './batches.ts'
 import { EthereumFunding } from './funding.ts'
 import { watchOverflow } from './overflow.ts'
@@ -51,8 +52,16 @@ interface Quote {
 const word = (value: number | bigint): string => value.toString(16).padStart(64, '0')
 const unsent = (reason: string): UnsentOrder => ({ kind: 'unsent', reason })
 
+/** Returns the accounts of the runs, or those with these names. */
+export function workloadAccountsOf(client: ObservedNode['client'], names?: readonly string[]): EthereumAccounts {
+  // On somebody else's network, funds may have a value.
+  return deriveEthereumAccounts(client.host === undefined ? client.accounts?.[0]?.privateKey : undefined, names)
+}
+
 export class EthereumWallet implements Wallet {
   readonly #rpc: BatchingRpc
+  /** A generated transaction can be large and slow to check, so it shares no batch with the transfers. */
+  readonly #submissions: BatchingRpc
   readonly #accounts: EthereumAccounts
   readonly #sender: EthereumSender
   readonly #reader: EthereumReader
@@ -66,9 +75,8 @@ export class EthereumWallet implements Wallet {
   /** `names`: those of the accounts of a load. */
   constructor({ client, genesisHash }: Pick<ObservedNode, 'client' | 'genesisHash'>, names?: readonly string[]) {
     this.#rpc = new BatchingRpc(apiTargetOf(client))
-    // On somebody else's network, funds may have a value.
-    const secret = client.host === undefined ? client.accounts?.[0]?.privateKey : undefined
-    this.#accounts = deriveEthereumAccounts(secret, names)
+    this.#submissions = new BatchingRpc(apiTargetOf(client))
+    this.#accounts = workloadAccountsOf(client, names)
     this.#sender = new EthereumSender(this.#rpc)
     this.#reader = new EthereumReader(this.#rpc, this.#accounts)
     this.#funding = new EthereumFunding(this.#rpc, this.#sender, this.#accounts, client.accounts)
@@ -140,6 +148,12 @@ export class EthereumWallet implements Wallet {
     return results
   }
 
+  async submit(raw: readonly string[]) {
+    const results: SendResult[] = []
+    for (const signed of raw) results.push(await this.#submitOne(signed))
+    return results
+  }
+
   query(queries: readonly WalletQuery[]) {
     return Promise.all(queries.map(query => this.#reader.answer(query)))
   }
@@ -164,6 +178,20 @@ export class EthereumWallet implements Wallet {
       to,
       gas: transferGas,
       ...(amount < spare ? { value: amount, data: padded('') } : { data: padded(word(amount)) }),
+    }
+  }
+
+  async #submitOne(signed: string): Promise<SendResult> {
+    try {
+      return {
+        kind: 'send',
+        outcome: 'ok',
+        id: await this.#submissions.ask(ethereumHash, 'eth_sendRawTransaction', signed),
+      }
+    } catch (error) {
+      const { message: reason, code } = error as NodeJS.ErrnoException
+      const isRefused = error instanceof EthereumError || code === 'ECONNREFUSED'
+      return { kind: 'send', ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)) }
     }
   }
 

@@ -1095,11 +1095,67 @@ spec:
                           - rule: "!has(self.weight) || self.change in ['join', 'weight']"
                             message: "applies only to the changes `join` and `weight`: remove it"
                             fieldPath: .weight
+                      transactions:
+                        description: Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.
+                        type: object
+                        properties:
+                          rate:
+                            description: "Generated transactions per second, besides queries and simulations. Not with `drafts`. Default: `10`. From 0.01 to 200."
+                            type: number
+                            minimum: 0.01
+                            maximum: 200
+                          drafts:
+                            description: Sends these instead of generating any. `trellis shrink` writes such a list. From 1 to 2000 items.
+                            minItems: 1
+                            maxItems: 2000
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                label:
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 999999999
+                                  description: A number that no other draft of the experiment has. From 0 to 999999999.
+                                at:
+                                  description: "When it is due, counted from the start of the fault. Default: `0s`. A duration, such as `2.5s`."
+                                  type: string
+                                  maxLength: 32
+                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
+                                action:
+                                  description: "`simulate` and `query` go to the node with the generator, and are never in a block. Default: `send`."
+                                  type: string
+                                  enum:
+                                    - send
+                                    - simulate
+                                    - query
+                                type:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 256
+                                  description: The type of the transaction, or the name of the query.
+                                from:
+                                  description: The index of the generator's account that signs it. From 0 to 1000.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 1000
+                                content:
+                                  type: object
+                                  description: The rest, in the notation of the chain's family. Its texts may contain placeholders, such as `{account.2}`.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              required:
+                                - label
+                                - type
+                                - content
+                        x-kubernetes-validations:
+                          - rule: "!has(self.rate) || !has(self.drafts)"
+                            message: "cannot be combined with drafts, which have their own times: remove it"
+                            fieldPath: .rate
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump), has(self.validator)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump, validator"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump), has(self.validator), has(self.transactions)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump, validator, transactions"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -1127,7 +1183,7 @@ spec:
                       - rule: "!has(self.validator) || !has(self.duration)"
                         message: "does not apply to a change of the validators, which is not undone: remove it"
                         fieldPath: .duration
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name

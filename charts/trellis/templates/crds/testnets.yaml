@@ -4071,6 +4071,74 @@ spec:
                           type: string
                           maxLength: 40
                           pattern: ^[0-9]+$
+                    generator:
+                      description: What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.
+                      type: object
+                      properties:
+                        include:
+                          description: Types of transactions that are generated although they are left out by default. A name may contain `*`, and may leave out what comes before a dot. At most 256 items.
+                          maxItems: 256
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                        exclude:
+                          description: Types that are never generated, written in the same way. At most 256 items.
+                          maxItems: 256
+                          type: array
+                          items:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                        values:
+                          description: The values to choose from, by `TYPE.field` or `field`.
+                          type: object
+                          additionalProperties:
+                            minItems: 1
+                            maxItems: 256
+                            type: array
+                            items:
+                              description: A value.
+                              x-kubernetes-preserve-unknown-fields: true
+                        governance:
+                          description: "Whether messages that only governance may send go through proposals. A sound chain may halt on absurd parameters. Default: `false`."
+                          type: boolean
+                        contracts:
+                          description: Your own contracts on an EVM chain. At most 16 items.
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 63
+                                pattern: ^[A-Za-z]\w*$
+                                description: The name with which the types of its functions begin. For example `Vault`.
+                              file:
+                                description: A JSON file with its `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`.
+                                type: string
+                                maxLength: 512
+                              abi:
+                                description: "Its ABI. Default: that in `file`. At most 1024 items."
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                              bytecode:
+                                description: "The code that creates it, from which it is deployed unless it has an `address`. Default: that in `file`."
+                                type: string
+                                maxLength: 393216
+                                pattern: ^0x([0-9a-fA-F]{2})+$
+                              address:
+                                description: Where the chain has it already.
+                                type: string
+                                maxLength: 42
+                                pattern: ^0x[0-9a-fA-F]{40}$
+                            required:
+                              - name
                 chaos:
                   description: How experiments may inject faults into this testnet.
                   type: object

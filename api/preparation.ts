@@ -1,0 +1,14 @@
+/** How far a wallet has come with what must be on the chain before its first order. */
+export interface WalletPreparation {
+  /**
+   * `waiting`: call the same node again soon. `unable`: the file gives this node no way to send. `failed`: it has one,
+   * which did not work this time. After those two, another node may be able to.
+   */
+  readonly state: 'ready' | 'waiting' | 'unable' | 'failed'
+  /** Why it is unable or has failed, with the fix. */
+  readonly reason?: string | undefined
+  /** What this call has taken from the user's account, in the chain's smallest unit. */
+  readonly cost?: string | undefined
+  /** The accounts with the user's funds that this call has spent from, or that the orders will. */
+  readonly payers?: readonly string[] | undefined
+}

@@ -1,0 +1,106 @@
+// Shrinking of generated transactions, on bugs that are functions of the drafts.
+// @module-tag gate
+import { expect, test } from 'vitest'
+import type { Verdict } from '../../api/verdict.ts'
+import { planCandidate } from '../../sdk/explore/check.ts'
+import { type DraftRow, drafted, generating } from '../../test/fixtures/chaos/drafts.ts'
+import { runWith } from '../../test/fixtures/chaos/record-changes.ts'
+import { readSearchOf } from '../../test/fixtures/search.ts'
+import { generates, listedDrafts } from '../faults/transactions/action.ts'
+import { asRecorded } from './as-recorded.ts'
+import { type Candidate, checkedOf } from './candidate.ts'
+import { search } from './search.ts'
+import { newSearch } from './state.ts'
+import type { SearchExecutor, TrialRun } from './trial.ts'
+
+const START = 20_000
+const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
+const bitcoin = { chain: { protocol: 'bitcoin' }, groups: [{ name: 'miner', role: 'miner', count: 3 }] }
+const original = readSearchOf(bitcoin).candidateWith([{ name: 'fault-1', duration: '60s', transactions: {} }])
+
+function verdictOf(failedAt: number | undefined): Verdict {
+  const crash = { id: 'crash', value: '', passed: false, cause: 'proof', at: failedAt }
+  return { result: failedAt ? 'failed' : 'passed', findings: failedAt ? [crash] : [] } as unknown as Verdict
+}
+
+const failedRun = (rows: readonly DraftRow[], failedAt: number): TrialRun => ({
+  candidate: original,
+  tookMs: 1_000,
+  verdict: verdictOf(failedAt),
+  record: runWith(generating(START, START + 60_000), drafted(rows)),
+})
+
+test('the written form has what reached a node until shortly after the failure, and ends there', () => {
+  const rows: DraftRow[] = [
+    { at: START + 1_230, result: 'refused' },
+    { at: START + 2_000, result: 'impossible' },
+    { at: START + 3_000, content: { id: '{2.id}' } },
+    { at: START + 12_000, action: 'query', content: { id: '{1.id}' } },
+    { at: START + 14_000, result: 'sent' },
+  ]
+  expect(asRecorded({ check }, failedRun(rows, START + 10_000)).candidate.experiment.spec.faults).toEqual([
+    {
+      name: 'fault-1',
+      duration: '14s',
+      transactions: {
+        drafts: [
+          { label: 1, at: '1.2s', type: 'Send', content: {} },
+          { label: 4, at: '12s', action: 'query', type: 'Send', content: { id: '{1.id}' } },
+        ],
+      },
+    },
+  ])
+})
+
+test('of more drafts than a file takes, it has the newest and those that they need', () => {
+  const rows = Array.from({ length: 50 }, (_, index) => ({
+    content: { data: 'ab'.repeat(5_000), of: index > 40 ? '{1.id}' : '' },
+  }))
+  const { candidate } = asRecorded({ check }, failedRun(rows, START + 10_000))
+  const labels = checkedOf({ check }, candidate)
+    .faults.flatMap(listedDrafts)
+    .map(({ draft }) => draft.label)
+  expect([labels[0], labels.at(-1), labels.includes(2)]).toEqual([1, 50, false])
+})
+
+test.each([
+  { name: 'one draft and the one that it refers to', needed: [296], left: [148, 296] },
+  { name: 'two drafts far apart', needed: [37, 295], left: [37, 295] },
+])('400 drafts shrink to $name in few runs', async ({ needed, left }) => {
+  const rows = Array.from({ length: 400 }, (_, index): DraftRow => {
+    const label = index + 1
+    const content = { order: label % 8 === 0 ? `{${label / 2}.id}` : '' }
+    return { at: START + 100 * label, content, result: 'succeeded', ...(label % 10 === 3 && { action: 'query' }) }
+  })
+  const failedAt = START + 100 * Math.max(...needed)
+  const labelsOf = (candidate: Candidate): number[] =>
+    checkedOf({ check }, candidate)
+      .faults.flatMap(listedDrafts)
+      .map(({ draft }) => draft.label)
+  let runs = 0
+  const executor: SearchExecutor = {
+    jobs: () => 1,
+    isDeterministic: false,
+    check,
+    hasTimeFor: () => true,
+    hasTimeToDraw: () => true,
+    run: async candidate => {
+      if (checkedOf({ check }, candidate).faults.some(generates)) return failedRun(rows, failedAt)
+      const labels = labelsOf(candidate)
+      // Each run before the list has its final form counts.
+      if (`${labels}` !== `${left}`) runs++
+      return {
+        candidate,
+        tookMs: 1_000,
+        verdict: verdictOf(needed.every(label => labels.includes(label)) ? failedAt : undefined),
+      }
+    },
+  }
+  const state = newSearch('seed')
+  const ignore = (): void => {}
+  const plan = { draw: () => ({ ...checkedOf({ check }, original), values: {} }), runs: 1, finds: 1 }
+  await search(state, plan, executor, { onChange: ignore, onFailure: ignore, onFind: ignore, onDuplicate: ignore })
+  expect(state.finds.map(({ candidate }) => labelsOf(candidate))).toEqual([left])
+  // A bisection tries both halves at each level, for each draft that the bug needs.
+  expect(runs).toBeLessThanOrEqual(2 * needed.length * Math.ceil(Math.log2(rows.length)))
+})

@@ -1,0 +1,116 @@
+// The fields and values of `transactions`, and what other code may ask about it.
+
+import { z } from 'zod'
+import { draftActions, draftValue, MAX_LABEL, MAX_TYPE_CHARS } from '../../../api/generator-calls.ts'
+import { longDuration, milliseconds } from '../../../api/units.ts'
+import { secondsText } from '../../../foundation/format.ts'
+import type { DraftOrder, GeneratorPlan, TimedDraft } from '../../model/drafts.ts'
+import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
+import type { SelectableNode } from '../../model/select.ts'
+import { actsOnProcesses } from '../../model/traits.ts'
+
+/** A chain with forty types gets each of them a few times in ten seconds, and a small machine still keeps up. */
+const USUAL_RATE = 10
+const MAX_RATE = 200
+export const MAX_WRITTEN_DRAFTS = 2_000
+
+const writtenDraft = z.strictObject({
+  label: z.int().min(0).max(MAX_LABEL).describe('A number that no other draft of the experiment has.'),
+  at: longDuration({ max: '24h' })
+    .meta({ examples: ['2.5s'] })
+    .optional()
+    .describe('When it is due, counted from the start of the fault. Default: `0s`.'),
+  action: z
+    .enum(draftActions)
+    .optional()
+    .describe('`simulate` and `query` go to the node with the generator, and are never in a block. Default: `send`.'),
+  type: z.string().min(1).max(MAX_TYPE_CHARS).describe('The type of the transaction, or the name of the query.'),
+  from: z.int().min(0).max(1_000).optional().describe("The index of the generator's account that signs it."),
+  content: z
+    .record(z.string(), draftValue)
+    .describe(
+      "The rest, in the notation of the chain's family. Its texts may contain placeholders, such as `{account.2}`.",
+    ),
+})
+
+export const transactionsSchema = z.strictObject({
+  rate: z
+    .number()
+    .min(0.01)
+    .max(MAX_RATE)
+    .optional()
+    .describe(
+      `Generated transactions per second, besides queries and simulations. Not with \`drafts\`. Default: \`${USUAL_RATE}\`.`,
+    ),
+  drafts: z
+    .array(writtenDraft)
+    .min(1)
+    .max(MAX_WRITTEN_DRAFTS)
+    .optional()
+    .describe('Sends these instead of generating any. `trellis shrink` writes such a list.'),
+})
+
+type WrittenDraft = z.infer<typeof writtenDraft>
+
+export type TransactionsAction = { readonly kind: 'transactions' } & DraftOrder['source']
+
+export function resolveTransactions({
+  rate = USUAL_RATE,
+  drafts,
+}: z.infer<typeof transactionsSchema>): TransactionsAction {
+  if (!drafts) return { kind: 'transactions', rate }
+  const timed = drafts.map(({ at = '0s', ...draft }) => ({ atMs: milliseconds(at), draft }))
+  return { kind: 'transactions', drafts: timed.toSorted((a, b) => a.atMs - b.atMs) }
+}
+
+/** Returns the drafts as a file has them. */
+export const writtenDrafts = (drafts: readonly TimedDraft[]): WrittenDraft[] =>
+  drafts.map(({ atMs, draft: { label, action = 'send', type, from, content } }) => ({
+    label,
+    ...(atMs > 0 && { at: secondsText(atMs) }),
+    ...(action !== 'send' && { action }),
+    type,
+    ...(from !== undefined && { from }),
+    content,
+  }))
+
+/** Whether the fault only sends transactions, as users do. It then disturbs no node, and so excuses nothing. */
+export const onlySends = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => fault.action.kind === 'transactions'
+
+/** Returns the drafts that the fault lists; none for one that generates, or for any other fault. */
+export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly TimedDraft[] {
+  const action = compiled.fault.action as TransactionsAction
+  return onlySends(compiled) && 'drafts' in action ? action.drafts : []
+}
+
+export const generates = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
+  onlySends(compiled) && listedDrafts(compiled).length === 0
+
+/** Returns what the workload needs for these faults; undefined if they need no generator. */
+export function planGenerator(
+  all: readonly CompiledFault[],
+  nodes: readonly SelectableNode[],
+): GeneratorPlan | undefined {
+  if (!all.some(onlySends)) return undefined
+  const others = all.filter(fault => !onlySends(fault))
+  /** Ranks a node by the worst thing that the other faults do to it. */
+  const trouble = ({ name, joins }: SelectableNode & { readonly joins?: unknown }): number => {
+    const own = others.filter(({ targets }) => targets.includes(name))
+    const ending = own.filter(({ traits }) => actsOnProcesses(traits))
+    const levels = [
+      own.length > 0,
+      ending.length > 0,
+      ending.some(({ traits }) => traits.loses),
+      ending.some(isLasting),
+      joins,
+    ]
+    return levels.findLastIndex(Boolean)
+  }
+  return {
+    nodes: nodes
+      .filter(({ role }) => role !== 'light')
+      .toSorted((a, b) => trouble(a) - trouble(b))
+      .map(({ name }) => name),
+    firstLabel: all.flatMap(listedDrafts).reduce((first, { draft }) => Math.max(first, draft.label + 1), 1),
+  }
+}

@@ -1,0 +1,68 @@
+// What the record shows of the transactions that a fault has sent.
+
+import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { plural } from '../../../foundation/format.ts'
+import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/drafts.ts'
+import type { RunHistory, Window } from '../../history/history.ts'
+import { isSent } from '../../model/drafts.ts'
+import type { FaultEffect } from '../effect.ts'
+import { listedDrafts, type TransactionsAction } from './action.ts'
+
+const resultTexts = {
+  failed: 'failed in their blocks',
+  refused: 'refused',
+  dropped: 'dropped',
+  sent: 'without an outcome',
+  impossible: 'could not be made',
+} as const
+/** The results by which a chain turns a draft down. */
+const refusals: readonly string[] = ['failed', 'refused', 'dropped', 'unanswered']
+
+/**
+ * Generated transactions took effect if a block has executed one. Written ones did once each has reached a node, or needs
+ * one that the chain has turned down, as a fixed chain may. Any other case is unknown, and so excuses nothing.
+ */
+export function transactionsEffect({ record }: RunHistory, { compiled }: Window<TransactionsAction>): FaultEffect {
+  const all = followDrafts(record)
+  const own = all.filter(({ fault }) => fault === compiled.fault.name)
+  const transactions = own.filter(({ draft }) => isSent(draft))
+  const countOf = (wanted: string): number => transactions.filter(({ result }) => result === wanted).length
+  const written = listedDrafts(compiled).length
+  const unsent = Math.max(written, own.length) - own.filter(({ result }) => result !== undefined).length
+  const missed = written > 0 ? findMissedDraft(all, compiled.fault.name) : undefined
+  const holds = written > 0 ? unsent === 0 && !missed : transactions.some(wasExecuted)
+  const asked = own.length - transactions.length
+  const parts = [
+    `${countOf('succeeded')} of ${plural(transactions.length, `${written > 0 ? 'written' : 'generated'} transaction`)} succeeded`,
+    ...Object.entries(resultTexts).flatMap(([result, text]) =>
+      countOf(result) > 0 ? `${countOf(result)} ${text}` : [],
+    ),
+    ...(unsent > 0 ? [`${plural(unsent, 'draft')} never had a turn`] : []),
+  ]
+  const { node, obstacle } = record.generator ?? {}
+  const whyMissed = missed && `draft ${missed.draft.label}: ${missed.reason ?? 'no reason was given'}`
+  const why = holds ? undefined : (whyMissed ?? obstacle ?? own.findLast(({ reason }) => reason)?.reason)
+  return {
+    holds: holds || null,
+    text: `${parts.join(', ')}${why ? ` (${why})` : ''}`,
+    lines: [
+      ...(node ? [`the generator of ${node} was used, for these and for ${asked} queries and simulations`] : []),
+      ...(obstacle ? [`the last thing that held it up: ${obstacle}`] : []),
+    ],
+    figures: { draftsSent: transactions.filter(hasReachedNode).length, draftsSucceeded: countOf('succeeded') },
+  }
+}
+
+/** Returns the fault's first draft that could not be made, although the chain has turned down none that it needs. */
+function findMissedDraft(all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
+  const turnedDown = new Set<number>()
+  for (const each of all) {
+    const { fault, draft, result = '' } = each
+    const isExplained = result === 'impossible' && labelsNeededBy(draft).some(label => turnedDown.has(label))
+    if (isExplained || refusals.includes(result)) turnedDown.add(draft.label)
+    else if (result === 'impossible' && fault === name) return each
+  }
+  return undefined
+}
+
+const hasReachedNode = ({ result }: FollowedDraft): boolean => result !== undefined && result !== 'impossible'

@@ -1,0 +1,84 @@
+// `transactions` sends transactions that use the whole chain: generated ones, or a written list of them again (ADR 161).
+
+import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { span } from '../../../foundation/format.ts'
+import type { CompiledFault } from '../../model/link-rules.ts'
+import { consensusPromises } from '../../model/traits.ts'
+import type { FaultType } from '../fault-type.ts'
+import { listedDrafts, resolveTransactions, type TransactionsAction, transactionsSchema } from './action.ts'
+import { transactionsEffect } from './effect.ts'
+import { recordedAsFault, simplerLists } from './reduce.ts'
+
+const NO_REPEAT = 'does not apply to `transactions`, whose drafts each have a label of their own'
+
+export const transactionsFault: FaultType<typeof transactionsSchema, TransactionsAction> = {
+  meaning:
+    'Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.',
+  page: {
+    title: 'transactions that use the whole chain',
+    finds:
+      'Transactions on which the nodes disagree or halt, for example because of state that a restart empties, the order of a map, or the wall clock.',
+    tookEffectWhen:
+      'a block has executed one of the generated transactions. With `drafts`, each must have reached a node, unless it refers to one that the chain has turned down',
+    example: { file: 'examples/chaos/all-transactions.yaml', on: 'examples/clients/geth.yaml' },
+    notes: [
+      'A transaction that is refused, fails or is dropped is no finding. The verdict says which types have succeeded.',
+      '`spec.load.generator` of the Testnet leaves out types, gives values, and adds contracts. [The guide](../../guides/transactions.md) has the details.',
+      'Trellis funds the accounts of the generator before the first fault, so a script cannot add this fault to a run that has begun.',
+    ],
+    onlyOn: 'clients',
+    requires: 'It needs a Cosmos SDK chain, an EVM chain or Bitcoin, to which Trellis can send its own transactions.',
+  },
+  schema: transactionsSchema,
+  resolve: resolveTransactions,
+  traits: () => ({ tests: consensusPromises, needs: [] }),
+  canSelect: ({ role }) => role !== 'light',
+  rules: ({ rate, drafts }, { repeat }) => [
+    [rate && drafts, 'transactions.rate', 'cannot be combined with `drafts`, which have their own times', 'remove it'],
+    [repeat, 'repeat', NO_REPEAT, 'lengthen `duration`, or write several faults'],
+  ],
+  serverRules: {
+    rules: [
+      {
+        path: 'spec.faults[].transactions',
+        rule: '!has(self.rate) || !has(self.drafts)',
+        message: 'cannot be combined with drafts, which have their own times: remove it',
+        fieldPath: '.rate',
+      },
+    ],
+  },
+  whyNotOnChain: (compiled, { load, name }, all) => {
+    if (load.whyNoGenerator) return load.whyNoGenerator
+    if (!load.generator)
+      return `Trellis cannot generate transactions for ${name}; that needs a Cosmos SDK chain, an EVM chain or Bitcoin, with funded accounts and without \`exec.submit\``
+    return load.whyNoSending ?? whyWrongLabels(compiled, all)
+  },
+  warnings: compiled => {
+    const lastMs = listedDrafts(compiled).at(-1)?.atMs ?? 0
+    const isCutShort = lastMs >= (compiled.fault.durationMs ?? Infinity)
+    return [isCutShort && `its last draft is due after ${span(lastMs)}, when it is over: lengthen \`duration\``]
+  },
+  async act({ fault, targets }, { sendDrafts, hold, giveUp }) {
+    const end = sendDrafts({ fault: fault.name, nodes: targets, source: fault.action })
+    if (!end) return giveUp('no generator was prepared before the first fault: write it into the experiment')
+    await hold({ targets: [], inject: async () => undefined, lift: async () => {} }).finally(end)
+  },
+  effect: transactionsEffect,
+  search: {
+    asRecorded: ({ fault }, record, until) =>
+      'rate' in fault.action ? recordedAsFault(record, fault.name, until) : undefined,
+    simpler: compiled => (listedDrafts(compiled).length > 0 ? simplerLists(listedDrafts(compiled)) : []),
+    shrinkableTargets: () => [],
+  },
+}
+
+function whyWrongLabels(compiled: CompiledFault, all: readonly CompiledFault[]): string | undefined {
+  const byLabel = Map.groupBy(all.flatMap(listedDrafts), ({ draft }) => draft.label)
+  for (const { draft } of listedDrafts(compiled)) {
+    if (byLabel.get(draft.label)?.[1]) return `two drafts have the label ${draft.label}; give each its own`
+    const missing = labelsNeededBy(draft).find(label => label === draft.label || !byLabel.has(label))
+    if (missing !== undefined)
+      return `the draft ${draft.label} refers to ${missing}, which is the label of no other draft; add that one, or write the value`
+  }
+  return undefined
+}

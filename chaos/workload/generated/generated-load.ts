@@ -1,0 +1,248 @@
+// Sends the drafts of the fault `transactions`, and records them with their results (ADR 161).
+//
+// A run stays with the generator of one node, because only that one knows what its drafts have shown and which sequences
+// are taken. Nothing is generated while that node is down or behind. After any failed call the generator is prepared
+// again, which gives a node that has lost its sidecar a new one, and does nothing otherwise.
+
+import type {
+  Draft,
+  DraftStep,
+  GeneratorPreparation,
+  OutcomeRequest,
+  TransactionGenerator,
+} from '../../../api/generator.ts'
+import { type DraftResult, MAX_CALL_DRAFTS, recordedReason } from '../../../api/generator-calls.ts'
+import type { SendResult } from '../../../api/operations.ts'
+import { pause } from '../../../foundation/pause.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import type { JournalEntry } from '../../journal/entries.ts'
+import type { GeneratorFacts } from '../../journal/record.ts'
+import { type DraftOrder, MAX_RECORDED_DRAFT_CHARS, MAX_RECORDED_DRAFTS } from '../../model/drafts.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { SendingNode } from '../sender.ts'
+import { DraftSupply } from './supply.ts'
+
+const STEP_MS = 250
+/** No new drafts are taken while so many wait. */
+const MAX_WAITING = 200
+/**
+ * A draft that has waited for so many blocks is given up. While the chain stands still, it waits on. So does a written one
+ * while others are carried out, because it may be the last of a long sequence.
+ */
+const PATIENCE_BLOCKS = 20
+
+export interface GeneratingNode extends SendingNode {
+  readonly chain: { readonly height: number }
+}
+
+export interface GeneratedLoadParts {
+  /** The node whose generator this is. It is ready. */
+  readonly node: string
+  readonly generator: TransactionGenerator
+  readonly types: GeneratorFacts['types']
+  readonly prepare: () => Promise<GeneratorPreparation>
+  readonly seed: string
+  readonly firstLabel: number
+  /** Returns the nodes that answer, take transactions and have the newest blocks. */
+  readonly nodes: () => readonly GeneratingNode[]
+  /** Counts one transaction against the limit of the file. Returns why that allows no more. */
+  readonly charge: () => string | undefined
+  readonly append: (entry: JournalEntry) => void
+  readonly now: () => number
+}
+
+interface WaitingDraft {
+  readonly draft: Draft
+  readonly supply: DraftSupply
+  readonly sinceHeight: number
+}
+
+type SignedDraft = WaitingDraft & Extract<DraftStep, { kind: 'signed' }>
+
+export class GeneratedLoad {
+  readonly #parts: GeneratedLoadParts
+  readonly #supplies = new Set<DraftSupply>()
+  #waiting: WaitingDraft[] = []
+  /** The labels of the drafts that a node may have taken, and that have no outcome yet. */
+  readonly #pending = new Set<number>()
+  /** The drafts whose sequences the generator has yet to take back. */
+  #refused: OutcomeRequest['refused'][number][] = []
+  /** An account stays with its node, so that no node gets a transaction without the one before it. */
+  readonly #nodeOfAccount = new Map<Draft['from'], string>()
+  readonly #recorded = { drafts: 0, chars: 0 }
+  #turn = 0
+  /** The height at which a draft was last carried out. */
+  #advancedAt = 0
+  #nextLabel: number
+  #isPrepared = true
+  #obstacle: string | undefined
+  /** Which limit has ended the sending for good. */
+  #whyStopped: string | undefined
+
+  constructor(parts: GeneratedLoadParts) {
+    this.#parts = parts
+    this.#nextLabel = parts.firstLabel
+    parts.append({ kind: 'facts', facts: { generator: { node: parts.node, types: parts.types } } })
+  }
+
+  /** Begins to send what the fault orders. Returns a function that ends it. Drafts that still wait then are never sent. */
+  begin(order: DraftOrder): () => void {
+    const supply = new DraftSupply(order, this.#parts.now())
+    this.#supplies.add(supply)
+    return () => this.#supplies.delete(supply)
+  }
+
+  /** Sends, and follows what was sent, until the signal aborts. Never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { now } = this.#parts
+    while (!signal.aborted) {
+      const nextAt = now() + STEP_MS
+      try {
+        if (this.#supplies.size + this.#pending.size > 0) await unlessAborted(this.#step(signal), signal)
+      } catch (error) {
+        this.#isPrepared = false
+        if (!signal.aborted) this.#noteObstacle(`the generator failed: ${reasonOf(error)}`)
+      }
+      await pause(nextAt - now(), signal)
+    }
+  }
+
+  async #step(signal: AbortSignal): Promise<void> {
+    const { node, nodes, prepare } = this.#parts
+    const own = nodes().find(({ name }) => name === node)
+    if (!own) return this.#noteObstacle(`${node}, which has the generator, was down or behind`)
+    if (!this.#isPrepared) {
+      const { state, reason = 'it had to begin anew' } = await prepare()
+      if (state !== 'ready') return this.#noteObstacle(`the generator was not ready: ${reason}`)
+      this.#isPrepared = true
+    }
+    await this.#readOutcomes()
+    for (const supply of this.#supplies) await this.#takeDue(supply, own.chain.height)
+    if (signal.aborted) return
+    const signed = await this.#carryOut(own.chain.height)
+    if (signal.aborted) return
+    const byNode = Map.groupBy(signed, each => this.#chooseNode(each))
+    await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
+  }
+
+  async #readOutcomes(): Promise<void> {
+    const outcomes = await this.#parts.generator.outcomes({ refused: this.#refused })
+    this.#refused = []
+    const own = outcomes.filter(({ label }) => this.#pending.delete(label))
+    this.#recordResults(
+      own.map(({ alsoTypes, ...outcome }) => ({ ...outcome, alsoTypes: alsoTypes && [...alsoTypes] })),
+    )
+  }
+
+  /** Records the drafts that are due, before any node sees them. */
+  async #takeDue(supply: DraftSupply, sinceHeight: number): Promise<void> {
+    const { generator, seed, now, append } = this.#parts
+    const { fault } = supply.order
+    const room = MAX_WAITING - this.#waiting.length
+    if (room <= 0 || this.#whyStopped !== undefined || this.#findReceivers(supply).length === 0) return
+    const count = Math.min(room, supply.takeCount(now()))
+    const firstLabel = this.#nextLabel
+    const drafts =
+      count > 0
+        ? await generator.propose({ seed: `${seed}/${fault}/${firstLabel}`, count, firstLabel })
+        : supply.takeWritten(now(), room)
+    this.#nextLabel = Math.max(firstLabel, ...drafts.map(({ label }) => label + 1))
+    if (drafts.length === 0 || !this.#supplies.has(supply)) return
+    this.#recorded.drafts += drafts.length
+    this.#recorded.chars += JSON.stringify(drafts).length
+    if (this.#recorded.drafts > MAX_RECORDED_DRAFTS || this.#recorded.chars > MAX_RECORDED_DRAFT_CHARS)
+      return this.#stop('the journal had no room for more drafts')
+    append({ kind: 'drafts', drafts: drafts.map(draft => ({ fault, at: now(), draft })) })
+    this.#waiting.push(...drafts.map(draft => ({ draft, supply, sinceHeight })))
+  }
+
+  /** Lets the generator sign or ask the waiting drafts, and returns the signed ones. */
+  async #carryOut(height: number): Promise<SignedDraft[]> {
+    this.#waiting = this.#waiting.filter(({ supply }) => this.#supplies.has(supply))
+    const due = this.#waiting.filter(({ supply }) => this.#findReceivers(supply).length > 0).slice(0, MAX_CALL_DRAFTS)
+    if (due.length === 0) return []
+    // If the answer is lost, the generator must take back what it has signed.
+    this.#refused = due.map(({ draft }) => ({ label: draft.label, reason: 'it was not sent' }))
+    const steps = await this.#parts.generator.carryOut(due.map(({ draft }) => draft))
+    this.#refused = []
+    const signed: SignedDraft[] = []
+    const results: DraftResult[] = []
+    const done = new Set<WaitingDraft>()
+    for (const [index, waiting] of due.entries()) {
+      const step = steps[index] ?? { kind: 'waiting' }
+      if (step.kind !== 'waiting') this.#advancedAt = height
+      const isWritten = 'drafts' in waiting.supply.order.source
+      const sinceHeight = Math.max(waiting.sinceHeight, isWritten ? this.#advancedAt : 0)
+      if (step.kind === 'waiting' && height - sinceHeight <= PATIENCE_BLOCKS) continue
+      done.add(waiting)
+      if (step.kind === 'signed') signed.push({ ...waiting, ...step })
+      else results.push({ label: waiting.draft.label, ...resultOfStep(step) })
+    }
+    this.#waiting = this.#waiting.filter(each => !done.has(each))
+    this.#recordResults(results)
+    return signed
+  }
+
+  #findReceivers({ order }: DraftSupply): GeneratingNode[] {
+    return this.#parts.nodes().filter(({ name }) => order.nodes.includes(name))
+  }
+
+  /** Returns the name of the node that gets the draft; undefined if it must not be sent, or no node can take it. */
+  #chooseNode({ draft, supply }: SignedDraft): string | undefined {
+    const names = this.#findReceivers(supply).map(({ name }) => name)
+    const whySpent = this.#parts.charge()
+    if (whySpent !== undefined) return void this.#stop(whySpent)
+    const chosen =
+      names.find(name => name === this.#nodeOfAccount.get(draft.from)) ?? names[this.#turn++ % names.length]
+    if (chosen !== undefined) this.#nodeOfAccount.set(draft.from, chosen)
+    return chosen
+  }
+
+  async #submit(node: string | undefined, signed: readonly SignedDraft[]): Promise<void> {
+    const wallet = this.#parts.nodes().find(({ name }) => name === node)?.wallet
+    const labels = signed.map(({ draft }) => draft.label)
+    if (!wallet?.submit) {
+      const reason = this.#whyStopped ?? 'no selected node could take it'
+      this.#refused.push(...labels.map(label => ({ label, reason })))
+      return this.#recordResults(labels.map(label => ({ label, result: 'impossible', reason })))
+    }
+    this.#recordResults(signed.map(({ draft, id }) => ({ label: draft.label, result: 'sent', node, id })))
+    for (const label of labels) this.#pending.add(label)
+    // Without an answer the node may have them, and the generator finds out.
+    const answers = await wallet.submit(signed.map(({ raw }) => raw)).catch((): SendResult[] => [])
+    const results: DraftResult[] = []
+    for (const [index, label] of labels.entries()) {
+      const { outcome, reason = 'no reason was given', isPoolFull } = answers[index] ?? {}
+      const fullPool = isPoolFull && { poolFullAt: this.#parts.now() }
+      if (outcome === 'failed') {
+        const refusal = { label, reason: recordedReason(reason) }
+        this.#pending.delete(label)
+        this.#refused.push(refusal)
+        results.push({ ...refusal, result: 'refused', ...fullPool })
+      } else if (fullPool) results.push({ label, result: 'sent', ...fullPool })
+    }
+    this.#recordResults(results)
+  }
+
+  #stop(reason: string): void {
+    this.#whyStopped = reason
+    this.#noteObstacle(reason)
+  }
+
+  #noteObstacle(reason: string): void {
+    const obstacle = this.#whyStopped ?? recordedReason(reason)
+    if (obstacle === this.#obstacle || this.#supplies.size === 0) return
+    this.#obstacle = obstacle
+    this.#parts.append({ kind: 'draft-obstacle', obstacle })
+  }
+
+  #recordResults(results: DraftResult[]): void {
+    if (results.length > 0) this.#parts.append({ kind: 'draft-results', results })
+  }
+}
+
+function resultOfStep(step: Exclude<DraftStep, { kind: 'signed' }>): Pick<DraftResult, 'result' | 'reason'> {
+  if (step.kind === 'asked')
+    return step.failure === undefined ? { result: 'answered' } : { result: 'unanswered', reason: step.failure }
+  return { result: 'impossible', reason: step.reason ?? 'it waited for too long' }
+}

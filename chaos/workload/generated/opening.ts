@@ -1,0 +1,68 @@
+// Finds the node whose generator a run uses, and prepares that generator.
+
+import type { GeneratorOptions, GeneratorPreparation } from '../../../api/generator.ts'
+import type { WalletPreparation } from '../../../api/wallet.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import type { GeneratorPlan } from '../../model/drafts.ts'
+import type { SendingNode } from '../sender.ts'
+import type { GeneratedLoadParts } from './generated-load.ts'
+
+/** After so many failures the next node is tried. */
+const TRIES_PER_NODE = 3
+
+interface OpeningParts {
+  readonly plan: GeneratorPlan
+  readonly run: string
+  readonly options: GeneratorOptions
+  readonly maySpend: boolean
+  /** Takes a step that spends, within the limit of the file. Never rejects. */
+  readonly spend: <Step extends WalletPreparation>(
+    step: (budget: string | undefined) => Promise<Step>,
+  ) => Promise<Step | WalletPreparation>
+  readonly signal: AbortSignal
+}
+
+export type ReadyGenerator = Pick<GeneratedLoadParts, 'node' | 'generator' | 'types' | 'prepare'>
+
+export class GeneratorOpening {
+  /** Why no generator is ready yet; undefined until one was asked. */
+  reason: string | undefined
+  readonly #parts: OpeningParts
+  /** The failures of the nodes that may still be able, the best node first. */
+  readonly #failures: Map<string, number>
+
+  constructor(parts: OpeningParts) {
+    this.#parts = parts
+    this.#failures = new Map(parts.plan.nodes.map(name => [name, 0]))
+  }
+
+  /** Whether no node is left to try. */
+  get isHopeless(): boolean {
+    return this.#failures.size === 0
+  }
+
+  /** Takes the next step at the best node that is left, if it has the newest blocks. Returns the generator once it is ready. */
+  async step(nodes: readonly SendingNode[]): Promise<ReadyGenerator | undefined> {
+    const { run, options, maySpend, spend, signal } = this.#parts
+    const [best] = this.#failures
+    const node = nodes.find(({ name }) => name === best?.[0])
+    if (!best || !node?.isCurrent) return undefined
+    const { name, wallet, terms } = node
+    const generator = wallet.generator?.(run)
+    const funder = Math.max(0, terms.accounts - 1)
+    const prepare = async (): Promise<GeneratorPreparation> => {
+      if (!generator) return { state: 'unable', reason: 'Trellis has no generator for it' }
+      if (terms.whyNoSending) return { state: 'unable', reason: terms.whyNoSending }
+      if (terms.accounts === 1)
+        return { state: 'unable', reason: 'the transfers need its only account; add one to `exec.accounts`' }
+      return await spend(budget => unlessAborted(generator.prepare({ funder, budget, maySpend, options }), signal))
+    }
+    const { state, reason = 'it is still funding its accounts', types = [] } = await prepare()
+    if (generator && state === 'ready') return { node: name, generator, types: [...types], prepare }
+    this.reason = `at ${name}, ${reason}`
+    const failures = best[1] + Number(state === 'failed')
+    if (state === 'unable' || failures === TRIES_PER_NODE) this.#failures.delete(name)
+    else this.#failures.set(name, failures)
+    return undefined
+  }
+}

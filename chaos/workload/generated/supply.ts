@@ -1,0 +1,44 @@
+// Says what is due of one fault's order. Pure.
+
+import type { Draft } from '../../../api/generator.ts'
+import type { DraftOrder } from '../../model/drafts.ts'
+
+/** Generated transactions that are overdue by more than this are skipped, so that no burst follows a stall. */
+const MAX_BACKLOG_MS = 1_000
+
+export class DraftSupply {
+  readonly order: DraftOrder
+  readonly #startedAt: number
+  #countedAt: number
+  /** The first transaction does not wait, however low the rate is. */
+  #due = 1
+  #taken = 0
+
+  constructor(order: DraftOrder, now: number) {
+    this.order = order
+    this.#startedAt = now
+    this.#countedAt = now
+  }
+
+  /** Returns how many new transactions are due, and counts them as made. */
+  takeCount(now: number): number {
+    const { source } = this.order
+    if (!('rate' in source)) return 0
+    const elapsedMs = Math.min(MAX_BACKLOG_MS, now - this.#countedAt)
+    this.#countedAt = now
+    this.#due += (source.rate * elapsedMs) / 1_000
+    const count = Math.floor(this.#due)
+    this.#due -= count
+    return count
+  }
+
+  /** Returns the next written drafts whose time has come. None is skipped, however late it is. */
+  takeWritten(now: number, most: number): Draft[] {
+    const { source } = this.order
+    if (!('drafts' in source)) return []
+    const next = source.drafts.slice(this.#taken, this.#taken + most)
+    const due = next.filter(({ atMs }) => atMs <= now - this.#startedAt)
+    this.#taken += due.length
+    return due.map(({ draft }) => draft)
+  }
+}

@@ -1,0 +1,179 @@
+// Generates the payments of a chain that begins with Trellis' starting blocks (ADR 164).
+import { setImmediate } from 'node:timers/promises'
+import { z } from 'zod'
+import { replacePlaceholders } from '../../../api/draft-placeholders.ts'
+import type {
+  Draft,
+  DraftOutcome,
+  DraftStep,
+  GeneratorPreparation,
+  GeneratorRequest,
+  OutcomeRequest,
+  ProposalRequest,
+  TransactionGenerator,
+} from '../../../api/generator.ts'
+import { type DraftAttempt, DraftLedger, ImpossibleDraft } from '../../generator/ledger.ts'
+import type { BitcoinDialect } from '../dialect.ts'
+import { CoinAccount, PAYMENT_PATIENCE_BLOCKS, type Payment, type PaymentState, totalValue } from './account.ts'
+import { BlockFollower } from './block-follower.ts'
+import { MAX_INPUTS, type PaymentContent, paymentSchema, UNCONFIRMED_ID } from './notation.ts'
+import { PaymentProposer } from './proposer.ts'
+import { CoinReserve } from './reserve.ts'
+import { locks, type ScriptName } from './scripts.ts'
+import { OPENING_VALUE, sequences } from './sequences.ts'
+import { type PaymentInput, signPayment } from './signing.ts'
+
+/** Each runs one sequence at a time, which takes about two blocks. */
+const ACCOUNTS = 32
+const softForkNames = { segwit: 'SegWit', taproot: 'Taproot' }
+/** What an `{N.unconfirmed_id}` is turned into, because the ledger would wait for a block if it saw a placeholder. */
+const UNCONFIRMED_DRAFT = /^draft (\d+)/
+
+interface SignedPayment {
+  readonly account: CoinAccount
+  readonly payment: Payment
+  readonly alsoTypes: readonly string[]
+}
+
+export class BitcoinGenerator implements TransactionGenerator {
+  readonly #rpc: BitcoinDialect
+  readonly #hasStartingBlocks: boolean
+  readonly #accounts = Array.from({ length: ACCOUNTS }, () => new CoinAccount())
+  readonly #ledger = new DraftLedger<SignedPayment>()
+  readonly #chain: BlockFollower
+  #proposer: PaymentProposer | undefined
+  #reserve: CoinReserve | undefined
+  /** The accounts with drafts that are not signed yet. */
+  #awaited = new Set<Draft['from']>()
+
+  constructor(rpc: BitcoinDialect, hasStartingBlocks: boolean) {
+    this.#rpc = rpc
+    this.#hasStartingBlocks = hasStartingBlocks
+    this.#chain = new BlockFollower(rpc, this.#accounts)
+  }
+
+  /** It takes nothing from the funder: the starting blocks have coins to spare. */
+  async prepare({ options }: GeneratorRequest): Promise<GeneratorPreparation> {
+    if (!this.#hasStartingBlocks)
+      return { state: 'unable', reason: 'generated payments need the coins of `api.startingBlocks`' }
+    await this.#chain.step()
+    this.#proposer ??= new PaymentProposer(options, type => this.#whyRefused(type))
+    return { state: 'ready', types: this.#proposer.types }
+  }
+
+  async propose(request: ProposalRequest): Promise<Draft[]> {
+    const idle = this.#accounts.flatMap((account, index) =>
+      this.#awaited.has(index) || account.hasPendingAt(this.#chain.height) ? [] : index,
+    )
+    const drafts = this.#proposer?.propose(request, idle) ?? []
+    for (const { from } of drafts) this.#awaited.add(from)
+    return drafts
+  }
+
+  async carryOut(drafts: readonly Draft[]): Promise<DraftStep[]> {
+    const moment = {
+      lists: {},
+      height: this.#chain.height,
+      nowMs: Date.now(),
+      formatTime: (ms: number) => String(Math.floor(ms / 1_000)),
+    }
+    const steps = await this.#ledger.carryOut(drafts.map(markUnconfirmed), moment, draft => this.#sign(draft))
+    this.#awaited = new Set(drafts.filter((_, index) => steps[index]?.kind === 'waiting').map(({ from }) => from))
+    return steps
+  }
+
+  async outcomes(request: OutcomeRequest): Promise<DraftOutcome[]> {
+    const refusedLabels = new Set(request.refused.map(({ label }) => label))
+    for (const { draft, detail } of this.#ledger.pending)
+      if (refusedLabels.has(draft.label)) detail.payment.isRefused = true
+    const refused = this.#ledger.settleRefused(request)
+    // The refusals must be returned even while the node is down. The next call reads the blocks.
+    await this.#chain.step().catch(() => {})
+    const states = new Map<CoinAccount, Map<Payment, PaymentState>>()
+    const settled = this.#ledger.pending.flatMap(({ draft, detail }) => {
+      const ofAccount = states.getOrInsertComputed(detail.account, each => each.statesAt(this.#chain.height))
+      const state = ofAccount.get(detail.payment)
+      return state === 'pending' ? [] : this.#settle(draft, detail, state)
+    })
+    return [...refused, ...settled]
+  }
+
+  #settle({ label, type }: Draft, { payment, alsoTypes }: SignedPayment, state?: PaymentState): DraftOutcome {
+    if (state !== 'confirmed') {
+      const reason =
+        state === 'replaced' ? 'it was replaced' : `it was in none of the next ${PAYMENT_PATIENCE_BLOCKS} blocks`
+      return this.#ledger.settle({ label, result: 'dropped', reason })
+    }
+    for (const each of [type, ...alsoTypes]) this.#proposer?.noteSuccess(each)
+    return this.#ledger.settle({ label, result: 'succeeded', height: payment.height, alsoTypes }, { id: payment.id })
+  }
+
+  /** Returns why the chain does not take this type or script now. A soft fork may begin during a run. */
+  #whyRefused(name: string): string | undefined {
+    const needs = Object.hasOwn(locks, name) ? locks[name as ScriptName].needs : undefined
+    return needs && !this.#chain.isActive(needs) ? `${softForkNames[needs]} is not active` : undefined
+  }
+
+  async #sign({ action = 'send', type, from = -1, content: written }: Draft): Promise<DraftAttempt<SignedPayment>> {
+    if (action !== 'send') throw new ImpossibleDraft(`this chain has no drafts with \`action: ${action}\``)
+    const account = this.#accounts[from]
+    if (!account) throw new ImpossibleDraft(`\`from\` must be a number from 0 to ${ACCOUNTS - 1}`)
+    const { data: content, error } = paymentSchema.safeParse(written)
+    if (error) throw new ImpossibleDraft(z.prettifyError(error))
+    for (const output of content.outputs) {
+      const reason = typeof output === 'string' && this.#whyRefused(output)
+      if (reason) throw new ImpossibleDraft(reason)
+    }
+    const inputs = this.#namedInputs(account, content) ?? (await this.#allInputs(account))
+    if (!inputs) return { kind: 'waiting', reason: 'its account has a payment that is in no block yet' }
+    // Signing takes milliseconds, and the observer shares this process.
+    await setImmediate()
+    const { id, raw, coins } = signPayment(inputs, content)
+    const payment = { id, spent: inputs.map(({ coin }) => coin), made: coins, waitsSince: this.#chain.height }
+    account.add(payment)
+    const scripts = new Set(payment.spent.map(({ script }) => script))
+    const alsoTypes = [...scripts].filter(script => script !== type && sequences.has(script))
+    return { kind: 'signed', id, raw, detail: { account, payment, alsoTypes } }
+  }
+
+  /** Returns the inputs that a draft names. They are only ever coins of its account, and so none of the transfers. */
+  #namedInputs(account: CoinAccount, { inputs, replaces }: PaymentContent): PaymentInput[] | undefined {
+    if (replaces !== undefined) {
+      const original = account.findPayment(this.#withUnconfirmedId(replaces))
+      if (!original || account.statesAt(this.#chain.height).get(original) !== 'pending')
+        throw new ImpossibleDraft('the payment that it replaces does not wait for a block')
+      return original.spent.map(coin => ({ coin }))
+    }
+    return inputs?.map((input, index) => {
+      const coin = account.findCoin(this.#withUnconfirmedId(input.coin))
+      if (!coin) throw new ImpossibleDraft(`\`inputs[${index}].coin\` is no output of an earlier draft of its account`)
+      return { ...input, coin }
+    })
+  }
+
+  /** Returns all coins of an account, with a new one if they run low. Returns undefined while it has a pending payment. */
+  async #allInputs(account: CoinAccount): Promise<PaymentInput[] | undefined> {
+    if (account.hasPendingAt(this.#chain.height)) return undefined
+    this.#reserve ??= new CoinReserve(this.#rpc, this.#chain.height * ACCOUNTS)
+    const newest = () => account.unspentCoins().slice(-MAX_INPUTS)
+    if (totalValue(newest()) < OPENING_VALUE) account.fund(await this.#reserve.take())
+    return newest().map(coin => ({ coin }))
+  }
+
+  #withUnconfirmedId(text: string): string {
+    return text.replace(UNCONFIRMED_DRAFT, (_, digits: string) => {
+      const label = Number(digits)
+      const id =
+        this.#ledger.pending.find(({ draft }) => draft.label === label)?.id ?? this.#ledger.shownBy(label, 'id')
+      if (id === undefined) throw new ImpossibleDraft('a draft that it refers to is neither pending nor in a block')
+      return id
+    })
+  }
+}
+
+const markUnconfirmed = (draft: Draft): Draft => ({
+  ...draft,
+  content: replacePlaceholders(draft.content, (placeholder, text) =>
+    placeholder.kind === 'shown' && placeholder.name === UNCONFIRMED_ID ? `draft ${placeholder.label}` : text,
+  ),
+})

@@ -1,0 +1,71 @@
+// Chooses the sequences of a run, and hands out their drafts. Pure.
+import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/generator.ts'
+import { Chance } from '../../../foundation/chance.ts'
+import { selectTypes } from '../../generator/options.ts'
+import { TypeChoice } from '../../generator/type-choice.ts'
+import { type PaymentSequence, PLAIN_TYPE, plainScripts, sequences } from './sequences.ts'
+
+/** Returns why the chain does not take a type now, or undefined if it does. */
+type WhyRefused = (type: string) => string | undefined
+
+export class PaymentProposer {
+  readonly #types: readonly TransactionType[]
+  readonly #whyRefused: WhyRefused
+  readonly #choice: TypeChoice
+  /** The sequence whose drafts did not all fit into the last proposal, with the label of the last one that did. */
+  #open: { readonly drafts: PaymentSequence; readonly from: number; label: number } | undefined
+
+  constructor(options: GeneratorOptions, whyRefused: WhyRefused) {
+    const known = [PLAIN_TYPE, ...sequences.keys()].map(name => ({ name }))
+    this.#types = selectTypes(known, options)
+    this.#whyRefused = whyRefused
+    this.#choice = new TypeChoice(this.#types)
+  }
+
+  /** All types, with the reasons for those that are left out at this moment. */
+  get types(): TransactionType[] {
+    return this.#types.map(({ name }) => ({ name, whyLeftOut: this.#whyLeftOut(name) }))
+  }
+
+  noteSuccess(type: string): void {
+    this.#choice.noteSuccess(type)
+  }
+
+  /** Returns the next drafts. Each new sequence takes one of the idle accounts, so there may be fewer than `count`. */
+  propose({ seed, count, firstLabel }: ProposalRequest, idleAccounts: readonly number[]): Draft[] {
+    const chance = new Chance(seed)
+    const idle = idleAccounts.filter(account => account !== this.#open?.from)
+    const drafts: Draft[] = []
+    while (drafts.length < count) {
+      this.#open ??= this.#begin(chance, idle.shift())
+      if (!this.#open) break
+      const next = this.#open.drafts.next(this.#open.label)
+      if (next.done) {
+        this.#open = undefined
+        continue
+      }
+      this.#open.label = firstLabel + drafts.length
+      drafts.push({ label: this.#open.label, from: this.#open.from, ...next.value })
+    }
+    return drafts
+  }
+
+  #begin(chance: Chance, from: number | undefined) {
+    if (from === undefined) return undefined
+    const type = this.#choice.next(chance, name => sequences.has(name) && !this.#whyLeftOut(name))
+    const makeSequence = type && sequences.get(type)
+    if (!makeSequence) return undefined
+    const allowed = plainScripts.filter(name => !this.#whyLeftOut(name))
+    const scripts = (least: number, most: number) =>
+      Array.from({ length: chance.whole(least, most) }, () => chance.pick(allowed))
+    return { drafts: makeSequence({ type, chance, scripts }), from, label: 0 }
+  }
+
+  #whyLeftOut(type: string): string | undefined {
+    const ownReason = (name: string) =>
+      this.#types.find(each => each.name === name)?.whyLeftOut ?? this.#whyRefused(name)
+    const lacksParts = ownReason(PLAIN_TYPE) || plainScripts.every(ownReason)
+    const needs = `it needs \`${PLAIN_TYPE}\` and a type of script without a time lock, which the file excludes`
+    return ownReason(type) ?? (lacksParts ? needs : undefined)
+  }
+}

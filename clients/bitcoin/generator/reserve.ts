@@ -1,0 +1,29 @@
+// Hands out the coins of the starting blocks that neither transfers nor applications use.
+import type { BitcoinDialect } from '../dialect.ts'
+import { SPARE_COINS, spareCoin } from '../preset/blocks.ts'
+import { readCoin } from '../queries.ts'
+import type { LockedCoin } from './account.ts'
+
+const MAX_PROBES = 64
+
+export class CoinReserve {
+  readonly #rpc: BitcoinDialect
+  #next: number
+
+  /** `first`: where to begin. Runs on one testnet should differ in it, so that they skip few spent coins. */
+  constructor(rpc: BitcoinDialect, first: number) {
+    this.#rpc = rpc
+    this.#next = first
+  }
+
+  /** Returns a coin that the node shows as unspent. @throws Error if it finds none; the next call looks at others */
+  async take(): Promise<LockedCoin> {
+    for (let probes = 0; probes < MAX_PROBES; probes++) {
+      const { id, output } = spareCoin(this.#next % SPARE_COINS)
+      const value = await readCoin(this.#rpc, `${id}:${output}`)
+      this.#next++
+      if (value !== null) return { id, output, value: Number(value), script: 'anyone-can-spend' }
+    }
+    throw new Error('earlier runs have used up the coins for generated payments: start a new testnet')
+  }
+}

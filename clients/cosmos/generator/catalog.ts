@@ -1,0 +1,134 @@
+// The messages and queries of a chain, and which of them are left out. Pure.
+import type { GeneratorOptions, TransactionType } from '../../../api/generator.ts'
+import { type KnownType, selectTypes } from '../../generator/options.ts'
+import { type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
+import { atTopOf, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'
+
+export const MESSAGE_INTERFACE = 'cosmos.base.v1beta1.Msg'
+export const BANK_SEND = 'cosmos.bank.v1beta1.MsgSend'
+
+/** The usual names of the signer, for a module that does not declare it. The first one that a message has wins. */
+const USUAL_SIGNERS = ['authority', 'signer', 'creator', 'sender', 'from_address', 'from', 'owner', 'admin']
+/** The messages of the standard modules that need the authority although their signer has another name. */
+const FOR_GOVERNANCE = /\.MsgUpdateParams$|^ibc\..*\.Msg(RecoverClient|IBCSoftwareUpgrade)$/
+/** These stop the chain or its transfers, or replace its program or the rules of its consensus. */
+const STOPS_CHAIN = new RegExp(
+  [
+    /SoftwareUpgrade|CancelUpgrade|\.Msg(VerifyInvariant|TripCircuitBreaker|SetSendEnabled)$/,
+    /\.Msg(Halt|Shutdown)(Chain)?$|^cosmos\.consensus\./,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+)
+const JAILS = /\.MsgSubmit(Evidence|ConsumerMisbehaviour|ConsumerDoubleVoting)$/
+/** The depth down to which the fields of a message are searched for the keys of objects. */
+const KEY_DEPTH = 2
+
+/** A message or a query. */
+export interface ChainCall {
+  readonly name: string
+  /** The package without its version. */
+  readonly module: string
+  readonly input: ProtoShape
+  readonly output: string
+  /** Its fields that identify objects. */
+  readonly keys: readonly ValueSlot[]
+}
+
+export interface ChainMessage extends ChainCall {
+  /** The paths of the fields with the signer, such as `inputs.address`. */
+  readonly signers: readonly string[]
+  readonly needsProposal: boolean
+}
+
+/** What the node's reflection services say. */
+export interface Reflection {
+  readonly schema: ProtoSchema
+  /** The registered types of each interface. A program has descriptors of many more types than it uses. */
+  readonly implementations: ReadonlyMap<string, readonly string[]>
+}
+
+export interface Catalog extends Reflection {
+  readonly types: readonly TransactionType[]
+  /** Those that are not left out. */
+  readonly messages: ReadonlyMap<string, ChainMessage>
+  readonly queries: ReadonlyMap<string, ChainCall>
+}
+
+/** Returns whether the type belongs to a module that many chains have, and that its own authors therefore test. */
+export const isStandard = (name: string): boolean => /^(cosmos|ibc|cosmwasm)\./.test(name)
+
+const moduleOf = (name: string): string => name.replace(/(\.v\d\w*)?\.[A-Z].*$/, '')
+
+function keysOf(schema: ProtoSchema, shape: ProtoShape, around: Surroundings, depth = 0): ValueSlot[] {
+  return shape.fields.flatMap(field => {
+    if (!isNested(field)) return [slotOf(shape, field, around)].filter(({ isKey }) => isKey)
+    const inner = schema.shapes.get(field.typeName ?? '')
+    const isSearched = inner && depth < KEY_DEPTH && !/^google\.|\.PageRequest$/.test(inner.name)
+    return isSearched ? keysOf(schema, inner, within(around, field), depth + 1) : []
+  })
+}
+
+function signersOf(schema: ProtoSchema, shape: ProtoShape, depth = 0): string[] {
+  const named = (name: string) => shape.fields.filter(field => field.name === name)
+  const isAddress = (field: ProtoField) => slotOf(shape, field, { context: [] }).form === 'account'
+  const guessed = [...USUAL_SIGNERS.flatMap(named), ...shape.fields.filter(isAddress)].slice(0, 1)
+  return (shape.signers.length > 0 ? shape.signers.flatMap(named) : guessed).flatMap(({ name, typeName = '' }) => {
+    const inner = schema.shapes.get(typeName)
+    if (!inner) return [name]
+    return depth < KEY_DEPTH ? signersOf(schema, inner, depth + 1).map(path => `${name}.${path}`) : []
+  })
+}
+
+function callsOf(schema: ProtoSchema): ChainCall[] {
+  return [...schema.methods.values()].flatMap(({ name, input: inputName, output }) => {
+    const input = schema.shapes.get(inputName)
+    if (!input) return []
+    return { name, module: moduleOf(name), input, output, keys: keysOf(schema, input, atTopOf(input.name)) }
+  })
+}
+
+function knownTypeOf({ name, signers, needsProposal }: ChainMessage, canPropose: boolean): KnownType {
+  if (signers.length === 0) return { name, whyLeftOut: 'it does not say who signs it' }
+  if (JAILS.test(name)) return { name, whyLeftOut: 'it could jail a validator' }
+  if (STOPS_CHAIN.test(name)) return { name, whyLeftOut: 'it stops or remakes the chain', canBeIncluded: true }
+  if (needsProposal && !canPropose) return { name, whyLeftOut: 'only governance may send it', canBeIncluded: true }
+  return { name }
+}
+
+/** Lists what the chain takes. `canPropose` says whether proposals are wanted and can be voted for. */
+export function catalogOf(reflection: Reflection, options: GeneratorOptions, canPropose: boolean): Catalog {
+  const { schema, implementations } = reflection
+  const registered = new Set(implementations.get(MESSAGE_INTERFACE))
+  const calls = callsOf(schema)
+  const all = new Map<string, ChainMessage>()
+  for (const call of calls.filter(({ input }) => registered.has(input.name))) {
+    const { name } = call.input
+    const signers = signersOf(schema, call.input)
+    const needsProposal = signers.includes('authority') || (isStandard(name) && FOR_GOVERNANCE.test(name))
+    all.set(name, { ...call, name, signers, needsProposal })
+  }
+  const known = [...all.values()].map(message => knownTypeOf(message, canPropose))
+  const types = selectTypes(known, options).toSorted((a, b) => a.name.localeCompare(b.name, 'en'))
+  const messages = types.flatMap(({ name, whyLeftOut }) => {
+    const message = all.get(name)
+    if (!message || whyLeftOut) return []
+    // One that the file includes without governance is signed by an account, as a module with its own authorities expects.
+    return [[name, { ...message, needsProposal: message.needsProposal && canPropose }] as const]
+  })
+  const modules = new Set(all.values().map(({ module }) => module))
+  const queries = calls.filter(({ name, module }) => /\.\w*Query\w*\.\w+$/.test(name) && modules.has(module))
+  return { ...reflection, types, messages: new Map(messages), queries: new Map(queries.map(each => [each.name, each])) }
+}
+
+/** Returns the types that an `Any` may have. Without an annotation, the field is taken to be named after its interface. */
+export function typesOfAny({ implementations, messages }: Catalog, { name, accepts }: ProtoField): readonly string[] {
+  const wanted = accepts ? withoutPackage(accepts) : name.replaceAll('_', '')
+  if (/msgs?$|^messages?$/i.test(wanted))
+    return [...messages.values().flatMap(each => (each.needsProposal ? [] : [each.name]))]
+  const matching = [...implementations].filter(([each]) =>
+    wanted.toLowerCase().endsWith(withoutPackage(each).toLowerCase()),
+  )
+  // The content of a legacy proposal can be an upgrade too.
+  return matching.flatMap(([, types]) => types).filter(type => !STOPS_CHAIN.test(type))
+}

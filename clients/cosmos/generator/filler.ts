@@ -1,0 +1,306 @@
+// Fills the fields of one message or query. Pure.
+import type { DraftValue, GeneratorOptions } from '../../../api/generator.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import { givenValues } from '../../generator/options.ts'
+import { type Catalog, type ChainCall, typesOfAny } from './catalog.ts'
+import { asItems, isFields, isTyped, type MessageFields, textAt } from './codec.ts'
+import { anyAccount, type ChainOverview, inventionsFor, limitedTo, source, type ValueSource } from './inventions.ts'
+import type { Attempt, Filling, Knowledge } from './knowledge.ts'
+import { ANY, type ProtoField, type ProtoShape } from './schema.ts'
+import { affinity, atTopOf, isCoin, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'
+import type { ChainClock, Subject } from './subjects.ts'
+
+const MAX_DEPTH = 6
+const MAX_FILLINGS = 300
+/** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
+const KEPT_SHARE = { ofExample: 0.8, ofParameters: 0.85 }
+/** With other values of these, validators would lose their seats, or votes and transfers would stop. */
+const PINNED =
+  /^(max_validators|bond_denom|(min_)?signed_\w*window|default_send_enabled|\w*voting_period|quorum|\w*threshold|tx_\w+|sig_\w+|max_memo_characters)$/
+
+export interface FillerParts {
+  readonly catalog: Catalog
+  readonly knowledge: Knowledge
+  readonly view: ChainOverview
+  readonly options: GeneratorOptions
+}
+
+export interface FillRequest {
+  readonly at: ChainClock
+  readonly call: ChainCall
+  readonly subject?: Subject | undefined
+  readonly signer?: number | undefined
+  /** A message of this type, of which most fields are kept. */
+  readonly example?: MessageFields | undefined
+}
+
+/** Where the filler is within the message. */
+interface Position extends Surroundings {
+  /** The names of the fields above, each with a dot. */
+  readonly prefix: string
+  readonly depth: number
+  readonly siblings: number
+  readonly isParameter?: boolean
+}
+
+/** The value of the same field in an example, where it may be absent. */
+type Model = { readonly value: DraftValue | undefined } | undefined
+
+/** Returns a number next to this one, or a multiple. */
+function near(text: string, chance: Chance): string | undefined {
+  if (!/^\d+$/.test(text)) return undefined
+  const value = BigInt(text)
+  return String(chance.pick([value + 1n, value + 1n, value * 2n, value * 2n, value / 2n, value > 0n ? value - 1n : 1n]))
+}
+
+/** The SDK demands that a list of coins is sorted and has no denomination twice. */
+const asCoins = (coins: readonly DraftValue[]): DraftValue[] =>
+  [...new Map(coins.map(coin => [textAt(coin, 'denom'), coin]))]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, coin]) => coin)
+
+const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
+  amount: /^\d+$/,
+  integer: /^\d+$/,
+  decimal: /^\d+(\.\d+)?$/,
+  denom: /^[a-z]/,
+  text: /./,
+}
+
+export const fillCall = (parts: FillerParts, chance: Chance, request: FillRequest): Attempt =>
+  new Filler(parts, chance, request).fill()
+
+class Filler {
+  readonly #parts: FillerParts
+  readonly #chance: Chance
+  readonly #request: FillRequest
+  readonly #fillings: Filling[] = []
+  /** The items of a list are all filled in one way, so that the way gets the credit. */
+  readonly #decided = new Map<string, string>()
+  readonly #signer: number
+  #denom: string
+
+  constructor(parts: FillerParts, chance: Chance, request: FillRequest) {
+    this.#parts = parts
+    this.#chance = chance
+    this.#request = request
+    this.#denom = parts.view.denom
+    this.#signer = request.signer ?? this.#chooseSigner()
+  }
+
+  fill(): Attempt {
+    const { call, at, subject, example } = this.#request
+    const position = { ...atTopOf(call.input.name), prefix: '', depth: 0, siblings: 1 }
+    const fields = this.#message(call.input, position, example)
+    return { call, at, subject, signer: this.#signer, fields, fillings: this.#fillings }
+  }
+
+  #chooseSigner(): number {
+    const { call, subject } = this.#request
+    const ownField = this.#parts.catalog.messages.get(call.name)?.signers[0]
+    const named = [...(subject?.facts ?? [])].flatMap(([name, facts]) => {
+      const own = facts.flatMap(({ text }) => /^\{(?:account|operator)\.(\d+)\}$/.exec(text)?.[1] ?? [])
+      return own.length > 0 ? source(`its ${name}`, name === ownField ? 1 : 0.4, () => this.#chance.pick(own)) : []
+    })
+    const ofSubject = ({ owner }: Subject) => [source('its owner', 0.8, () => owner), ...limitedTo(1.6, named)]
+    const sources = [
+      source('anybody', 0.8, () => anyAccount(this.#chance)),
+      // The subjects of other modules would let a few accounts sign most transactions.
+      ...(subject
+        ? limitedTo(subject.module === call.module ? Number.POSITIVE_INFINITY : 0.8, ofSubject(subject))
+        : []),
+    ]
+    return Number(this.#decide('the signer', sources))
+  }
+
+  #decide(
+    place: string,
+    sources: readonly ValueSource[],
+    about: Pick<Filling, 'slot' | 'list'> = {},
+  ): DraftValue | undefined {
+    const question = `${this.#request.call.name} ${place}`
+    // Each value of an enum is a source of its own.
+    const earlier = /^(enum|flag)$/.test(about.slot?.form ?? '') ? undefined : this.#decided.get(question)
+    const chosen =
+      sources.find(({ name }) => name === earlier) ?? this.#parts.knowledge.odds.choose(this.#chance, question, sources)
+    if (!chosen) return undefined
+    const value = chosen.make()
+    this.#decided.set(question, chosen.name)
+    this.#fillings.push({
+      question,
+      name: chosen.name,
+      ...about,
+      text: value === undefined ? undefined : String(value),
+    })
+    return value
+  }
+
+  #message(shape: ProtoShape, position: Position, example: MessageFields | undefined): MessageFields {
+    const message = this.#parts.catalog.messages.get(shape.name)
+    const fields: Record<string, DraftValue> = {}
+    for (const field of this.#chooseFields(shape, position, example)) {
+      const signerPath = message?.signers.find(path => path.split('.')[0] === field.name)
+      const value = this.#field(shape, field, position, example && { value: example[field.name] })
+      const signed = signerPath === undefined ? value : this.#signed(shape, signerPath, value, message?.needsProposal)
+      if (signed !== undefined) fields[field.name] = signed
+    }
+    return fields
+  }
+
+  /** Returns the fields with one of each `oneof`. */
+  #chooseFields(shape: ProtoShape, { prefix }: Position, example: MessageFields | undefined): ProtoField[] {
+    const groups = Map.groupBy(shape.fields, ({ oneof, name }) => oneof ?? name)
+    return [...groups].flatMap(([group, members]) => {
+      if (members.length === 1) return members
+      const names = members.map(({ name }) => source(name, example?.[name] === undefined ? 1 : 5, () => name))
+      const chosen = this.#decide(`${prefix}choice ${group}`, names)
+      return members.filter(({ name }) => name === chosen)
+    })
+  }
+
+  /** Returns the value of the first field of the path, with the signer at its end. */
+  #signed(shape: ProtoShape, path: string, value: DraftValue | undefined, isProposed = false): DraftValue | undefined {
+    const [name, ...rest] = path.split('.')
+    const field = shape.fields.find(each => each.name === name)
+    if (!field) return value
+    const inner = this.#parts.catalog.schema.shapes.get(field.typeName ?? '')
+    const [first] = asItems(value)
+    const others = isFields(first) ? first : {}
+    const list = slotOf(shape, field, { context: [] }).form === 'validator' ? 'operator' : 'account'
+    const address = (isProposed && this.#parts.view.modules.get('gov')) || `{${list}.${this.#signer}}`
+    const [next = ''] = rest
+    const signed = inner ? { ...others, [next]: this.#signed(inner, rest.join('.'), others[next]) ?? null } : address
+    return field.isRepeated ? [signed] : signed
+  }
+
+  #field(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+    const { catalog, options } = this.#parts
+    const path = position.prefix + field.name
+    if (catalog.messages.get(shape.name)?.signers.includes(field.name)) return undefined
+    const given = givenValues(options, this.#request.call.name, path)
+    if (given) return this.#chance.pick(given)
+    if (position.isParameter && PINNED.test(field.name)) return model?.value
+    // Only the proposals that the file asks for have messages, because a chain without a quorum might pass any other.
+    if (shape.name.startsWith('cosmos.gov.') && field.name === 'messages') return undefined
+    if (position.depth >= MAX_DEPTH || this.#fillings.length >= MAX_FILLINGS) return undefined
+    if (!field.isRepeated) return this.#item(shape, field, position, model)
+    const models = asItems(model?.value)
+    const length = model && this.#keeps(position) ? models.length : this.#chooseLength(field, path)
+    const items = Array.from({ length }, (_, index) => {
+      const value = models[index]
+      return this.#item(shape, field, { ...position, siblings: length }, value === undefined ? undefined : { value })
+    }).filter(item => item !== undefined)
+    if (items.length === 0) return undefined
+    return isCoin(field.typeName) ? asCoins(items) : items
+  }
+
+  #keeps({ isParameter }: Position): boolean {
+    return this.#chance.is(isParameter ? KEPT_SHARE.ofParameters : KEPT_SHARE.ofExample)
+  }
+
+  #chooseLength({ name, typeName }: ProtoField, path: string): number {
+    const more = isCoin(typeName) ? 0.1 : 1
+    const lengths = [
+      source('none', 0.03 + 0.05 * more, () => 0),
+      source('one', 0.7, () => 1),
+      source('two', 0.6 * more, () => 2),
+      source('several', 0.8 * more, () => this.#chance.whole(3, 5)),
+      source('many', 0.1 * more, () => this.#chance.pick([10, 20])),
+    ]
+    return Number(this.#decide(`${path} length`, lengths, { list: name }))
+  }
+
+  #item(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+    if (isNested(field)) return this.#nested(field, position, model)
+    const slot = slotOf(shape, field, position)
+    const path = position.prefix + field.name
+    // The keys of an example belong to another subject.
+    const isKept = model && (position.isParameter || !slot.isKey) && this.#keeps(position)
+    const value = isKept ? model.value : this.#decide(path, this.#sources(field, slot, position), { slot })
+    if (slot.form === 'denom' && typeof value === 'string') this.#denom = value
+    return value
+  }
+
+  #nested(field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+    const { catalog, knowledge } = this.#parts
+    const path = position.prefix + field.name
+    const { typeName = '' } = field
+    const isProposed = catalog.messages.get(this.#request.call.name)?.needsProposal
+    const parameters = isProposed && position.depth === 0 ? knowledge.parametersOf(typeName) : undefined
+    const example = parameters ?? model?.value
+    const keptType = isTyped(example) ? example['@type'] : isFields(example) ? typeName : undefined
+    const isKept = parameters !== undefined || (model !== undefined && this.#keeps(position))
+    const type = isKept ? keptType : this.#chooseType(field, path)
+    const shape = catalog.schema.shapes.get(String(type))
+    if (!shape) return undefined
+    const inner = {
+      ...within(position, field),
+      prefix: `${path}.`,
+      depth: position.depth + 1,
+      siblings: position.siblings,
+      isParameter: position.isParameter === true || parameters !== undefined,
+    }
+    const fields = this.#message(shape, inner, type === keptType && isFields(example) ? example : undefined)
+    return typeName === ANY ? { '@type': shape.name, ...fields } : fields
+  }
+
+  /** Returns the type of a nested message, or undefined to leave it out. */
+  #chooseType(field: ProtoField, path: string): DraftValue | undefined {
+    const { typeName = '', isRequired, isRepeated, isDeprecated } = field
+    const types = typeName === ANY ? typesOfAny(this.#parts.catalog, field) : [typeName]
+    const isSeldomGiven = isDeprecated || typeName.endsWith('.PageRequest')
+    const absence = isSeldomGiven ? 8 : isRequired || isRepeated ? 0 : 0.1
+    const sources = types.map(type => source(type, 1 / types.length, () => type))
+    return this.#decide(`${path} type`, [...sources, source('nothing', absence, () => undefined)])
+  }
+
+  #sources(field: ProtoField, slot: ValueSlot, { siblings, prefix }: Position): ValueSource[] {
+    const { catalog, view, knowledge } = this.#parts
+    const chance = this.#chance
+    const enumNames = [...(catalog.schema.enums.get(field.typeName ?? '')?.keys() ?? [])]
+    const occasion = { chance, view, slot, field, siblings, enumNames, signer: this.#signer, denom: this.#denom }
+    // The names of one enum mean nothing in another.
+    if (slot.form === 'enum' || slot.form === 'flag') return inventionsFor(occasion)
+    const question = `${this.#request.call.name} ${prefix}${field.name}`
+    const hints = knowledge.hints.values(question).filter(hint => HINT_FORMS[slot.form]?.test(hint))
+    const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
+    return [
+      ...inventionsFor(occasion),
+      ...this.#knownSources(slot),
+      source('a hint', hints.length > 0 ? 1 : 0, () => chance.pick(hints)),
+      source('near a hint', hints.length > 0 && slot.form === 'amount' ? 0.3 : 0, () =>
+        near(chance.pick(hints), chance),
+      ),
+      source('as before', earlier.length > 0 ? (slot.isKey ? 0.1 : 0.3) : 0, () => earlier.at(-1)?.text),
+    ]
+  }
+
+  /** Returns a source for each name under which the subject or the module has shown a value that suits the slot. */
+  #knownSources(slot: ValueSlot): ValueSource[] {
+    const { knowledge } = this.#parts
+    const { call, subject } = this.#request
+    const chance = this.#chance
+    const ofSubject = [...(subject?.facts ?? [])].flatMap(([name, facts]) => {
+      const newest = facts.at(-1)
+      const fit = newest ? affinity(slot, newest) : 0
+      if (!newest || fit === 0) return []
+      const pick = () => (chance.is(0.6) ? newest : chance.pick(facts))
+      // Two keys of one message, such as a source and a destination, seldom name the same object.
+      const isUsed = slot.isKey && this.#fillings.some(({ text }) => text === newest.text)
+      const weight = slot.isKey ? (isUsed ? 1 : 12) * fit ** 1.5 : fit * (slot.form === 'amount' ? 1.5 : 0.7)
+      const isCounted = /^\d+$/.test(newest.actual) && /amount|integer/.test(slot.form)
+      return [
+        source(`its ${name}`, weight, () => pick().text),
+        source(`near its ${name}`, isCounted ? fit * (slot.form === 'amount' ? 1.5 : 0.15) : 0, () =>
+          near(pick().actual, chance),
+        ),
+      ]
+    })
+    const ofModule = [...knowledge.slotsOf(call.module)].flatMap(([name, seen]) => {
+      const fit = affinity(slot, seen)
+      const pick = () => knowledge.pickValue(call.module, name, chance)
+      return fit > 0 ? source(`any ${name}`, slot.isKey ? fit ** 1.5 : fit * 0.25, pick) : []
+    })
+    return [...limitedTo(slot.isKey ? 14 : 3, ofSubject), ...limitedTo(slot.isKey ? 1.5 : 0.6, ofModule)]
+  }
+}

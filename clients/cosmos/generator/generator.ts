@@ -1,0 +1,84 @@
+// The generator of transactions of a Cosmos SDK chain (ADR 162). This file prepares it; session.ts does the work.
+import type {
+  Draft,
+  GeneratorPreparation,
+  GeneratorRequest,
+  OutcomeRequest,
+  ProposalRequest,
+  TransactionGenerator,
+} from '../../../api/generator.ts'
+import type { CometbftCalls } from '../../cometbft/calls.ts'
+import { type CosmosAccount, cosmosSigner } from '../transfer.ts'
+import { OwnAccounts } from './accounts.ts'
+import { Application, ApplicationError } from './application.ts'
+import { catalogOf } from './catalog.ts'
+import type { OperatorVote } from './proposals.ts'
+import { GeneratorSession, type SessionParts } from './session.ts'
+
+interface CosmosGeneratorParts {
+  readonly calls: CometbftCalls
+  /** Those of the wallet. One funds the generator, and no draft may name any. */
+  readonly accounts: readonly CosmosAccount[]
+  readonly gasPrice?: string | undefined
+  /** None where Trellis does not have the keys of the operators. */
+  readonly voters: readonly OperatorVote[]
+}
+
+export class CosmosGenerator implements TransactionGenerator {
+  readonly #parts: CosmosGeneratorParts
+  #application: Application | undefined
+  #learned: SessionParts | undefined
+  #session: GeneratorSession | undefined
+
+  constructor(parts: CosmosGeneratorParts) {
+    this.#parts = parts
+  }
+
+  async prepare(request: GeneratorRequest): Promise<GeneratorPreparation> {
+    const learned = this.#learned ?? (await this.#learn(request))
+    if (typeof learned === 'string') return { state: 'unable', reason: learned }
+    this.#learned = learned
+    const head = await learned.application.head()
+    const funding = await learned.accounts.fund(head.height, request.budget)
+    if (funding.state !== 'ready') return funding
+    this.#session ??= new GeneratorSession(learned, head)
+    return { ...funding, types: learned.catalog.types }
+  }
+
+  async propose(request: ProposalRequest) {
+    return this.#prepared().propose(request)
+  }
+
+  async carryOut(drafts: readonly Draft[]) {
+    return await this.#prepared().carryOut(drafts)
+  }
+
+  async outcomes(request: OutcomeRequest) {
+    return await this.#prepared().outcomes(request)
+  }
+
+  #prepared(): GeneratorSession {
+    if (!this.#session) throw new Error('the generator is not prepared')
+    return this.#session
+  }
+
+  /** Returns what the chain takes, or why that cannot be known. */
+  async #learn({ funder, options }: GeneratorRequest): Promise<SessionParts | string> {
+    const { calls, accounts: given, gasPrice, voters } = this.#parts
+    const account = given[funder]
+    const signer = account && (await cosmosSigner(account))
+    if (!signer) return 'no account with a valid key can fund it: write one in `exec.accounts`'
+    this.#application ??= await Application.reflect(calls).catch(error => {
+      if (error instanceof ApplicationError && /unknown/.test(error.message)) return undefined
+      throw error
+    })
+    const application = this.#application
+    if (!application)
+      return 'the application does not list its messages: register the service cosmos.reflection.v1, which the Cosmos SDK has since 0.47'
+    const accounts = await OwnAccounts.open(application, signer, account.privateKey, gasPrice)
+    const canPropose = options.governance === true && voters.length > 0 && accounts.view.modules.has('gov')
+    const catalog = catalogOf(await application.reflection(), options, canPropose)
+    const followed = given.map(({ address }) => address)
+    return { application, accounts, catalog, options, followed, voters: canPropose ? voters : [] }
+  }
+}

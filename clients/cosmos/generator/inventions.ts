@@ -1,0 +1,251 @@
+// The ways to make up a value for a field, each with a weight that says how often it is tried at first. Pure.
+import type { Coin } from '@cosmjs/proto-signing'
+import { bech32 } from '@scure/base'
+import type { DraftValue } from '../../../api/generator.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import type { WeightedOption } from './odds.ts'
+import type { ProtoField } from './schema.ts'
+import { namesSpan, type ValueForm, type ValueSlot } from './slots.ts'
+
+/** The accounts that sign generated messages are 1 to this. Account 0 only keeps them funded. */
+export const SIGNING_ACCOUNTS = 10
+/** So few that names and keys collide. */
+const WORDS = ['alpha', 'beta', 'gamma', 'delta', 'omega']
+
+/** What the generator knows of the chain without having sent anything. */
+export interface ChainOverview {
+  readonly prefix: string
+  /** The one that stakes or pays fees. */
+  readonly denom: string
+  /** The addresses behind the placeholders: `account`, `operator` and `validator`. */
+  readonly lists: Readonly<Record<'account' | 'operator' | 'validator', readonly string[]>>
+  /** The addresses of the modules' accounts, by their names. */
+  readonly modules: ReadonlyMap<string, string>
+  /** What each account had when it was last read. */
+  readonly holdings: readonly (readonly Coin[])[]
+}
+
+export interface ValueSource extends WeightedOption {
+  /** Returns undefined to leave the field out. */
+  readonly make: () => DraftValue | undefined
+}
+
+interface Occasion {
+  readonly chance: Chance
+  readonly view: ChainOverview
+  readonly slot: ValueSlot
+  readonly field: ProtoField
+  readonly signer: number
+  /** The denomination that was last chosen for this message. */
+  readonly denom: string
+  /** The length of the list that the field is in, or 1. */
+  readonly siblings: number
+  readonly enumNames: readonly string[]
+}
+
+export const source = (name: string, weight: number, make: ValueSource['make']): ValueSource => ({ name, weight, make })
+
+export const anyAccount = (chance: Chance): number => chance.whole(1, SIGNING_ACCOUNTS)
+
+export const randomBytes = (chance: Chance, length: number) => Uint8Array.from({ length }, () => chance.whole(0, 255))
+
+const scaledBy = (factor: number, sources: readonly ValueSource[]): ValueSource[] =>
+  sources.map(each => ({ ...each, weight: each.weight * factor }))
+
+/** Returns the sources with at most this weight in all, so that a module with many names does not crowd out the others. */
+export function limitedTo(most: number, sources: readonly ValueSource[]): ValueSource[] {
+  const total = sources.reduce((sum, { weight }) => sum + weight, 0)
+  return scaledBy(total > most ? most / total : 1, sources)
+}
+
+/** The spans from now, in seconds or blocks. Most end within a run, and many leave time for a few more transactions. */
+const spans = (chance: Chance, kind: string, write: (span: number) => string): ValueSource[] => [
+  source(`brief ${kind}`, 0.3, () => write(chance.whole(1, 4))),
+  source(`short ${kind}`, 0.6, () => write(chance.pick([5, 6, 8, 10, 10, 15, 20, 30]))),
+  source(`long ${kind}`, 0.15, () => write(chance.pick([60, 100, 300, 3_600]))),
+]
+
+const accounts = ({ chance, view, signer }: Occasion): ValueSource[] => [
+  source('an account', 1, () => `{account.${anyAccount(chance)}}`),
+  source('the signer', 0.15, () => `{account.${signer}}`),
+  source('a new address', 0.08, () => bech32.encodeFromBytes(view.prefix, randomBytes(chance, 20))),
+  source('a module', 0.08, () => chance.pick([...view.modules.values()])),
+]
+
+function validators({ chance, view, signer }: Occasion): ValueSource[] {
+  const count = view.lists.validator.length
+  return [
+    source('a validator', count > 0 ? 1 : 0, () => `{validator.${chance.whole(0, count - 1)}}`),
+    source('an operator', 0.4, () => `{operator.${anyAccount(chance)}}`),
+    source('its operator', 0.2, () => `{operator.${signer}}`),
+  ]
+}
+
+const words = ({ chance }: Occasion): ValueSource[] => [
+  source('a word', 0.7, () => chance.pick(WORDS)),
+  source('a new word', 0.7, () => `${chance.pick(WORDS)}${chance.whole(1, 9_999)}`),
+  source('a similar word', 0.08, () => {
+    const word = chance.pick(WORDS)
+    return chance.pick([
+      word.toUpperCase(),
+      word.slice(0, 1),
+      word.slice(0, 3),
+      `${word}/${word}`,
+      `${word} `,
+      `${word}é`,
+    ])
+  }),
+  source('a long text', 0.03, () => chance.pick(WORDS).padEnd(chance.pick([64, 255, 256, 2_000]), 'x')),
+]
+
+const denoms = (occasion: Occasion): ValueSource[] => {
+  const { chance, view, signer, slot } = occasion
+  return [
+    source('the usual denomination', 0.7, () => view.denom),
+    source('a held denomination', 0.7, () => chance.pick(view.holdings[signer] ?? [])?.denom ?? view.denom),
+    ...scaledBy(slot.isKey ? 0.4 : 0.01, words(occasion)),
+  ]
+}
+
+/** Returns the greatest numbers of the field's type, and of the narrower types to which a module may convert it. */
+function edgesOf({ kind }: ProtoField): bigint[] {
+  const width = Number(/\d+/.exec(kind)?.[0] ?? 257) - (/^(u|fixed)/.test(kind) ? 0 : 1)
+  const limits = [31, 32, 63, 64, 128, 255, 256].filter(bits => bits <= width).map(bits => 2n ** BigInt(bits))
+  return limits.flatMap((limit, index) => (index < limits.length - 1 ? [limit - 1n, limit] : [limit - 1n]))
+}
+
+const edges = ({ chance, field }: Occasion): ValueSource[] => [
+  source('zero', 0.15, () => '0'),
+  source('huge', 0.1, () => String(chance.pick(edgesOf(field)))),
+  source('negative', /^(u|fixed)/.test(field.kind) ? 0 : 0.03, () => '-1'),
+]
+
+/** Equal parts of a whole, for a list whose weights must add up. */
+const parts = ({ siblings }: Occasion): ValueSource[] =>
+  [100, 10_000].map(whole =>
+    source(`a part of ${whole}`, siblings > 1 ? 0.2 : 0.03, () => String(Math.floor(whole / siblings))),
+  )
+
+function amounts(occasion: Occasion): ValueSource[] {
+  const { chance, view, signer, denom } = occasion
+  const held = BigInt(view.holdings[signer]?.find(coin => coin.denom === denom)?.amount ?? 0)
+  return [
+    source('a few', 0.5, () => String(chance.pick([1, 1, 2, 3, 5, 7, 10]))),
+    source('round', 0.8, () => String(10 ** chance.whole(2, 4))),
+    source('uneven', 0.5, () => String(Math.round(chance.logarithmic(10, 1e6)))),
+    source('large', 0.3, () => String(10 ** chance.whole(5, 8))),
+    source('a part of the balance', 0.05, () => String(held / BigInt(chance.pick([2, 10, 1_000])))),
+    source('the balance', 0.02, () => String(held + BigInt(chance.whole(0, 1)))),
+    ...edges(occasion),
+    ...parts(occasion),
+  ]
+}
+
+/** A number may be a span, a height or a time. Its name says which is likely, and the chain's answers say the rest. */
+function integers(occasion: Occasion): ValueSource[] {
+  const { chance, slot } = occasion
+  const isHeight = /height|block$/.test(slot.name)
+  const isMoment = /time(?!out)|deadline|expir|until|_at$|^(end|start)|unlock|matur/.test(slot.name)
+  const isSpan = namesSpan(slot.name)
+  const isAboutTime = isHeight || isMoment || isSpan
+  const timeWeight = isHeight ? 0.01 : isMoment ? 0.6 : isSpan ? 0.05 : 0
+  const numbers = [
+    source('a few', 1, () => String(chance.whole(1, 5))),
+    source('some', 0.5, () => String(chance.pick([7, 10, 10, 20, 50, 100]))),
+    source('round', 0.25, () => String(chance.pick([500, 1_000, 5_000, 10_000, 1_000_000]))),
+  ]
+  return [
+    ...scaledBy(isAboutTime || slot.isKey ? 0.15 : 1, numbers),
+    ...scaledBy(slot.isKey ? 0.2 : isAboutTime ? 0.6 : 1, [...edges(occasion), ...parts(occasion)]),
+    ...scaledBy(isSpan ? 1 : isAboutTime ? 0.3 : 0, spans(chance, 'span', String)),
+    ...scaledBy(
+      isHeight ? 1 : isMoment ? 0.6 : isSpan ? 0.1 : 0.02,
+      spans(chance, 'height', span => `{height+${span}}`),
+    ),
+    source('a past height', isHeight ? 0.15 : 0, () => `{height-${chance.whole(0, 3)}}`),
+    ...scaledBy(
+      timeWeight,
+      spans(chance, 'time', span => `{now+${span}s} in s`),
+    ),
+    source('a finer time', timeWeight / 4, () => `{now+30s} in ${chance.pick(['ms', 'ns'])}`),
+  ]
+}
+
+const decimals = ({ chance, siblings }: Occasion): ValueSource[] => [
+  source('a fraction', 1, () => chance.pick(['0.01', '0.05', '0.1', '0.25', '0.5', '0.333333333333333333'])),
+  source('a part of 1', 0.6, () => String(1 / siblings)),
+  source('above 1', 0.3, () => chance.pick(['1.5', '2', '10', '100'])),
+  source('zero', 0.15, () => '0'),
+  source('extreme', 0.1, () =>
+    chance.pick(['0.000000000000000001', '0.999999999999999999', '-1', `1${'0'.repeat(58)}`]),
+  ),
+]
+
+const times = ({ chance }: Occasion): ValueSource[] => [
+  ...spans(chance, 'time', span => `{now+${span}s}`),
+  source('the past', 0.08, () => chance.pick(['{now}', '{now-1h}', '1970-01-01T00:00:00Z'])),
+  source('the far future', 0.05, () => chance.pick(['{now+365d}', '9999-12-31T23:59:59Z'])),
+]
+
+const durations = ({ chance }: Occasion): ValueSource[] => [
+  ...spans(chance, 'span', span => `${span}s`),
+  source('days', 0.05, () => `${86_400 * chance.pick([1, 7, 14])}s`),
+  source('extreme', 0.1, () => chance.pick(['0s', '0.000000001s', '-1s', '9223372036s'])),
+]
+
+/** Many modules declare addresses, numbers and coins as plain strings. */
+function texts(occasion: Occasion): ValueSource[] {
+  const { chance, view, slot } = occasion
+  const isMoney = /amount|price|fee|deposit|coin|token|bid|stake|reward|share|quantity/.test(slot.name) && !slot.isKey
+  const isPerson = /(er|or|ee|ent|ant)s?$/.test(slot.name)
+  const amount = () => chance.pick([1, 10, 100, 1_000, 1_000_000])
+  return [
+    ...words(occasion),
+    source('an account', isPerson ? 0.7 : 0.04, () => `{account.${anyAccount(chance)}}`),
+    source('a number', isMoney ? 1.5 : 0.04, () => String(amount())),
+    source('a coin', isMoney ? 1.5 : 0.02, () => `${amount()}${view.denom}`),
+    source('a denomination', /asset|token|currency|base|quote/.test(slot.name) ? 0.7 : 0.02, () => view.denom),
+    source('a fraction', 0.02, () => '0.5'),
+    source('a digest', /hash|digest|commit/.test(slot.name) ? 1 : 0.01, () => randomBytes(chance, 32).toHex()),
+    source('an address of the web', /ur[il]/.test(slot.name) ? 0.7 : 0, () => 'https://example.invalid/alpha'),
+    source('JSON', 0.01, () => '{}'),
+  ]
+}
+
+const bytes = (occasion: Occasion): ValueSource[] => [
+  ...[20, 32, 33].map(length =>
+    source(`${length} bytes`, length === 32 ? 1 : 0.1, () => `0x${randomBytes(occasion.chance, length).toHex()}`),
+  ),
+  source('one byte', 0.15, () => occasion.chance.pick(['0x00', '0x01', '0xff'])),
+  ...scaledBy(0.7, words(occasion)),
+]
+
+const enums = ({ enumNames }: Occasion): ValueSource[] => [
+  ...enumNames.map(name => source(name, /UNSPECIFIED|UNKNOWN/.test(name) ? 0.1 : 1, () => name)),
+  source('an unknown value', 0.05, () => '99'),
+]
+
+const flags = (): ValueSource[] => [true, false].map(value => source(String(value), 1, () => value))
+
+const BY_FORM: Record<ValueForm, (occasion: Occasion) => ValueSource[]> = {
+  // The name of a plain string may mislead, as `from` does in a swap.
+  account: occasion => [...accounts(occasion), ...(occasion.field.scalar ? [] : scaledBy(0.02, denoms(occasion)))],
+  validator: validators,
+  denom: denoms,
+  amount: amounts,
+  integer: integers,
+  decimal: decimals,
+  time: times,
+  duration: durations,
+  text: texts,
+  bytes,
+  enum: enums,
+  flag: flags,
+}
+
+export function inventionsFor(occasion: Occasion): ValueSource[] {
+  const { isDeprecated, isRequired, goType } = occasion.field
+  // A pointer to a number means "leave it as it is" when it is absent.
+  const absence = isDeprecated ? 20 : goType && !isRequired ? 0.7 : 0.03
+  return [...BY_FORM[occasion.slot.form](occasion), source('nothing', absence, () => undefined)]
+}

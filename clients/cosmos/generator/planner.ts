@@ -1,0 +1,373 @@
+// Decides which transactions, simulations and queries come next, and learns from what became of them. Pure.
+import type { Coin } from '@cosmjs/proto-signing'
+import type { Draft, ProposalRequest } from '../../../api/generator.ts'
+import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { Chance } from '../../../foundation/chance.ts'
+import { ImpossibleDraft } from '../../generator/ledger.ts'
+import { TypeChoice } from '../../generator/type-choice.ts'
+import { BANK_SEND, type ChainCall, type ChainMessage, isStandard } from './catalog.ts'
+import { asItems, type MessageFields, type ProtoCodec, type Typed } from './codec.ts'
+import { type FillerParts, type FillRequest, fillCall } from './filler.ts'
+import { clientSettings, imaginaryCounterparty, localChannel } from './ibc-scripts.ts'
+import { anyAccount, SIGNING_ACCOUNTS } from './inventions.ts'
+import { type Attempt, Knowledge } from './knowledge.ts'
+import { pickWeighted } from './odds.ts'
+import {
+  accountLife,
+  type MessageScript,
+  type ScriptStep,
+  throughGrant,
+  validatorLife,
+  withFeeGrant,
+} from './scripts.ts'
+import type { SlotValue } from './slots.ts'
+import { withSmallStake } from './stake.ts'
+import { type ChainClock, subjectMadeBy, suits } from './subjects.ts'
+
+/** The gas of a message, until one of its type has run out. */
+export const MESSAGE_GAS = 400_000
+const MAX_GAS = 16 * MESSAGE_GAS
+const MAX_OPEN_PLANS = 5_000
+const MAX_QUEUED_PLANS = 200
+/** The share of the drafts that go to the chain's own modules, if it has any. */
+const OWN_SHARE = 0.75
+/** So often two types are drawn, and the one with fewer successes wins. Otherwise most objects would only be created. */
+const SECOND_DRAW_SHARE = 0.8
+/** The share of the successes that are repeated at once, while their subject still takes such messages. */
+const REPEATED_SHARE = 0.12
+/** For each transaction there are so many of these besides. */
+const BESIDES = { simulations: 0.5, queries: 0.4 }
+/** The queries without arguments come first, and so many with each proposal. */
+const FIRST_QUERIES_AT_ONCE = 8
+const SCRIPTS = [validatorLife, localChannel, imaginaryCounterparty, clientSettings, accountLife]
+/** Each script runs at the start. Later, one begins beside this share of the generated messages. */
+const SCRIPT_SHARE = 0.004
+const SCRIPT_TRIES = 3
+/** The errors that say nothing about the fields of a message. */
+const UNRELATED_ERROR = /account sequence mismatch|signature verification failed|mempool is full|insufficient fee/
+/** The node has refused an earlier transaction of the account, so this one has not had its try. */
+const WRONG_SEQUENCE = /account sequence mismatch/
+const FAILED_MESSAGE = /message index: (\d+)/
+
+/** What came of a draft. Without `error` it went through. */
+interface DraftReport {
+  readonly error?: string | undefined
+  /** The messages or the query without placeholders. */
+  readonly filled: readonly MessageFields[]
+  /** The values that each of them showed. */
+  readonly shown: readonly (readonly SlotValue[])[]
+}
+
+/** What the next drafts depend on, besides what was learned. */
+interface PlanMoment {
+  readonly now: ChainClock
+  readonly stakePerMessage: bigint
+  /** Whether the operators are free to vote on another proposal. */
+  readonly mayPropose: boolean
+}
+
+interface Plan {
+  readonly action?: 'simulate' | 'query'
+  readonly from: number
+  readonly attempts: readonly Attempt[]
+  /** Whether a last message is added that fails, so that the others are rolled back. */
+  readonly isRolledBack?: boolean
+  /** The fields of the draft beside its messages. */
+  readonly settings?: MessageFields
+  readonly script?: { readonly steps: MessageScript; readonly account: number; readonly triesLeft: number }
+}
+
+interface PlannerParts extends Omit<FillerParts, 'knowledge'> {
+  readonly codec: ProtoCodec
+  readonly shownBy: (label: number, name: string) => string | undefined
+}
+
+const typed = ({ call, fields }: Attempt): Typed => ({ '@type': call.name, ...fields })
+
+const alone = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
+
+const otherAccount = (chance: Chance, account: number): number =>
+  1 + ((account + chance.whole(0, SIGNING_ACCOUNTS - 2)) % SIGNING_ACCOUNTS)
+
+/** Returns undefined at the end of the script, also if it encodes a type that this chain does not have. */
+function nextStep(steps: MessageScript, label: number): ScriptStep | undefined {
+  try {
+    return steps.next(label).value ?? undefined
+  } catch (error) {
+    if (error instanceof ImpossibleDraft) return undefined
+    throw error
+  }
+}
+
+export class MessagePlanner {
+  readonly #parts: PlannerParts & FillerParts
+  readonly #types: TypeChoice
+  readonly #queries: Map<string, ChainCall>
+  readonly #firstQueries: ChainCall[]
+  readonly #unstartedScripts = [...SCRIPTS]
+  /** The transactions that are to be sent next. Those of a burst follow each other, so they meet in a block. */
+  readonly #queue: Plan[] = []
+  readonly #open = new Map<number, Plan>()
+  readonly #gas = new Map<string, number>()
+  readonly #successes = new Map<string, number>()
+  #refunds: Typed[] = []
+  #chance = new Chance('')
+  #now: ChainClock = { height: 0, timeMs: 0 }
+
+  constructor(parts: PlannerParts) {
+    const { catalog, view } = parts
+    this.#parts = { ...parts, knowledge: new Knowledge(catalog.schema, view) }
+    this.#types = new TypeChoice(catalog.types)
+    this.#queries = new Map(catalog.queries)
+    const needsNothing = ({ input }: ChainCall) => input.fields.every(({ name }) => name === 'pagination')
+    const first = [...catalog.queries.values()].filter(each => needsNothing(each) || each.name.endsWith('.Params'))
+    this.#firstQueries = first.toSorted((a, b) => Number(isStandard(a.name)) - Number(isStandard(b.name)))
+  }
+
+  propose({ seed, count, firstLabel }: ProposalRequest, moment: PlanMoment): Draft[] {
+    const chance = new Chance(seed)
+    this.#chance = chance
+    this.#now = moment.now
+    const first = this.#firstQueries.splice(0, FIRST_QUERIES_AT_ONCE)
+    const plans: Plan[] = first.map(call => ({
+      ...alone({ call, at: moment.now, signer: 0, fields: {}, fillings: [] }),
+      action: 'query',
+    }))
+    if (count > 0 && this.#refunds.length > 0)
+      this.#queue.unshift({ from: 0, attempts: [], settings: { messages: this.#refunds.splice(0) } })
+    let { mayPropose } = moment
+    for (let sent = 0; sent < count; sent++) {
+      if (chance.is(BESIDES.queries)) plans.push(...this.#planQuery())
+      if (chance.is(BESIDES.simulations)) plans.push(...this.#planSimulation())
+      if (this.#queue.length === 0) this.#planTransactions(mayPropose && this.#firstQueries.length === 0)
+      const next = this.#queue.splice(0, 1)
+      if (next[0]?.settings?.governance) mayPropose = false
+      plans.push(...next)
+    }
+    return plans.map((plan, index) => {
+      this.#open.set(firstLabel + index, plan)
+      dropOldest(this.#open, MAX_OPEN_PLANS)
+      return this.#draftOf(plan, firstLabel + index, moment)
+    })
+  }
+
+  /** Lets account 0 pay these coins to the accounts with the next transaction. It replaces the refunds that are still to be made. */
+  refund(refunds: readonly { readonly account: number; readonly coins: readonly Coin[] }[]): void {
+    this.#refunds = refunds.map(({ account, coins }) => ({
+      '@type': BANK_SEND,
+      from_address: '{account.0}',
+      to_address: `{account.${account}}`,
+      amount: coins.map(coin => ({ ...coin })),
+    }))
+  }
+
+  /** Learns from a draft that it has proposed. */
+  learn(label: number, report: DraftReport): void {
+    const plan = this.#open.get(label)
+    if (!plan) return
+    this.#open.delete(label)
+    const { error } = report
+    if (error === undefined) this.#learnFromSuccess(plan, label, report)
+    else if (!UNRELATED_ERROR.test(error)) this.#learnFromError(plan, label, { ...report, error })
+    if (!plan.script) return
+    const { steps, account, triesLeft } = plan.script
+    // A step may fail because another message has done its work. Those that need its values end the script.
+    const spent = Number(!WRONG_SEQUENCE.test(error ?? ''))
+    if (error === undefined || triesLeft < spent) this.#continue(steps, account, label)
+    else this.#enqueue({ ...plan, script: { steps, account, triesLeft: triesLeft - spent } })
+  }
+
+  #learnFromSuccess(plan: Plan, label: number, { filled, shown }: DraftReport): void {
+    const { knowledge } = this.#parts
+    const undone = plan.action && ({ simulate: 'simulated', query: 'asked' } as const)[plan.action]
+    for (const [index, attempt] of plan.attempts.entries()) {
+      knowledge.noteSuccess(attempt, { label, undone, filled: filled[index] ?? {}, shown: shown[index] ?? [] })
+      if (undone) continue
+      const { name } = attempt.call
+      this.#types.noteSuccess(name)
+      this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
+    }
+    const [first] = plan.attempts
+    const isRepeatable = !undone && !plan.script && !plan.settings && first?.subject !== undefined
+    if (isRepeatable && this.#chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
+    const isNews = plan.attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
+    if (undone === 'simulated' && (isNews || this.#chance.is(0.15)))
+      this.#enqueue({ from: plan.from, attempts: plan.attempts })
+  }
+
+  #learnFromError(plan: Plan, label: number, { error, filled }: DraftReport & { error: string }): void {
+    const { knowledge } = this.#parts
+    const { attempts } = plan
+    if (/out of gas/.test(error)) {
+      for (const { call } of plan.settings?.gas ? [] : attempts)
+        this.#gas.set(call.name, Math.min(MAX_GAS, 2 * this.#gasOf(call)))
+      return
+    }
+    // A message that is refused before its execution is not named.
+    const index = Number(FAILED_MESSAGE.exec(error)?.[1] ?? (attempts.length === 1 ? 0 : -1))
+    for (const [position, attempt] of attempts.entries()) {
+      if (position < index)
+        knowledge.noteSuccess(attempt, { label, undone: 'rolled back', filled: filled[position] ?? {}, shown: [] })
+      if (position === index) knowledge.noteFailure(attempt, error.replace(/^.*?message index: \d+: /, ''))
+      if (/unknown query path/.test(error)) this.#queries.delete(attempt.call.name)
+    }
+  }
+
+  /** Keeps the answer to a query of parameters, from which proposals start. */
+  noteAnswer({ name, output }: ChainCall, answer: MessageFields): void {
+    if (name.endsWith('Params')) this.#parts.knowledge.noteParameters(output, answer)
+  }
+
+  #gasOf({ name }: ChainCall): number {
+    return this.#gas.get(name) ?? MESSAGE_GAS
+  }
+
+  #draftOf(plan: Plan, label: number, { stakePerMessage }: PlanMoment): Draft {
+    const { action, from, attempts, isRolledBack, settings } = plan
+    const [first] = attempts
+    if (action === 'query' && first) return { label, action, type: first.call.name, content: first.fields }
+    const own = `{account.${from}}`
+    const overdraft = {
+      from_address: own,
+      to_address: own,
+      amount: [{ denom: this.#parts.view.denom, amount: `1${'0'.repeat(70)}` }],
+    }
+    const messages = [...attempts.map(typed), ...(isRolledBack ? [{ '@type': BANK_SEND, ...overdraft }] : [])]
+    const gas = attempts.reduce((sum, { call }) => sum + this.#gasOf(call), isRolledBack ? MESSAGE_GAS : 0)
+    const content = {
+      messages: asItems(withSmallStake(messages, stakePerMessage)),
+      ...(gas > messages.length * MESSAGE_GAS && { gas }),
+      ...settings,
+    }
+    // The last message gives the type, so that an overdraft does not count as a failure of the messages before it.
+    return { label, ...(action && { action }), type: messages.at(-1)?.['@type'] ?? BANK_SEND, from, content }
+  }
+
+  #enqueue(...plans: Plan[]): void {
+    this.#queue.push(...plans.slice(0, Math.max(0, MAX_QUEUED_PLANS - this.#queue.length)))
+  }
+
+  #chooseType(isPossible: (message: ChainMessage) => boolean): ChainMessage | undefined {
+    const { messages } = this.#parts.catalog
+    const next = (isWanted: (name: string) => boolean) =>
+      this.#types.next(this.#chance, name => {
+        const message = messages.get(name)
+        return message !== undefined && isWanted(name) && isPossible(message)
+      })
+    const wantsOwn = this.#chance.is(OWN_SHARE)
+    const draw = (): string => next(name => isStandard(name) !== wantsOwn) ?? next(() => true) ?? ''
+    const first = draw()
+    const second = this.#chance.is(SECOND_DRAW_SHARE) ? draw() : first
+    const successesOf = (name: string): number => this.#successes.get(name) ?? 0
+    const isRarer = successesOf(second) > 0 && successesOf(second) < successesOf(first)
+    return messages.get(isRarer ? second : first)
+  }
+
+  #attempt(call: ChainCall, request: Omit<FillRequest, 'call' | 'at'> = {}): Attempt {
+    const { subjects, examples } = this.#parts.knowledge
+    const chance = this.#chance
+    const subject = request.subject ?? (chance.is(0.88) ? subjects.choose(chance, call, this.#now) : undefined)
+    const example = request.example ?? (chance.is(0.35) ? examples.pick(call.name, chance) : undefined)
+    return fillCall(this.#parts, chance, { ...request, call, at: this.#now, subject, example })
+  }
+
+  #planQuery(): Plan[] {
+    const all = [...this.#queries.values()]
+    const wantsOwn = this.#chance.is(OWN_SHARE)
+    const wanted = all.filter(({ name }) => isStandard(name) !== wantsOwn)
+    const call: ChainCall | undefined = this.#chance.pick(wanted.length > 0 ? wanted : all)
+    return call ? [{ ...alone(this.#attempt(call)), action: 'query' }] : []
+  }
+
+  #planSimulation(): Plan[] {
+    const type = this.#chooseType(({ needsProposal }) => !needsProposal)
+    if (!type) return []
+    const first = this.#attempt(type)
+    const attempts = [first, ...(this.#chance.is(0.15) ? this.#followers(first, 1, first.signer) : [])]
+    return [{ action: 'simulate', from: first.signer, attempts }]
+  }
+
+  #planTransactions(mayPropose: boolean): void {
+    const chance = this.#chance
+    const { view, codec } = this.#parts
+    const script = this.#unstartedScripts.shift() ?? (chance.is(SCRIPT_SHARE) ? chance.pick(SCRIPTS) : undefined)
+    const account = anyAccount(chance)
+    const shownBy = (label: number, name: string) => this.#parts.shownBy(label, name) ?? ''
+    if (script) this.#continue(script({ chance, view, codec, account, shownBy }), account)
+    const type = this.#chooseType(({ needsProposal }) => mayPropose || !needsProposal)
+    if (!type) return
+    const first = this.#attempt(type)
+    if (type.needsProposal) this.#enqueue({ ...alone(first), settings: { governance: true } })
+    else this.#planAround(first)
+  }
+
+  /** Puts a message into one of the arrangements in which modules go wrong. */
+  #planAround(first: Attempt): void {
+    const chance = this.#chance
+    const { signer: from } = first
+    const has = (type: string) => Number(this.#parts.catalog.messages.has(type))
+    const works = Number(this.#types.hasSucceeded(first.call.name))
+    const other = otherAccount(chance, from)
+    const together = (followers: number): Plan => ({
+      from,
+      attempts: [first, ...this.#followers(first, followers, from)],
+    })
+    const arrangements: [weight: number, plan: () => void][] = [
+      [50, () => this.#enqueue(alone(first))],
+      [10 * works, () => this.#enqueue(alone(first), ...this.#repetitions(first).map(alone))],
+      [10 * works, () => this.#enqueue(alone(first), ...this.#followers(first, chance.whole(1, 3)).map(alone))],
+      [7 * works, () => this.#enqueue(together(chance.whole(1, 2)))],
+      [12 * works, () => this.#enqueue({ ...together(chance.is(0.2) ? 1 : 0), isRolledBack: true })],
+      [2 * works, () => this.#enqueue({ ...alone(first), settings: { gas: chance.whole(40_000, 120_000) } })],
+      [
+        3 * works * has('cosmos.authz.v1beta1.MsgExec'),
+        () => this.#continue(throughGrant(typed(first), from, other), from),
+      ],
+      [
+        2 * works * has('cosmos.feegrant.v1beta1.MsgGrantAllowance'),
+        () => this.#continue(withFeeGrant(typed(first), from, other), from),
+      ],
+    ]
+    pickWeighted(chance, arrangements, ([weight]) => weight)?.[1]()
+  }
+
+  /** Returns similar messages, most of them by other accounts: several bids on one auction, or auctions that end together. */
+  #repetitions({ call, subject, fields, signer }: Attempt): Attempt[] {
+    const chance = this.#chance
+    return Array.from({ length: chance.pick([1, 2, 2, 3, 4]) }, () => {
+      if (chance.is(0.3)) return this.#attempt(call, { example: fields })
+      return this.#attempt(call, {
+        example: fields,
+        subject,
+        signer: chance.is(0.25) ? signer : otherAccount(chance, signer),
+      })
+    })
+  }
+
+  /** Returns further messages of the module about the same subject, or about the one that the first message will make. */
+  #followers(first: Attempt, count: number, signer?: number): Attempt[] {
+    const given = this.#parts.knowledge.givenBy(first)
+    const subject = subjectMadeBy({ ...first, subject: undefined, given, shown: [] }, first.subject)
+    return Array.from({ length: count }).flatMap(() => {
+      const type = this.#chooseType(({ module, needsProposal }) => module === first.call.module && !needsProposal)
+      if (!type) return []
+      if (!suits(type, subject)) return this.#attempt(type, { signer })
+      // What they teach belongs to the subject that is kept.
+      return { ...this.#attempt(type, { subject, signer }), subject: first.subject }
+    })
+  }
+
+  /** Plans the next step of a script. It ends at a message that the chain lacks or the file leaves out. */
+  #continue(steps: MessageScript, account: number, label = 0): void {
+    const next = nextStep(steps, label)
+    if (!next) return
+    const { from = account, feeGranter, tries = SCRIPT_TRIES } = next
+    const attempts = next.messages.flatMap(({ '@type': type, ...fields }) => {
+      const call = this.#parts.catalog.messages.get(type)
+      return call ? { call, at: this.#now, signer: from, fields, fillings: [] } : []
+    })
+    if (attempts.length < next.messages.length) return
+    const settings: MessageFields = feeGranter ? { fee_granter: feeGranter } : {}
+    this.#enqueue({ from, attempts, settings, script: { steps, account, triesLeft: tries - 1 } })
+  }
+}

@@ -1,0 +1,72 @@
+// Keeps the stake of the generator's accounts so small that it changes no voting power. Their own validators, which have no
+// node, then never enter the set, and the real ones keep their shares of the quorum. Pure.
+import type { DraftValue } from '../../../api/generator.ts'
+import { USUAL_STAKE } from '../preset/accounts.ts'
+import { isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'
+
+/** The accounts stop staking at this part of a unit of power. As much again is left for what is signed before they notice. */
+const TOTAL_DIVISOR = 20n
+const MESSAGE_DIVISOR = 2_000n
+
+interface ValidatorStake {
+  readonly address: string
+  readonly tokens: bigint
+  /** The part of them that the generator's accounts have delegated. */
+  readonly own: bigint
+}
+
+export interface StakeLimits {
+  readonly perMessage: bigint
+  readonly isFull: boolean
+  /** The validators whose tokens are so close to another power that the generator's stake could make the difference. */
+  readonly untouchable: readonly string[]
+}
+
+/** Returns the limits beside these bonded validators, when the accounts have delegated `staked` to anybody. */
+export function stakeLimits(validators: readonly ValidatorStake[], staked: bigint): StakeLimits {
+  // The SDK's unit of power is a million tokens. A chain with a larger one has a multiple of it.
+  const unit = validators.reduce((least, { tokens }) => (tokens < least ? tokens : least), USUAL_STAKE)
+  const most = unit / TOTAL_DIVISOR
+  const isClose = ({ tokens, own }: ValidatorStake) =>
+    (tokens - own) / USUAL_STAKE !== (tokens + 2n * most) / USUAL_STAKE
+  const untouchable = validators.filter(isClose).map(({ address }) => address)
+  return { perMessage: unit / MESSAGE_DIVISOR, isFull: staked >= most, untouchable }
+}
+
+/** This includes the messages of other modules that stake on behalf of an account. */
+const movesStake = (message: MessageFields): boolean =>
+  isTyped(message) &&
+  /\.Msg/.test(message['@type']) &&
+  /stak|delegat/i.test(message['@type']) &&
+  Object.keys(message).some(name => /^val/.test(name))
+
+const addsStake = (message: MessageFields): boolean =>
+  movesStake(message) && !/\.MsgUndelegate$/.test(String(message['@type']))
+
+const isAbove = (most: bigint, amount: DraftValue | undefined): boolean =>
+  (typeof amount === 'string' || typeof amount === 'number') &&
+  !(/^-?\d+$/.test(String(amount)) && BigInt(amount) <= most)
+
+/** Returns the value with smaller amounts in the messages within it that would stake too much. */
+export function withSmallStake(value: DraftValue, most: bigint, isStaking = false): DraftValue {
+  if (Array.isArray(value)) return value.map(item => withSmallStake(item, most, isStaking))
+  if (!isFields(value)) return value
+  const isInside = isStaking || addsStake(value)
+  const entries = Object.entries(value).map(([name, inner]) => {
+    const isTooMuch = isInside && name === 'amount' && isAbove(most, inner)
+    return [name, isTooMuch ? String(most) : withSmallStake(inner, most, isInside)]
+  })
+  return Object.fromEntries(entries)
+}
+
+/** Returns why these messages must not be sent; undefined if they may. */
+export function whyUnsafeStake(messages: DraftValue, limits: StakeLimits): string | undefined {
+  for (const message of objectsIn(messages).filter(movesStake)) {
+    const amounts = addsStake(message) ? objectsIn(message).flatMap(({ amount }) => amount ?? []) : []
+    if (amounts.some(amount => isAbove(limits.isFull ? 0n : limits.perMessage, amount)))
+      return 'so much stake could change the voting power of a validator'
+    if (Object.values(message).some(value => limits.untouchable.includes(String(value))))
+      return 'any change of stake could change the voting power of this validator'
+  }
+  return undefined
+}

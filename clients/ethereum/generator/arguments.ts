@@ -1,0 +1,94 @@
+// Chooses the arguments for the functions of the team's own contracts. Pure.
+
+import type { DraftValue, GeneratorOptions } from '../../../api/generator.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import { givenValues } from '../../generator/options.ts'
+import { ValuePool } from '../../generator/value-pool.ts'
+import { hexOf } from './assembly.ts'
+import { type AbiParameter, type AbiValue, arrayOf, type OwnFunction } from './own-contracts.ts'
+import { edgeNumber, randomHex, several, sizeBetween } from './random-values.ts'
+
+/** Few enough that one call often uses what another has registered. */
+const WORDS = ['alpha', 'beta', 'gamma', 'delta']
+const TIME = /deadline|expir|until|timestamp|time$/i
+const MAX_FIXED_ITEMS = 256
+
+export interface ArgumentStage {
+  readonly chance: Chance
+  /** The addresses that a contract may pay or call. The first is the sender. */
+  readonly addresses: readonly string[]
+}
+
+/** `orderId`, `_order_id` and `id` name the same thing. */
+const lastWordOf = (name = ''): string => (name.match(/[A-Z]?[a-z]+|[A-Z]+/g)?.at(-1) ?? '').toLowerCase()
+
+const isTime = ({ name = '', type }: AbiParameter): boolean => TIME.test(name) && /^uint(?!(8|16|24)$)/.test(type)
+
+const keysOf = ({ name = '', type }: AbiParameter): string[] => [
+  `${type} ${name.replaceAll('_', '').toLowerCase()}`,
+  `${type} *${lastWordOf(name)}`,
+  type,
+]
+
+export class ArgumentChoice {
+  readonly #options: GeneratorOptions
+  readonly #shown = new ValuePool()
+
+  constructor(options: GeneratorOptions) {
+    this.#options = options
+  }
+
+  /** Takes note of what a draft has shown. */
+  learn(label: number, values: readonly AbiValue[]): void {
+    for (const value of values) for (const key of keysOf(value)) this.#shown.add(key, `{${label}.${value.name}}`)
+  }
+
+  argumentsOf(called: OwnFunction, stage: ArgumentStage): DraftValue[] {
+    return called.inputs.map(parameter => this.#valueOf(called, parameter, stage))
+  }
+
+  #valueOf(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
+    const given = givenValues(this.#options, called.type, parameter.name ?? '')
+    return given?.length ? stage.chance.pick(given) : this.#generated(called, parameter, stage)
+  }
+
+  #generated(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
+    const { chance } = stage
+    const array = arrayOf(parameter)
+    if (array) {
+      // Lists that belong together must often have the same length.
+      const length = Math.min(MAX_FIXED_ITEMS, array.length ?? (chance.is(0.7) ? 2 : chance.whole(0, 4)))
+      return Array.from({ length }, () => this.#generated(called, array.item, stage))
+    }
+    if (parameter.type === 'tuple') return (parameter.components ?? []).map(each => this.#valueOf(called, each, stage))
+    if (isTime(parameter) && chance.is(0.8)) return chance.pick(['{now+10s}', '{now+1h}', '{now+1h}'])
+    const [byName, byWord, byType] = keysOf(parameter).map(key => this.#shown.pick(key, chance))
+    const shown = chance.is(0.7) ? (byName ?? byWord) : undefined
+    return shown ?? (chance.is(0.3) ? byType : undefined) ?? newValueOf(parameter.type, stage)
+  }
+}
+
+function newValueOf(type: string, { chance, addresses }: ArgumentStage): DraftValue {
+  const [, kind, size] = /^([a-z]+)(\d*)/.exec(type) ?? []
+  const bits = Number(size || 256)
+  switch (kind) {
+    case 'address':
+      return chance.is(0.05) ? `0x${hexOf(0, 20)}` : chance.pick(chance.is(0.3) ? addresses.slice(0, 1) : addresses)
+    case 'bool':
+      return chance.is(0.5)
+    case 'string':
+      return chance.is(0.8) ? chance.pick(WORDS) : 'é'.repeat(chance.pick([0, 16, 100]))
+    case 'uint':
+    case 'int': {
+      const usual = BigInt(chance.is(0.5) ? chance.whole(0, 3) : sizeBetween(chance, 1, 2 ** Math.min(bits - 2, 24)))
+      const value = chance.is(0.1) ? edgeNumber(chance, bits) : usual
+      return String(kind === 'uint' ? value : BigInt.asIntN(bits, chance.is(0.3) ? -value : value))
+    }
+    default: {
+      // The type `function` has an address and a selector.
+      const bytes = kind === 'function' ? 24 : Number(size)
+      if (bytes > 0) return `0x${chance.is(0.7) ? hexOf(chance.whole(0, 3), bytes) : randomHex(chance, bytes)}`
+      return `0x${several(chance, 0, 2, () => randomHex(chance, chance.pick([4, 32]))).join('')}`
+    }
+  }
+}

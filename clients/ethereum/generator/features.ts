@@ -1,0 +1,151 @@
+// Finds out what a chain has, with fixed requests that change nothing on it.
+
+import { z } from 'zod'
+import { Chance } from '../../../foundation/chance.ts'
+import { truncated } from '../../../foundation/truncated.ts'
+import type { EthereumAccounts } from '../preset/accounts.ts'
+import { EthereumError, unlessRefused } from '../rpc.ts'
+import { ethereumAmount as amount, type BatchingRpc } from '../wallet/batches.ts'
+import { assemble } from './assembly.ts'
+import type { SidecarVersion } from './blobs.ts'
+import { ENVELOPES, type EthereumEnvelope } from './content.ts'
+import { opcodes } from './opcodes.ts'
+import { precompiles } from './precompiles.ts'
+import { type GasPrices, signAuthorization, signEthereumTransaction } from './signing.ts'
+
+/** The feature that an account may create contracts. The others have the names of instructions and of types. */
+export const CREATION = 'creation'
+export const envelopeType = (envelope: EthereumEnvelope): string => `transaction.${envelope}`
+
+const MAX_REASON_CHARS = 160
+const ETHEREUM_GAS = { transfer: 21_000, creation: 53_000 }
+/** Enough for each instruction and precompile that is tried. */
+const PROBE_GAS = 1_000_000
+/** No call can end well with one of these, so each is taken to exist with another of its fork. */
+const triedAs: Readonly<Record<string, string>> = { REVERT: 'RETURNDATASIZE', INVALID: 'STOP', JUMP: 'STOP' }
+const ABOUT_NONCE = /nonce|sequence|replace|already/i
+
+export interface ProbeTerms {
+  readonly chainId: bigint
+  readonly prices: GasPrices
+  readonly blockGas: number
+}
+
+export class ChainFeatures {
+  readonly #rpc: BatchingRpc
+  readonly #accounts: EthereumAccounts
+  /** Why the chain lacks a feature, or undefined if it has it. */
+  readonly #findings = new Map<string, string | undefined>()
+  #hasTriedEnvelopes = false
+  /** How many times as much gas as on Ethereum a simple transaction takes. */
+  gasScale = 1
+
+  /** The treasury of the accounts has tried to create their contract, and has funded them. */
+  constructor(rpc: BatchingRpc, accounts: EthereumAccounts) {
+    this.#rpc = rpc
+    this.#accounts = accounts
+  }
+
+  whyLacking(feature: string): string | undefined {
+    return this.#findings.has(feature) ? this.#findings.get(feature) : 'it has not been tried'
+  }
+
+  has(feature: string): boolean {
+    return this.whyLacking(feature) === undefined
+  }
+
+  /** CLZ and the proofs of cells came with the same fork. */
+  get sidecarVersion(): SidecarVersion {
+    return this.has('CLZ') ? 1 : 0
+  }
+
+  /**
+   * Tries the instructions and precompiles that were missing so far. If one has appeared, a fork has come, and it tries the
+   * missing types of transactions too. Rejects if the node does not answer, and keeps what it has found.
+   */
+  async probe(terms: ProbeTerms): Promise<void> {
+    await this.#measureGas()
+    const gas = `0x${Math.round(Math.min(terms.blockGas / 2, PROBE_GAS * this.gasScale)).toString(16)}`
+    const from = this.#accounts.treasury.address
+    const call = (fields: object) => this.#rpc.ask(z.string(), 'eth_call', { from, gas, ...fields }, 'latest')
+    await this.#try(CREATION, async () => {
+      const code = await this.#rpc.ask(z.string(), 'eth_getCode', this.#accounts.contract, 'latest')
+      return code.length > 2 ? undefined : 'the chain does not let the accounts of Trellis create contracts'
+    })
+    await Promise.all(
+      opcodes.map(({ name, operands }) =>
+        this.#try(name, async () => {
+          const data = assemble(triedAs[name] ?? `${'0 '.repeat(operands.length)}${name}`)
+          const error = await errorOf(call({ data }))
+          return error && `the chain lacks ${name}: ${error}`
+        }),
+      ),
+    )
+    for (const { name, address, validInput } of precompiles)
+      await this.#try(name, async () => {
+        const output = await unlessRefused(call({ to: address, data: `0x${validInput(new Chance(name))}` }))
+        return output && output !== '0x' ? undefined : 'the chain lacks this precompile'
+      })
+    if (!this.#hasTriedEnvelopes) await this.#tryEnvelopes(terms)
+  }
+
+  async #try(feature: string, findLack: () => Promise<string | undefined>): Promise<void> {
+    if (this.has(feature)) return
+    const lack = await findLack()
+    this.#findings.set(feature, lack)
+    if (lack === undefined) this.#hasTriedEnvelopes = false
+  }
+
+  async #measureGas(): Promise<void> {
+    const from = this.#accounts.treasury.address
+    const estimate = (fields: object) => unlessRefused(this.#rpc.ask(amount, 'eth_estimateGas', { from, ...fields }))
+    const [transfer = 0n, creation = 0n] = await Promise.all([estimate({ to: from }), estimate({ data: '0x00' })])
+    this.gasScale = Math.max(1, Number(transfer) / ETHEREUM_GAS.transfer, Number(creation) / ETHEREUM_GAS.creation)
+  }
+
+  /**
+   * Sends one transaction of each type with a nonce that is used up. A node looks at the type first. So it takes the type if
+   * it objects to the nonce, or says the same as for the oldest type.
+   */
+  async #tryEnvelopes({ chainId, prices }: ProbeTerms): Promise<void> {
+    const { treasury } = this.#accounts
+    const to = treasury.address
+    const common = {
+      to,
+      chainId,
+      prices,
+      nonce: 0n,
+      value: 0n,
+      data: '0x',
+      gasLimit: BigInt(Math.round(100_000 * this.gasScale)),
+      blobs: [1],
+      sidecarVersion: this.sidecarVersion,
+      authorizationList: [signAuthorization({ to, flaw: 'other-nonce' }, treasury, chainId, 0n)],
+    }
+    const errorFor = (envelope: EthereumEnvelope) => {
+      const { raw } = signEthereumTransaction({ ...common, envelope }, treasury)
+      return errorOf(this.#rpc.ask(z.unknown(), 'eth_sendRawTransaction', raw))
+    }
+    const usual = withoutNumbers(await errorFor('legacy'))
+    for (const envelope of ENVELOPES) {
+      if (this.has(envelopeType(envelope))) continue
+      const error = await errorFor(envelope)
+      const isTaken = error === undefined || ABOUT_NONCE.test(error) || withoutNumbers(error) === usual
+      this.#findings.set(envelopeType(envelope), isTaken ? undefined : `the node refuses this type: ${error}`)
+    }
+    this.#hasTriedEnvelopes = true
+  }
+}
+
+/** Resolves with the node's error, or with undefined if it has answered with a result. */
+export async function errorOf(call: Promise<unknown>): Promise<string | undefined> {
+  try {
+    await call
+    return undefined
+  } catch (error) {
+    if (!(error instanceof EthereumError)) throw error
+    return truncated(error.message.split('\n')[0] || 'an error without a message', MAX_REASON_CHARS)
+  }
+}
+
+const withoutNumbers = (text = ''): string => text.replace(/0x[0-9a-f]*|\d+/gi, '')

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest'
+import type { GeneratorOptions } from '../../api/generator.ts'
+import { givenValues, selectTypes } from './options.ts'
+
+const known = [
+  { name: 'bank.v1.MsgSend' },
+  { name: 'bank.v1.MsgMultiSend' },
+  { name: 'upgrade.v1.MsgHalt', whyLeftOut: 'it stops the chain', canBeIncluded: true },
+  { name: 'evm.v1.MsgBlob', whyLeftOut: 'the chain refuses it' },
+]
+
+test.each<[GeneratorOptions, string[]]>([
+  [{}, ['MsgSend', 'MsgMultiSend']],
+  [{ exclude: ['MsgSend'] }, ['MsgMultiSend']],
+  [{ exclude: ['Send'] }, ['MsgSend', 'MsgMultiSend']],
+  [{ include: ['*'], exclude: ['bank.*'] }, ['MsgHalt']],
+  [{ include: ['MsgHalt'], exclude: ['*'] }, []],
+])('%j leaves %j', (options, expected) => {
+  const generated = selectTypes(known, options).filter(({ whyLeftOut }) => whyLeftOut === undefined)
+  expect(generated.map(({ name }) => name.split('.').at(-1))).toEqual(expected)
+})
+
+test('the values for the field of one type win over those for any', () => {
+  const options = { values: { denom: ['any'], 'MsgSend.denom': ['own'] } }
+  expect(givenValues(options, 'bank.v1.MsgSend', 'denom')).toEqual(['own'])
+  expect(givenValues(options, 'bank.v1.MsgBurn', 'denom')).toEqual(['any'])
+  expect(givenValues(options, 'bank.v1.MsgSend', 'fee_denom')).toBeUndefined()
+})
