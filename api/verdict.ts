@@ -99,6 +99,8 @@ export interface Finding {
   readonly evidence: readonly string[]
   /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. Absent when it has passed. */
   readonly operations?: readonly Operation[]
+  /** The labels of the generated transactions that most likely caused a failure. Absent without any. */
+  readonly drafts?: readonly number[]
   /** The end of what the command of a step or a check printed, if anything. */
   readonly output?: string
 }

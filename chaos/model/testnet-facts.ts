@@ -57,6 +57,8 @@ const runNodeSchema = z.object({
   joins: joinTimeSchema.optional(),
   /** The release that it has when the run begins; `previous` when absent. */
   release: releaseName.optional(),
+  /** Its settings that must not matter to the chain, for people, such as `{ 'time zone': 'Asia/Kathmandu' }`. */
+  differences: z.record(text, text).optional(),
   /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
   twin: z
     .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
