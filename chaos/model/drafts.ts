@@ -6,6 +6,9 @@ import type { Draft } from '../../api/generator.ts'
 export const MAX_RECORDED_DRAFTS = 100_000
 export const MAX_RECORDED_DRAFT_CHARS = 64 * 1_024 * 1_024
 
+export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
+export type LoadShape = (typeof loadShapes)[number]
+
 /** A draft with its time, in milliseconds after the start of its fault. */
 export interface TimedDraft {
   readonly atMs: number
@@ -18,7 +21,9 @@ export interface DraftOrder {
   /** The nodes that get the transactions. */
   readonly nodes: readonly string[]
   /** The generated transactions per second, or the drafts to send again, in the order of their times. */
-  readonly source: { readonly rate: number } | { readonly drafts: readonly TimedDraft[] }
+  readonly source:
+    | { readonly rate: number; readonly shape?: LoadShape | undefined }
+    | { readonly drafts: readonly TimedDraft[] }
 }
 
 /** What the workload must know before the first fault of a run that needs a generator. */

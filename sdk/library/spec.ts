@@ -3521,6 +3521,10 @@ export interface ExperimentDocument {
          */
         rate?: number
         /**
+         * `bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`.
+         */
+        shape?: 'steady' | 'bursts' | 'full-blocks' | 'full-mempool' | 'silence'
+        /**
          * Sends these instead of generating any. `trellis shrink` writes such a list. From 1 to 2000 items.
          *
          * @minItems 1

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { draftActions, draftValue, MAX_LABEL, MAX_TYPE_CHARS } from '../../../api/generator-calls.ts'
 import { longDuration, milliseconds } from '../../../api/units.ts'
 import { secondsText } from '../../../foundation/format.ts'
-import type { DraftOrder, GeneratorPlan, TimedDraft } from '../../model/drafts.ts'
+import { type DraftOrder, type GeneratorPlan, loadShapes, type TimedDraft } from '../../model/drafts.ts'
 import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { actsOnProcesses } from '../../model/traits.ts'
@@ -42,6 +42,12 @@ export const transactionsSchema = z.strictObject({
     .describe(
       `Generated transactions per second, besides queries and simulations. Not with \`drafts\`. Default: \`${USUAL_RATE}\`.`,
     ),
+  shape: z
+    .enum(loadShapes)
+    .optional()
+    .describe(
+      '`bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`.',
+    ),
   drafts: z
     .array(writtenDraft)
     .min(1)
@@ -56,9 +62,10 @@ export type TransactionsAction = { readonly kind: 'transactions' } & DraftOrder[
 
 export function resolveTransactions({
   rate = USUAL_RATE,
+  shape,
   drafts,
 }: z.infer<typeof transactionsSchema>): TransactionsAction {
-  if (!drafts) return { kind: 'transactions', rate }
+  if (!drafts) return { kind: 'transactions', rate, ...(shape && { shape }) }
   const timed = drafts.map(({ at = '0s', ...draft }) => ({ atMs: milliseconds(at), draft }))
   return { kind: 'transactions', drafts: timed.toSorted((a, b) => a.atMs - b.atMs) }
 }

@@ -33,7 +33,13 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
   resolve: resolveTransactions,
   traits: () => ({ tests: consensusPromises, needs: [] }),
   canSelect: ({ role }) => role !== 'light',
-  rules: ({ rate, drafts }, { repeat }) => [
+  rules: ({ rate, shape, drafts }, { repeat }) => [
+    [
+      shape && drafts,
+      'transactions.shape',
+      'cannot be combined with `drafts`, which have their own times',
+      'remove it',
+    ],
     [rate && drafts, 'transactions.rate', 'cannot be combined with `drafts`, which have their own times', 'remove it'],
     [repeat, 'repeat', NO_REPEAT, 'lengthen `duration`, or write several faults'],
   ],
@@ -44,6 +50,12 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
         rule: '!has(self.rate) || !has(self.drafts)',
         message: 'cannot be combined with drafts, which have their own times: remove it',
         fieldPath: '.rate',
+      },
+      {
+        path: 'spec.faults[].transactions',
+        rule: '!has(self.shape) || !has(self.drafts)',
+        message: 'cannot be combined with drafts, which have their own times: remove it',
+        fieldPath: '.shape',
       },
     ],
   },

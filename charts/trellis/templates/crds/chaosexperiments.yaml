@@ -1104,6 +1104,15 @@ spec:
                             type: number
                             minimum: 0.01
                             maximum: 200
+                          shape:
+                            description: "`bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`."
+                            type: string
+                            enum:
+                              - steady
+                              - bursts
+                              - full-blocks
+                              - full-mempool
+                              - silence
                           drafts:
                             description: Sends these instead of generating any. `trellis shrink` writes such a list. From 1 to 2000 items.
                             minItems: 1
@@ -1151,6 +1160,9 @@ spec:
                           - rule: "!has(self.rate) || !has(self.drafts)"
                             message: "cannot be combined with drafts, which have their own times: remove it"
                             fieldPath: .rate
+                          - rule: "!has(self.shape) || !has(self.drafts)"
+                            message: "cannot be combined with drafts, which have their own times: remove it"
+                            fieldPath: .shape
                     required:
                       - name
                     x-kubernetes-validations:
