@@ -4,6 +4,8 @@ import { alarmPatterns } from '../foundation/alarm-patterns.ts'
 
 /** The one alarm with which a client gives up, as it may when its disk fails. */
 export const PANIC_ALARM = 'panic'
+/** The one alarm that fails no run: the client has turned a panic into the error of one transaction. */
+export const TRANSACTION_PANIC_ALARM = 'transaction-panic'
 export const ASSERTION_ALARM = 'assertion'
 export const builtInAlarms: readonly string[] = [...Object.keys(alarmPatterns), ASSERTION_ALARM]
 

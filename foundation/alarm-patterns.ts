@@ -2,7 +2,7 @@
 
 const anyOf = (...patterns: readonly RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'))
 
-/** The first line of each kind of report. */
+/** The first line of each kind of report. The first kind that matches counts. */
 export const alarmPatterns = {
   race: /WARNING: (?:DATA RACE|ThreadSanitizer: )/,
   sanitizer: anyOf(
@@ -10,6 +10,8 @@ export const alarmPatterns = {
     // UBSan names itself only in an optional summary.
     /\w:\d+:\d+: runtime error: /,
   ),
+  // The Cosmos SDK turns a panic in a message into the error of its transaction, simulation or proposal. A crash has real line ends.
+  'transaction-panic': /^(?!.*CONSENSUS FAILURE).*(?:\brecovered: .*\\nstack:\\n|\bproposal msg \[.*\] PANICKED: )/,
   panic: anyOf(
     /^panic: (?!true\b|false\b)/,
     // A panic of a contract in Solidity ends with its code, as in "[Revert] panic: division or modulo by zero (0x12)".

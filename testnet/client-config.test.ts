@@ -202,7 +202,7 @@ test.each([
   [{ own: 'bad (' }, /alarms\.own.*is not a regular expression/],
   [{ race: { except: '(a)\\1' } }, /alarms\.race\.except.*linear time/],
   [{ own: 'bad|' }, /alarms\.own.*matches an empty line/],
-  [{ races: { except: 'x' } }, /alarms\.races.*is none of race, sanitizer, panic, assertion/],
+  [{ races: { except: 'x' } }, /alarms\.races.*is none of race, sanitizer, transaction-panic, panic, assertion/],
   [{ races: false }, /alarms\.races.*is none of/],
   [{ assertion: 'x' }, /alarms\.assertion.*is not read from the output/],
 ])('the alarms %j are refused', (alarms, message) => {

@@ -1,5 +1,6 @@
 // All that happened in a run, in order and on one clock. The HTML report shows this list. Pure.
 
+import { TRANSACTION_PANIC_ALARM } from '../../api/alarm.ts'
 import { isCrash } from '../../api/node-exit.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -91,7 +92,7 @@ function nodeEntries(history: RunHistory): RunEntry[] {
     ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
     ...statusEntries(history),
     ...record.events.flatMap(({ node, event }) => {
-      const level = event.kind === 'alarm' && { level: 'error' as const }
+      const level = event.kind === 'alarm' && event.name !== TRANSACTION_PANIC_ALARM && { level: 'error' as const }
       return event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event), ...level }
     }),
   ]

@@ -1080,7 +1080,7 @@ export interface TestnetDocument {
                */
               cleanExitCodes?: number[]
               /**
-               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in (docs/guides/assertions.md).
+               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark (docs/guides/assertions.md).
                */
               alarms?: {
                 [k: string]: string | false | SpecGroupsClientExecAlarms

@@ -1,16 +1,18 @@
 // The alarms and assertions of clients, as a verdict lists them.
 
-import type { Alarm } from '../../../api/alarm.ts'
+import { type Alarm, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
 import { shutdownOf } from '../../../api/node-exit.ts'
 import type { AssertionState } from '../../../api/verdict.ts'
 import { PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { moment } from '../../history/wording.ts'
+import { firstLines, moment, unlike } from '../../history/wording.ts'
 
 /** An exit gets the time of the sidecar's end, which is about so much later. */
 const EXIT_SEEN_MS = 250
+
+const MAX_PANIC_REMARKS = 4
 
 const deeds = new Map([
   ['race', 'reported a race'],
@@ -55,6 +57,15 @@ export function alarmLines({ text, lines }: Alarm): string[] {
     ) + 1,
   )
   return cause.filter(line => !text.includes(line.trim()))
+}
+
+/** Returns a remark for each different panic of this run that has only failed a transaction. All nodes that execute it log the same. */
+export function transactionPanicRemarks(history: RunHistory): readonly string[] {
+  const texts = history
+    .events('alarm')
+    .filter(({ event }) => event.name === TRANSACTION_PANIC_ALARM && event.at >= history.countsFrom)
+    .map(({ node, event }) => `${node} recovered from a panic in a transaction, which is no failure: ${event.text}`)
+  return firstLines(unlike(texts), MAX_PANIC_REMARKS)
 }
 
 /** Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it was reached. */

@@ -15,6 +15,8 @@ testFinding('alarms', [
   ['a race', 'proof', /^b reported a race .*after the first fault.*: boom/, raises('race', 26_000)],
   ["a user's pattern", 'proof', 'b raised the alarm `corrupt`', raises('corrupt', 26_000)],
   ['a panic', 'proof', 'b logged a panic', raises('panic', 26_000)],
+  ['a panic in a transaction', 'passed', 'no client raised an alarm', started, raises('transaction-panic', 26_000)],
+  ['a panic beside that', 'proof', 'b logged a panic', raises('transaction-panic', 26_000), raises('panic', 26_001)],
   ['a panic while its disk fails', 'passed', 'does not count', failingDisk('b'), raises('panic', 26_000)],
   ['a panic after that', 'proof', 'b logged', failingDisk('b'), raises('panic', 26_000), raises('panic', 34_000)],
   ['a panic while another disk fails', 'proof', 'b logged', failingDisk('a'), raises('panic', 26_000)],
@@ -63,4 +65,15 @@ test('the verdict lists which assertions were reached, and they decide nothing',
   expect(verdict.remarks).toContainEqual(
     expect.objectContaining({ text: `the clients' own assertions, reached: "full"; not reached: "banned"` }),
   )
+})
+
+test('a panic in a transaction gives one remark, however often it is logged', () => {
+  const verdict = judgeWith(
+    started,
+    ...[26_000, 27_000].map(at => raises('transaction-panic', at, `${at} is negative`)),
+  )
+  expect(verdict.result).toBe('passed')
+  expect(verdict.remarks.filter(({ id }) => id === 'alarms').map(({ text }) => text)).toEqual([
+    'b recovered from a panic in a transaction, which is no failure: 26000 is negative',
+  ])
 })

@@ -1,6 +1,6 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
-import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM } from '../../../api/alarm.ts'
+import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
 import { isMaskedByLeakCheck } from '../../../api/node-exit.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -10,11 +10,12 @@ import { timelineOf } from '../../history/timeline.ts'
 import { unlike } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
-import { alarmLines, alarmText, assertionRemarks } from './alarm-text.ts'
+import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
   const all = history
     .events('alarm')
+    .filter(({ event }) => event.name !== TRANSACTION_PANIC_ALARM)
     .filter(
       ({ node, event }) =>
         !timelineOf(history, node).crashes.some(exit => !isMaskedByLeakCheck(exit) && hasEndedWith(exit, event)),
@@ -39,7 +40,7 @@ export function checkAlarms(history: RunHistory): CheckResult {
     checked: { count: withoutAbsent(history.names, history.newcomers).length, unit: 'node' },
     passTitle: allowed.length > 0 && `${plural(allowed.length, 'alarm')} excused`,
     figures: { alarms: counted.length },
-    remarks: [...unlike(allowed), ...assertionRemarks(history)],
+    remarks: [...unlike(allowed), ...transactionPanicRemarks(history), ...assertionRemarks(history)],
   }
 }
 

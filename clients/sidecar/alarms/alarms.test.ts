@@ -70,6 +70,29 @@ test('an old Tendermint that cannot send the error of such a request either rais
   expect(alarmsIn(output), 'with another client').toHaveLength(1)
 })
 
+const RECOVERED = JSON.stringify(`recovered: runtime error: integer divide by zero\nstack:\n${STACK}: panic`)
+const IN_TRANSACTION = `3:04AM ERR panic recovered in runTx err=${RECOVERED} module=server`
+
+test.each([
+  [IN_TRANSACTION, 'transaction-panic'],
+  [`{"level":"error","err":${RECOVERED},"message":"panic recovered in runTx"}`, 'transaction-panic'],
+  [
+    '3:04AM INF proposal tallied results="handling x/gov proposal msg [id:1] PANICKED: runtime error: index out of range"',
+    'transaction-panic',
+  ],
+  [`3:04AM ERR CONSENSUS FAILURE!!! err=${RECOVERED}`, 'panic'],
+  ['3:04AM ERR panic recovered in ProcessProposal panic="runtime error: index out of range"', 'panic'],
+  [`panic: recovered: no funds\nstack:\n${STACK}`, 'panic'],
+])('%j raises the alarm %s', (output, name) => {
+  expect(alarmsIn(output).map(alarm => alarm.split(' ')[0])).toEqual([name])
+})
+
+test('panics in transactions hide no other panic, and count as such where their own alarm is off', () => {
+  const flood = Array.from({ length: 50 }, (_, index) => `${IN_TRANSACTION} try=${index}`).join('\n')
+  expect(alarmsIn(`${flood}\npanic: no block`)).toContain('panic | panic: no block')
+  expect(alarmsIn(IN_TRANSACTION, { 'transaction-panic': false })).toEqual([expect.stringMatching(/^panic /)])
+})
+
 test.each([
   [RACE, 'race | WARNING: DATA RACE (pool.go:31)'],
   ['WARNING: ThreadSanitizer: data race (pid=9)', 'race | WARNING: ThreadSanitizer: data race (pid=9)'],
@@ -105,6 +128,8 @@ test.each([
   '==9==WARNING: AddressSanitizer failed to allocate 0x10 bytes',
   'goroutine 1 [running]:\nruntime.Goexit()\n\truntime/panic.go:636 +0x5e',
   'VM runtime error: out of gas',
+  'WARN [01-05|03:04:05.678] Served eth_call conn=127.0.0.1:4 reqid=1 duration=1ms err="execution reverted: assert(false)"',
+  '2027-01-05 03:04:05.678 [DBG] RPCS: Rejected transaction 0a1b: failed to validate input 0a1b:0',
   '    └─ ← [Revert] panic: arithmetic underflow or overflow (0x11)',
 ])('finds none in %j', output => {
   expect(alarmsIn(output)).toEqual([])
