@@ -17,6 +17,8 @@ export interface GoModule {
   readonly path: string
   /** Time of a cold build on two idle cores, for the log. */
   readonly takes: string
+  /** More flags for `go build`. The cache does not know them, so such a build needs a name of its own. */
+  readonly flags?: readonly string[]
 }
 
 /** Several times the duration of the longest cold build, as the machine may be busy. */
@@ -30,7 +32,7 @@ export type FoundTool = { readonly program: string } | { readonly missing: strin
  */
 export async function goProgram(
   name: string,
-  { path, version, takes }: GoModule,
+  { path, version, takes, flags = [] }: GoModule,
   log: (line: string) => void = () => {},
 ): Promise<FoundTool> {
   const go = await goVersion()
@@ -52,7 +54,8 @@ export async function goProgram(
     fix = `if its code does not compile with ${go}, choose the Go of its time, as in GOTOOLCHAIN=go1.21.13`
     // Since 1.23 the linker refuses references to the internals of the runtime, which older code has.
     const linker = Number(go.split('.')[1]?.match(/\d+/)) < 23 ? '-s -w' : '-s -w -checklinkname=0'
-    await runGo(source.folder, 'build', '-trimpath', '-ldflags', linker, '-o', join(partial, name), ...source.args)
+    const options = ['-trimpath', '-ldflags', linker, ...flags]
+    await runGo(source.folder, 'build', ...options, '-o', join(partial, name), ...source.args)
   })
   return problem
     ? { missing: `${name} ${version} could not be built: ${problem}`, fix }
