@@ -15,6 +15,8 @@ export const accountRoles = {
 
 export type AccountRole = keyof typeof accountRoles
 
+export const accountPlaceholder = (index: number): string => `{account.${index}}`
+
 const NAMES = Object.values(accountRoles).flatMap(({ indexes }) => indexes.map(index => `generator ${index}`))
 
 export class GeneratorAccounts {

@@ -11,12 +11,23 @@ import { edgeNumber, randomHex, several, sizeBetween } from './random-values.ts'
 /** Few enough that one call often uses what another has registered. */
 const WORDS = ['alpha', 'beta', 'gamma', 'delta']
 const TIME = /deadline|expir|until|timestamp|time$/i
+/** Such an address must usually be that of the caller. */
+const CALLER = /^_?from$|owner_?$|admin_?$|sender_?$/i
 const MAX_FIXED_ITEMS = 256
 
+export interface ShownDraft {
+  readonly label: number
+  readonly values: readonly AbiValue[]
+}
+
+/** The addresses in it are the only ones that a contract is told to pay or call, besides those that it has shown. */
 export interface ArgumentStage {
   readonly chance: Chance
-  /** The addresses that a contract may pay or call. The first is the sender. */
-  readonly addresses: readonly string[]
+  /** The draft whose values are preferred. */
+  readonly precedent?: ShownDraft | undefined
+  readonly sender: string
+  readonly accounts: readonly string[]
+  readonly contracts: readonly string[]
 }
 
 /** `orderId`, `_order_id` and `id` name the same thing. */
@@ -39,7 +50,7 @@ export class ArgumentChoice {
   }
 
   /** Takes note of what a draft has shown. */
-  learn(label: number, values: readonly AbiValue[]): void {
+  learn({ label, values }: ShownDraft): void {
     for (const value of values) for (const key of keysOf(value)) this.#shown.add(key, `{${label}.${value.name}}`)
   }
 
@@ -62,18 +73,34 @@ export class ArgumentChoice {
     }
     if (parameter.type === 'tuple') return (parameter.components ?? []).map(each => this.#valueOf(called, each, stage))
     if (isTime(parameter) && chance.is(0.8)) return chance.pick(['{now+10s}', '{now+1h}', '{now+1h}'])
+    const likely = chance.is(0.8) ? likelyValueOf(parameter, stage) : undefined
+    if (likely !== undefined) return likely
     const [byName, byWord, byType] = keysOf(parameter).map(key => this.#shown.pick(key, chance))
     const shown = chance.is(0.7) ? (byName ?? byWord) : undefined
     return shown ?? (chance.is(0.3) ? byType : undefined) ?? newValueOf(parameter.type, stage)
   }
 }
 
-function newValueOf(type: string, { chance, addresses }: ArgumentStage): DraftValue {
+/** Returns what the declaration of the parameter or the precedent suggests, if anything. */
+function likelyValueOf(parameter: AbiParameter, stage: ArgumentStage): DraftValue | undefined {
+  const { name = '', type, internalType = '' } = parameter
+  const { chance, precedent, sender, contracts } = stage
+  if (internalType.startsWith('enum ')) return String(chance.whole(0, 2))
+  if (internalType.startsWith('contract ')) return chance.pick(contracts)
+  if (type === 'address') return CALLER.test(name) ? sender : undefined
+  const shown = keysOf(parameter)
+    .map(key => precedent?.values.find(value => keysOf(value).includes(key)))
+    .find(Boolean)
+  return shown && `{${precedent?.label}.${shown.name}}`
+}
+
+function newValueOf(type: string, { chance, sender, accounts, contracts }: ArgumentStage): DraftValue {
   const [, kind, size] = /^([a-z]+)(\d*)/.exec(type) ?? []
   const bits = Number(size || 256)
   switch (kind) {
     case 'address':
-      return chance.is(0.05) ? `0x${hexOf(0, 20)}` : chance.pick(chance.is(0.3) ? addresses.slice(0, 1) : addresses)
+      if (chance.is(0.05)) return `0x${hexOf(0, 20)}`
+      return chance.is(0.3) ? sender : chance.pick([...accounts, ...contracts])
     case 'bool':
       return chance.is(0.5)
     case 'string':

@@ -39,6 +39,8 @@ export class ChainFeatures {
   #hasTriedEnvelopes = false
   /** How many times as much gas as on Ethereum a simple transaction takes. */
   gasScale = 1
+  /** The form in which the node takes blobs. */
+  sidecarVersion: SidecarVersion = 0
 
   /** The treasury of the accounts has tried to create their contract, and has funded them. */
   constructor(rpc: BatchingRpc, accounts: EthereumAccounts) {
@@ -52,11 +54,6 @@ export class ChainFeatures {
 
   has(feature: string): boolean {
     return this.whyLacking(feature) === undefined
-  }
-
-  /** CLZ and the proofs of cells came with the same fork. */
-  get sidecarVersion(): SidecarVersion {
-    return this.has('CLZ') ? 1 : 0
   }
 
   /**
@@ -119,20 +116,26 @@ export class ChainFeatures {
       data: '0x',
       gasLimit: BigInt(Math.round(100_000 * this.gasScale)),
       blobs: [1],
-      sidecarVersion: this.sidecarVersion,
       authorizationList: [signAuthorization({ to, flaw: 'other-nonce' }, treasury, chainId, 0n)],
     }
-    const errorFor = (envelope: EthereumEnvelope) => {
-      const { raw } = signEthereumTransaction({ ...common, envelope }, treasury)
+    const errorFor = (envelope: EthereumEnvelope, sidecarVersion: SidecarVersion = 0) => {
+      const { raw } = signEthereumTransaction({ ...common, envelope, sidecarVersion }, treasury)
       return errorOf(this.#rpc.ask(z.unknown(), 'eth_sendRawTransaction', raw))
     }
     const usual = withoutNumbers(await errorFor('legacy'))
-    for (const envelope of ENVELOPES) {
-      if (this.has(envelopeType(envelope))) continue
-      const error = await errorFor(envelope)
+    async function whyRefused(envelope: EthereumEnvelope, sidecarVersion?: SidecarVersion) {
+      const error = await errorFor(envelope, sidecarVersion)
       const isTaken = error === undefined || ABOUT_NONCE.test(error) || withoutNumbers(error) === usual
-      this.#findings.set(envelopeType(envelope), isTaken ? undefined : `the node refuses this type: ${error}`)
+      return isTaken ? undefined : `the node refuses this type: ${error}`
     }
+    for (const envelope of ENVELOPES.filter(each => each !== 'blob' && !this.has(envelopeType(each))))
+      this.#findings.set(envelopeType(envelope), await whyRefused(envelope))
+    // CLZ and the proofs of cells came with the same fork, but a node may take only the other form.
+    const [expected, other] = this.has('CLZ') ? ([1, 0] as const) : ([0, 1] as const)
+    const reason = await whyRefused('blob', expected)
+    const takesOther = reason !== undefined && (await whyRefused('blob', other)) === undefined
+    this.sidecarVersion = takesOther ? other : expected
+    this.#findings.set(envelopeType('blob'), takesOther ? undefined : reason)
     this.#hasTriedEnvelopes = true
   }
 }

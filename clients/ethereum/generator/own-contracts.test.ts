@@ -6,6 +6,7 @@ import { ArgumentChoice } from './arguments.ts'
 import { encodeCall, OwnContracts, valuesInResult } from './own-contracts.ts'
 
 const address = `0x${'0a'.repeat(20)}` as const
+const addresses = { sender: address, accounts: [address], contracts: [] }
 const abi = parseAbi([
   'constructor(string name, uint8 decimals)',
   'function none()',
@@ -33,7 +34,7 @@ test.each(['constructor', 'none', 'one', 'many', 'nested', 'single'])(
   name => {
     const chance = new Chance(name)
     for (let round = 0; round < 30; round++) {
-      const chosen = new ArgumentChoice({}).argumentsOf(find(name), { chance, addresses: [address] })
+      const chosen = new ArgumentChoice({}).argumentsOf(find(name), { chance, ...addresses })
       const args = replacePlaceholders({ chosen }, () => '1700000000').chosen as never
       const expected =
         name === 'constructor'
@@ -70,9 +71,9 @@ test('mostly passes what an event has shown under a similar name, unless the fil
     { name: 'owner', type: 'address', value: address },
     { name: 'orderId', type: 'uint256', value: '77' },
   ])
-  const stage = { chance: new Chance('cancel'), addresses: [address] }
+  const stage = { chance: new Chance('cancel'), ...addresses }
   function chosenBy(choice: ArgumentChoice) {
-    choice.learn(12, values)
+    choice.learn({ label: 12, values })
     return Array.from({ length: 100 }, () => choice.argumentsOf(find('cancel'), stage)[0])
   }
   expect(chosenBy(new ArgumentChoice({})).filter(each => each === '{12.orderId}').length).toBeGreaterThan(50)

@@ -8,6 +8,8 @@ import { ImpossibleDraft } from '../../generator/ledger.ts'
 export interface AbiParameter {
   readonly name?: string | undefined
   readonly type: string
+  /** The type in the source, such as `contract IERC20` or `enum Side`. */
+  readonly internalType?: string | undefined
   readonly indexed?: boolean | undefined
   readonly components?: readonly AbiParameter[] | undefined
 }
@@ -15,6 +17,7 @@ export interface AbiParameter {
 const parameterSchema: z.ZodType<AbiParameter> = z.object({
   name: z.string().optional(),
   type: z.string(),
+  internalType: z.string().optional(),
   indexed: z.boolean().optional(),
   get components() {
     return z.array(parameterSchema).optional()

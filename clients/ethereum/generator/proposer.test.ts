@@ -24,7 +24,7 @@ function proposedWithout(lacking: readonly string[], calls: number, options: Gen
   for (let call = 0; call < calls; call++) {
     const proposed = proposer.propose({ seed: `${call}`, count: 1 + (call % 3), firstLabel: drafts.length }, room)
     expect(proposed.filter(({ action }) => !action).length).toBeLessThanOrEqual(1 + (call % 3))
-    for (const draft of proposed) proposer.learn(draft, [], !draft.action)
+    for (const draft of proposed) proposer.learn(draft, { values: [], accounts: [] }, !draft.action)
     drafts.push(...proposed)
   }
   return { drafts, types: proposer.types }
@@ -41,8 +41,6 @@ test('proposes every type and every instruction, in drafts that can be read and 
       assemble(parseEthereumContent({ content: replacePlaceholders(draft.content, () => address) }).data ?? '')
   }
   expect(drafts.map(({ type }) => type)).toEqual(expect.arrayContaining(types.map(({ name }) => name)))
-  const firstOf = (name: string) => drafts.findIndex(({ type }) => type === name)
-  expect(firstOf('precompile.point-evaluation')).toBeGreaterThan(firstOf('transaction.blob'))
   const words = wordsIn(drafts)
   expect(opcodes.map(({ name }) => name).filter(name => !words.has(name) && name !== 'JUMPDEST')).toEqual([])
 })

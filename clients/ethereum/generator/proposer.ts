@@ -6,15 +6,15 @@ import { Chance } from '../../../foundation/chance.ts'
 import { selectTypes } from '../../generator/options.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
-import { type AccountRole, accountRoles } from './accounts.ts'
-import { ArgumentChoice } from './arguments.ts'
+import { type AccountRole, accountPlaceholder, accountRoles } from './accounts.ts'
 import { ENVELOPES, type EthereumContent, type EthereumEnvelope, SIMULATIONS } from './content.ts'
 import { type ContractRole, deploymentOf } from './contracts.ts'
 import { type ChainFeatures, CREATION, envelopeType } from './features.ts'
-import type { AbiValue, OwnContracts, OwnFunction } from './own-contracts.ts'
+import { type DraftShowing, OwnCallChoice } from './own-calls.ts'
+import type { OwnContracts, OwnFunction } from './own-contracts.ts'
 import { precompiles } from './precompiles.ts'
 import { ProgramWriter } from './programs.ts'
-import { several, sizeBetween } from './random-values.ts'
+import { several } from './random-values.ts'
 import { queries } from './requests.ts'
 import { DEPLOYMENT, type Scenario, type ScenarioStage, scenarios, TRANSFER } from './scenarios.ts'
 
@@ -25,8 +25,6 @@ const NEW_CONTRACT_SHARE = 0.05
 /** The team's contracts get at least this share of the scenarios, however few functions they have. */
 const OWN_SHARE = 0.3
 const MAX_AWAITED_CONTRACTS = 256
-/** It deploys the team's contracts, so it is usually their owner. */
-const OWNER = accountRoles.plain.indexes[0]
 const ALL_ACCOUNTS = Object.values(accountRoles).flatMap(({ indexes }) => [...indexes])
 const GENERAL_ENVELOPES = ENVELOPES.filter(envelope => envelope !== 'blob' && envelope !== 'delegation')
 
@@ -39,13 +37,12 @@ export interface ProposalRoom {
   readonly bytes: number
 }
 
-/** A draft without its label. `creates` is the key under which its contract is remembered. */
-type PlannedDraft = Omit<Draft, 'label'> & { readonly creates?: string }
+/** A draft without its label. `creates` is the role under which its contract is remembered. */
+type PlannedDraft = Omit<Draft, 'label'> & { readonly creates?: ContractRole }
 
 type Features = Pick<ChainFeatures, 'has' | 'whyLacking'>
 
-const accountAt = (index: number): string => `{account.${index}}`
-const ownKey = ({ contract }: OwnFunction): string => `own ${contract.name}`
+const scenariosByName = new Map(scenarios.map(scenario => [scenario.name, scenario]))
 /** The schema's optional fields are absent, and never undefined. */
 const asContent = (content: EthereumContent): Draft['content'] => content as Draft['content']
 
@@ -53,11 +50,11 @@ export class DraftProposer {
   readonly #features: Features
   readonly #options: GeneratorOptions
   readonly #own: OwnContracts
-  readonly #arguments: ArgumentChoice
+  readonly #ownCalls: OwnCallChoice
   readonly #choice: TypeChoice
   readonly #excluded: ReadonlySet<string>
   readonly #contracts = new ValuePool()
-  readonly #awaitedContracts = new Map<number, string>()
+  readonly #awaitedContracts = new Map<number, ContractRole>()
   readonly #missingMethods = new Set<string>()
   /** The rest of the present scenario. */
   #planned: PlannedDraft[] = []
@@ -66,7 +63,7 @@ export class DraftProposer {
     this.#features = features
     this.#options = options
     this.#own = own
-    this.#arguments = new ArgumentChoice(options)
+    this.#ownCalls = new OwnCallChoice(own, options)
     const names = [...scenarios.map(({ name }) => name), ...own.functions.map(({ type }) => type)]
     const wanted = selectTypes(
       names.map(name => ({ name })),
@@ -106,12 +103,13 @@ export class DraftProposer {
     return drafts
   }
 
-  /** Takes note of a draft that has succeeded, with the values in its events or in its result. */
-  learn({ label, type }: Draft, values: readonly AbiValue[], isInBlock: boolean): void {
+  /** Takes note of a draft that has succeeded. */
+  learn(draft: Draft, showing: DraftShowing, isInBlock: boolean): void {
+    const { label, type } = draft
     if (isInBlock || this.#own.find(type)?.isView) this.#choice.noteSuccess(type)
-    this.#arguments.learn(label, values)
-    const key = this.#awaitedContracts.get(label)
-    if (key) this.#contracts.add(key, `{${label}.contract}`)
+    this.#ownCalls.learn(draft, showing, isInBlock)
+    const role = this.#awaitedContracts.get(label)
+    if (role) this.#contracts.add(role, `{${label}.contract}`)
   }
 
   noteMissing(method: string): void {
@@ -122,48 +120,34 @@ export class DraftProposer {
     return needs.map(feature => this.#features.whyLacking(feature)).find(Boolean)
   }
 
-  #canPlay({ needs, after }: Scenario): boolean {
-    const isEarly =
-      after && this.#features.has(after) && !this.#excluded.has(after) && !this.#choice.hasSucceeded(after)
-    return !isEarly && !this.#whyLacking(needs)
-  }
-
   #whyUnreachable({ contract }: OwnFunction): string | undefined {
     if (contract.address) return undefined
     return contract.bytecode ? this.#whyLacking([CREATION]) : `${contract.name} has neither an address nor bytecode`
   }
 
-  #addressOf(called: OwnFunction): string | undefined {
-    // The first one has the most state.
-    return called.contract.address ?? this.#contracts.values(ownKey(called))[0]
-  }
-
   /** Returns the drafts of one scenario. The first will get this label. `gap`: an account whose gap is to be filled. */
   #plan(label: number, chance: Chance, room: ProposalRoom, gap: number | undefined): PlannedDraft[] {
-    const builtIn = (type: string) => scenarios.find(({ name }) => name === type)
-    const sendersOf = (scenario?: Scenario) =>
-      room.senders(scenario?.sender ?? 'plain').filter(index => gap === undefined || index === gap)
+    const sendersOf = (role: AccountRole = 'plain') =>
+      room.senders(role).filter(index => gap === undefined || index === gap)
     const isPossibleOwn = (type: string): boolean => {
       const called = this.#own.find(type)
-      if (!called || this.#whyUnreachable(called) || sendersOf().length === 0) return false
-      const hasAddress = this.#addressOf(called) !== undefined
-      return called.isConstructor
-        ? sendersOf().includes(OWNER) && (!hasAddress || chance.is(NEW_CONTRACT_SHARE))
-        : hasAddress
+      return !!called && !this.#whyUnreachable(called) && this.#ownCalls.isPossible(called, sendersOf(), chance)
     }
     const isPossible = (type: string): boolean => {
-      const scenario = builtIn(type)
-      return scenario ? this.#canPlay(scenario) && sendersOf(scenario).length > 0 : isPossibleOwn(type)
+      const scenario = scenariosByName.get(type)
+      if (!scenario) return isPossibleOwn(type)
+      return !this.#whyLacking(scenario.needs) && sendersOf(scenario.sender).length > 0
     }
     const preferred = chance.is(OWN_SHARE) ? this.#choice.next(chance, isPossibleOwn) : undefined
     const type = preferred ?? this.#choice.next(chance, isPossible)
     if (type === undefined) return gap === undefined ? [] : this.#plan(label, chance, room, undefined)
-    const scenario = builtIn(type)
-    const from = chance.pick(sendersOf(scenario))
+    const scenario = scenariosByName.get(type)
     const called = this.#own.find(type)
-    const planned = scenario ? this.#play(scenario, { label, from, chance, room }) : []
-    if (!scenario && called)
-      planned.push(this.#callOwn(called, chance.is(0.3) && sendersOf().includes(OWNER) ? OWNER : from, chance))
+    const planned: PlannedDraft[] = []
+    if (scenario) {
+      const from = chance.pick(sendersOf(scenario.sender))
+      planned.push(...this.#play(scenario, { label, from, chance, room }))
+    } else if (called) planned.push(this.#callOwn(called, sendersOf(), chance))
     return [...planned, ...this.#requestsAfter(planned, chance)]
   }
 
@@ -204,7 +188,7 @@ export class DraftProposer {
     const present = precompiles.filter(({ name }) => this.#features.has(name) && !this.#excluded.has(name))
     const others = [chance.pick(present)?.address, this.#contracts.pick('program', chance)]
     return [
-      ...several(chance, 2, 2, () => accountAt(chance.pick(ALL_ACCOUNTS))),
+      ...several(chance, 2, 2, () => accountPlaceholder(chance.pick(ALL_ACCOUNTS))),
       ...others.filter(each => each !== undefined),
     ]
   }
@@ -223,19 +207,11 @@ export class DraftProposer {
     return { envelope, ...content, accessList }
   }
 
-  #callOwn(called: OwnFunction, sender: number, chance: Chance): PlannedDraft {
-    const { type, isConstructor, isPayable, isView } = called
-    const from = isConstructor ? OWNER : sender
-    const contracts = new Set(this.#own.functions.flatMap(each => this.#addressOf(each) ?? []))
-    const addresses = [accountAt(from), ...accountRoles.plain.indexes.map(accountAt), ...contracts]
-    const content = {
-      ...(!isConstructor && { to: this.#addressOf(called) }),
-      args: this.#arguments.argumentsOf(called, { chance, addresses }) as EthereumContent['args'],
-      ...(isPayable && { value: chance.is(0.1) ? 0 : sizeBetween(chance, 1, 1e12) }),
-    }
+  #callOwn(called: OwnFunction, senders: readonly number[], chance: Chance): PlannedDraft {
+    const { type, isView } = called
+    const { from, content } = this.#ownCalls.callOf(called, senders, chance)
     if (isView) return { action: 'simulate', type, from, content: asContent(content) }
-    const draft = { type, from, content: asContent(this.#inEnvelope(content, chance, addresses)) }
-    return isConstructor ? { ...draft, creates: ownKey(called) } : draft
+    return { type, from, content: asContent(this.#inEnvelope(content, chance, [accountPlaceholder(from)])) }
   }
 
   /** Returns a simulation of the last draft, and a query, each now and then. */
@@ -248,7 +224,8 @@ export class DraftProposer {
     const call = Object.entries(content).filter(([field]) => ['to', 'value', 'data', 'args', 'gas'].includes(field))
     if (method) requests.push({ action: 'simulate', type, from, content: { method, ...Object.fromEntries(call) } })
     const query = served(Object.keys(queries))
-    const address = (chance.is(0.5) ? this.#contracts.pick('store', chance) : undefined) ?? accountAt(from ?? OWNER)
+    const address =
+      (chance.is(0.5) ? this.#contracts.pick('store', chance) : undefined) ?? accountPlaceholder(from ?? 0)
     const params = query && queries[query]?.(address, chance)
     if (query && params) requests.push({ action: 'query', type: query, content: { params } })
     return requests

@@ -43,8 +43,6 @@ export interface Scenario {
   readonly name: string
   /** The features that the chain must have. */
   readonly needs: readonly string[]
-  /** A type that must have succeeded first, unless it is left out. */
-  readonly after?: string
   /** Default: `plain`. */
   readonly sender?: AccountRole
   play(stage: ScenarioStage): void
@@ -83,8 +81,6 @@ const envelopeScenarios = (['legacy', 'unprotected', 'access-list', 'dynamic-fee
 const precompileScenario = ({ name, address, validInput }: Precompile): Scenario => ({
   name,
   needs: [name],
-  // geth loads tables for seconds when it first checks a KZG proof. With a blob, its mempool does so and holds up no block.
-  ...(name === 'precompile.point-evaluation' && { after: envelopeType('blob') }),
   play(stage) {
     const { chance, writer } = stage
     const inputOf = (isValid: boolean) => (isValid ? validInput(chance) : withDamage(validInput(chance), chance))

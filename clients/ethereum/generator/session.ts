@@ -22,6 +22,7 @@ import { type ChainState, type FirstPrices, pricesAt, readChainState, whyCrowded
 import { type EthereumContent, type EthereumEnvelope, parseEthereumContent } from './content.ts'
 import { type ChainFeatures, envelopeType, errorOf } from './features.ts'
 import { type AccountNonces, hasGap, nonceFor } from './nonces.ts'
+import type { DraftShowing } from './own-calls.ts'
 import { type AbiValue, encodeCall, type OwnContracts, valuesInResult } from './own-contracts.ts'
 import { DraftProposer } from './proposer.ts'
 import { lacksMethod, queries, simulationParams } from './requests.ts'
@@ -203,9 +204,17 @@ export class EthereumSession {
       return [this.#ledger.settle({ ...common, result: 'failed', reason }), ...replaced]
     }
     const values = kept(this.#own.find(draft.type) ? this.#own.valuesIn(logs?.slice(0, MAX_DECODED_LOGS) ?? []) : [])
-    this.#proposer.learn(draft, values, true)
+    this.#proposer.learn(draft, this.#showingOf(values), true)
     const shown = { ...byName(values), ...(contractAddress && { contract: contractAddress.toLowerCase() }) }
     return [this.#ledger.settle({ ...common, result: 'succeeded' }, shown), ...replaced]
+  }
+
+  #showingOf(values: readonly AbiValue[]): DraftShowing {
+    const shown = new Set(values.map(({ value }) => value.toLowerCase()))
+    const accounts = this.#chain.accounts.all.flatMap(({ address }, index) =>
+      shown.has(address.toLowerCase()) ? [index] : [],
+    )
+    return { values, accounts }
   }
 
   #dropOverdue(): DraftOutcome[] {
@@ -232,7 +241,7 @@ export class EthereumSession {
     const called = this.#own.find(draft.type)
     return await this.#ask(method, simulationParams(method, { ...call, gas }), result => {
       const values = kept(called?.isView && method === 'eth_call' ? valuesInResult(called, String(result)) : [])
-      this.#proposer.learn(draft, values, false)
+      this.#proposer.learn(draft, this.#showingOf(values), false)
       return byName(values)
     })
   }
