@@ -1,5 +1,6 @@
 // What the checks of the workload find, and what they cost. `--only` selects among the parts below. The live runs of
 // sound clients are in `verdicts --only quiet`.
+import { gethCoverageRows } from '../geth-coverage.ts'
 import { type Bench, inParts } from '../row.ts'
 import { lostIndex, rareBugBench, serializableReads } from './bugs.ts'
 import { cpuOfTransaction } from './cpu.ts'
@@ -16,10 +17,11 @@ const bugParts = [
   inParts({ cometbft: lostIndex }),
 ]
 const speedParts = inParts({ cpu: cpuOfTransaction, million: millionOperations })
+const coverageParts = inParts({ coverage: gethCoverageRows })
 
 export const workloadBench: Bench = async options => {
   const running = bugParts.map(part => part(options))
   // An error must not end the process before the other parts have taken their testnets down.
   await Promise.allSettled(running)
-  return [...(await Promise.all(running)).flat(), ...(await speedParts(options))]
+  return [...(await Promise.all(running)).flat(), ...(await speedParts(options)), ...(await coverageParts(options))]
 }
