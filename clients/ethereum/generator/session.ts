@@ -135,9 +135,10 @@ export class EthereumSession {
     try {
       await this.#followHead()
       const passed = this.#ledger.pending.filter(pending => !this.#isAhead(pending))
-      const receipts = await Promise.all(
-        passed.map(({ id }) => unlessRefused(this.#chain.rpc.ask(receiptSchema, 'eth_getTransactionReceipt', id))),
-      )
+      // A receipt that cannot be read must not hold up the others. Its draft is given up in time.
+      const receiptOf = ({ id }: Pending) =>
+        this.#chain.rpc.ask(receiptSchema, 'eth_getTransactionReceipt', id).catch(() => undefined)
+      const receipts = await Promise.all(passed.map(receiptOf))
       for (const [index, pending] of passed.entries()) outcomes.push(...this.#settle(pending, receipts[index]))
       outcomes.push(...this.#dropOverdue())
       await this.#probeAgain()

@@ -83,8 +83,11 @@ export class EthereumSender {
     return this.#rpc.ask(amount, 'eth_getBalance', address, 'latest')
   }
 
-  nonceOf({ address }: EthereumAccount, tag: 'latest' | 'pending' = 'latest'): Promise<bigint> {
-    return this.#rpc.ask(amount, 'eth_getTransactionCount', address, tag)
+  /** A client without the tag `pending` is asked for `latest`. */
+  async nonceOf({ address }: EthereumAccount, tag: 'latest' | 'pending' = 'latest'): Promise<bigint> {
+    const nonceAt = (block: string) => this.#rpc.ask(amount, 'eth_getTransactionCount', address, block)
+    const pending = tag === 'pending' ? await unlessRefused(nonceAt(tag)) : undefined
+    return pending ?? (await nonceAt('latest'))
   }
 
   /** Sends a transaction once. */
