@@ -161,6 +161,6 @@ function showsHalt(
   // It may have ended before a sample showed its last block. The data with which its next process starts then decides.
   const next = answers.find(({ status }) => status.startedAt > sign.at)?.status
   if (next) return (next.startedWith?.head.height ?? 0) >= height - 1
-  // A new node may sync all blocks between two samples. It then needs its next release before its data can tell.
-  return head >= height - unseenBlocks(testnet) || (head === 0 && willStartAgain)
+  // A node that syncs may take any number of blocks between two samples. It then needs its next release before its data can tell.
+  return head >= height - unseenBlocks(testnet) || willStartAgain
 }

@@ -141,6 +141,23 @@ describe('one node is late', () => {
   ])
 })
 
+describe('a node that was last seen in the middle of its sync ends cleanly', () => {
+  const syncing = reporting(10_000, HALTED_AT, ['d'], { head: { hash: 'm5', height: 5 }, recent: ['m5'] })
+  const ended = all(uncut, halted(three), syncing, ends(['d'], HALTED_AT, 0))
+  const isAway = silent(HALTED_AT, Infinity, ['d'])
+  const startsAt = (height: number): RecordChange => {
+    const head = { hash: height > 20 ? `l${height}` : `m${height}`, height }
+    const startedWith = { head, finalized: { hash: 'm0', height: 0 } }
+    return all(silent(HALTED_AT, SWAPPED_AT + 100, ['d']), reporting(SWAPPED_AT, Infinity, ['d'], { startedWith }))
+  }
+  testFinding('crash', [
+    ['its next release has yet to answer', 'passed', '', ended, upgrade(names), isAway],
+    ['that starts at the height of the halt', 'passed', '', ended, upgrade(names), startsAt(HEIGHT)],
+    ['that starts far below it', 'proof', /^d crashed/, ended, upgrade(names), startsAt(9)],
+    ['no upgrade is to start it again', 'proof', /^d crashed/, ended, upgrade(three), isAway],
+  ])
+})
+
 describe('an upgraded node is wiped', () => {
   const wiped = (fields: object): RecordChange =>
     all(
