@@ -84,6 +84,12 @@ export const writtenDrafts = (drafts: readonly TimedDraft[]): WrittenDraft[] =>
 /** Whether the fault only sends transactions, as users do. It then disturbs no node, and so excuses nothing. */
 export const onlySends = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => fault.action.kind === 'transactions'
 
+/** Whether the chain must heal under the fault as fast as without it. Full blocks may slow a sync, and silence may stop the blocks. */
+export function isOrdinaryLoad(compiled: Pick<CompiledFault, 'fault'>): boolean {
+  const { shape = 'steady' } = compiled.fault.action as { readonly shape?: string }
+  return onlySends(compiled) && ['steady', 'bursts'].includes(shape)
+}
+
 /** Returns the drafts that the fault lists; none for one that generates, or for any other fault. */
 export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly TimedDraft[] {
   const action = compiled.fault.action as TransactionsAction

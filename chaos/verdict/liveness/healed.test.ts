@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { grows, keepHead, lateBy, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
+  anotherFault,
   changedAt,
   endsAt,
   finding,
@@ -18,6 +19,7 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { Newcomers } from '../../history/newcomers.ts'
+import type { LoadShape } from '../../model/drafts.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 
 const fork = forked(times.gone, Infinity)
@@ -278,3 +280,26 @@ describe('where the nodes prune blocks', () =>
     ['another one is stuck too', 'promise', 'had not healed', staysAt(20, 'd'), staysAt(35, 'c')],
     ['another one gives no answer', 'promise', 'had not healed', staysAt(20, 'd'), silent(35_000, Infinity, ['c'])],
   ]))
+
+describe('transactions are sent beyond the other faults', () => {
+  const sends = (shape?: LoadShape) =>
+    all(
+      heal({ withinMs: 4_000 }),
+      anotherFault({ kind: 'transactions', rate: 10, ...(shape && { shape }) }, names, 21_000, 50_000),
+    )
+  const slow = forked(times.gone, 48_000)
+  const alone: RecordChange = run => {
+    run.windows.shift()
+    run.experiment = { ...run.experiment, faults: run.experiment.faults.slice(1) }
+  }
+  testFinding('healed', [
+    ['a quick heal', 'passed', /^all nodes were on one chain 850 ms after the last fault$/m, sends()],
+    ['a slow heal', 'promise', /^the network healed only 7\.8 s after the last fault/, sends(), slow],
+    ['a slow heal under bursts', 'promise', 'healed only', sends('bursts'), slow],
+    ['full blocks may slow it', 'passed', '', sends('full-blocks'), slow],
+    ['so may silence, if blocks need transactions', 'passed', '', sends('silence'), slow],
+    ['the nodes split under them for a while', 'passed', '', sends(), forked(43_000, 49_500)],
+    ['they split for good', 'promise', 'had not healed', sends(), forked(45_000, Infinity)],
+    ['they are the only fault', 'passed', 'on one chain', sends(), alone],
+  ])
+})

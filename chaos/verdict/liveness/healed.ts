@@ -27,6 +27,7 @@ import {
   type Statement,
 } from '../answer.ts'
 import { othersSuffice } from '../excuses.ts'
+import { timedByDisturbances } from './heal-clock.ts'
 import { healSteps } from './heal-steps.ts'
 import { lostQuorumOf } from './lost-quorum.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
@@ -39,27 +40,25 @@ export function checkHealed(history: RunHistory): CheckResult {
   const last = after.at(-1)
   if (!last)
     return { answers: [doubts('too-short', `there are no samples from ${timePhrasesOf(history).after}`)], limit }
-  const heal = healOf(history)
-  const steps = healSteps(history)
+  const timed = timedByDisturbances(history)
+  const heal = healOf(timed)
+  const timing = heal ? inTime(timed, heal) : notHealed(timed, last)
+  const steps = healSteps(timed)
   const deepest = deepestReorgs(history, { from: faults.from, to: Infinity })
   const deepestBlocks = Math.max(0, ...deepest.values())
   const reverting = [...deepest.keys()].filter(node => deepest.get(node) === deepestBlocks)
   const reorg = `the deepest reorg reverted ${plural(deepestBlocks, 'block')}, on ${listed(reverting)}`
   return {
-    answers: [
-      ...bans(history),
-      ...(heal ? [inTime(history, heal), ...stayed(history, heal, last)] : [notHealed(history, last)]),
-      ...joined(history),
-    ],
+    answers: [...bans(history), timing, ...(heal ? stayed(history, timing, last) : []), ...joined(history)],
     limit,
     checked: { count: history.expected.length, unit: 'node' },
     figures: {
-      ...(heal && { tookMs: heal.at - faults.to }),
+      ...(heal && { tookMs: heal.at - (timed.faults ?? faults).to }),
       ...Object.fromEntries(steps.map(({ figure, ms }) => [figure, ms])),
       deepestBlocks,
     },
     evidence: steps.map(({ ms, what }) => `${span(ms)} ${timePhrasesOf(history).afterLast}: ${what}`),
-    remarks: [...(deepestBlocks > 0 ? [reorg] : []), ...raisedLimitRemark(history, heal)],
+    remarks: [...(deepestBlocks > 0 ? [reorg] : []), ...raisedLimitRemark(timed, heal)],
   }
 }
 
@@ -104,8 +103,11 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
 }
 
 /** A pass needs evidence until the end: all nodes answer and agree in the last round, after the shortest observation. */
-function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
+function stayed(history: RunHistory, timing: Answer, last: RunRound): Answer[] {
   const { record, lastRoundAt, deadline } = history
+  // The observation begins only after transactions that have outlasted the heal.
+  const heal = healOf(history)
+  if (!heal) return [notHealed(history, last)]
   const problems = problemTexts(last)
   if (!isOneHead(last) || problems.length > 0) return [doubts('too-short', `at the end ${stateOf(history, last).text}`)]
   const watchedMs = lastRoundAt - Math.min(deadline, heal.last.at)
@@ -117,7 +119,7 @@ function stayed(history: RunHistory, heal: Heal, last: RunRound): Answer[] {
     ]
   const lostMs = lateTimersMs(history, { from: lastRoundAt - watchedMs, to: lastRoundAt })
   const isOpen = watchedMs - lostMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
-  return isOpen ? [{ ...inTime(history, heal), isOpen }] : []
+  return isOpen ? [{ ...timing, isOpen }] : []
 }
 
 function notHealed(history: RunHistory, last: RunRound): Answer {
