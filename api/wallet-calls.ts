@@ -1,7 +1,9 @@
 // The calls of a wallet as they cross the administration port: POST /v1/wallet/METHOD, with the argument as the body.
 // Objects keep the fields that are not listed here, because both ends are of the same version.
+
 import { z } from 'zod'
 import { surveyRequestSchema, surveyResultSchema } from './answers.ts'
+import { executedBlockSchema, executedRequestSchema, MAX_EXECUTED_BLOCKS } from './executed-block.ts'
 import { blockResultsSchema, queryResultSchema, sendResultSchema } from './operations.ts'
 import type { Wallet } from './wallet.ts'
 
@@ -62,4 +64,5 @@ export const walletCalls = {
   query: { argument: z.array(query).max(MAX_BATCH), result: z.array(queryResultSchema) },
   results: { argument: z.looseObject({ hash: text, height: count }), result: blockResultsSchema.nullable() },
   survey: { argument: surveyRequestSchema, result: surveyResultSchema.nullable() },
+  executed: { argument: executedRequestSchema, result: z.array(executedBlockSchema).max(MAX_EXECUTED_BLOCKS) },
 } satisfies Record<Exclude<keyof Wallet, 'generator'>, { argument: z.ZodType; result: z.ZodType }>

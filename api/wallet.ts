@@ -6,6 +6,7 @@
 
 import { listed } from '../foundation/listed.ts'
 import type { SurveyRequest, SurveyResult } from './answers.ts'
+import type { ExecutedBlock, ExecutedRequest } from './executed-block.ts'
 import type { TransactionGenerator } from './generator.ts'
 import type { BlockRef } from './observation.ts'
 import type { BlockResults, QueryResult, SendResult } from './operations.ts'
@@ -110,4 +111,6 @@ export interface Wallet {
   results(block: BlockRef): Promise<BlockResults | null>
   /** Asks the node about blocks, and returns its whole answers. Returns null where Trellis knows nothing to ask. */
   survey?(request: SurveyRequest): Promise<SurveyResult | null>
+  /** Returns what the node made of the blocks of one height; none if it has executed none there, or cannot tell. */
+  executed?(request: ExecutedRequest): Promise<readonly ExecutedBlock[]>
 }

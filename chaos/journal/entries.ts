@@ -35,6 +35,7 @@ const factsSchema = runRecordSchema
     workload: true,
     ownWorkload: true,
     generator: true,
+    disagreement: true,
     upstream: true,
     timeJumps: true,
   })

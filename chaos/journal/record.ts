@@ -29,6 +29,7 @@ import { usageSchema } from '../../api/usage.ts'
 import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { disagreementSchema } from '../model/disagreement.ts'
 import { MAX_RECORDED_DRAFTS } from '../model/drafts.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, recordedName as node, text } from '../model/record-fields.ts'
@@ -373,6 +374,8 @@ const nodeRecordSchema = z.object({
   blockReadings: z.array(blockReadingSchema).max(MAX_OPERATIONS).optional(),
   /** How the whole answers of the nodes about blocks compare. Absent where Trellis knows nothing to ask. */
   answerChecks: z.array(answerCheckSchema).max(MAX_ANSWER_CHECKS).optional(),
+  /** The lowest block that nodes were seen to execute differently. */
+  disagreement: disagreementSchema.optional(),
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
   /** The same from one node, before the faults. */
   historyBefore: historySchema.optional(),

@@ -192,7 +192,7 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   return [
     ['Nodes', [listed(nodes, 3)], 1],
     ['When', at === undefined ? [] : [clockText(at)], 1],
-    ['Evidence', evidence, output ? 2 : 4],
+    ['Evidence', evidence.filter(line => !reason.endsWith(`; ${line}`)), output ? 2 : 4],
     ['Operations', proofLines(lead, 4), 4],
     ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
     ['Limit', lead.group === 'validity' || lead.cause === 'untested' ? [] : [limit], 2],

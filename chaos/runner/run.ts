@@ -156,7 +156,7 @@ async function record(
   })
   const sending = new AbortController()
   const isOver = AbortSignal.any([signal, sending.signal])
-  collectors.push(session.workload.run(isOver), session.survey.run(isOver))
+  collectors.push(session.workload.run(isOver), session.inquiry.run(session.survey.run(isOver)))
   let isComplete = false
   try {
     await work()

@@ -23,6 +23,7 @@ import { Processes } from '../target/processes.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { AnswerSurvey } from '../workload/answers/survey.ts'
+import { DisagreementInquiry } from '../workload/disagreement/inquiry.ts'
 import { Workload } from '../workload/workload.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { type Recorder, startRecording } from './recorder.ts'
@@ -74,6 +75,7 @@ export class Session implements LiveTestnet {
   readonly sampler: Sampler
   readonly workload: Workload
   readonly survey: AnswerSurvey
+  readonly inquiry: DisagreementInquiry
   /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
@@ -133,6 +135,7 @@ export class Session implements LiveTestnet {
       isStopped: (node: string) => this.isStopped(node),
     }
     this.survey = new AnswerSurvey({ ...asUsers, rounds: () => this.sampler.rounds })
+    this.inquiry = new DisagreementInquiry(asUsers)
     this.workload = new Workload({
       ...asUsers,
       isStopped: node => this.isStopped(node) || this.#isLearner.get(node) === true,

@@ -26,7 +26,7 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     const options = { signal: new AbortController().signal, timeoutMs: CALL_WITHIN_MS }
     const answer = await callNode({ base, token, method: 'POST', path: `${WALLET_PATH}/${method}`, body }, options)
     const result = compiled.getOrInsertComputed(method, () => z.compile(schema)).parse(JSON.parse(answer)) as T
-    if (Array.isArray(result) && result.length !== count)
+    if (count !== undefined && Array.isArray(result) && result.length !== count)
       throw new Error(`the wallet gave ${result.length} results for ${count} requests`)
     return result
   }
@@ -44,5 +44,6 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     query: queries => call('query', walletCalls.query.result, queries, queries.length),
     results: ({ hash, height }) => call('results', walletCalls.results.result, { hash, height }),
     survey: request => call('survey', walletCalls.survey.result, request),
+    executed: request => call('executed', walletCalls.executed.result, request),
   }
 }

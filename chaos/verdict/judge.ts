@@ -28,6 +28,7 @@ import { caveatsOf } from './caveats.ts'
 import { checkBridges } from './chains/bridge.ts'
 import { combineVerdicts } from './chains/combine.ts'
 import { chainHistories } from './chains/upstream.ts'
+import { disagreementClause, explained } from './disagreement/findings.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import type { Premise } from './excuses.ts'
@@ -246,7 +247,7 @@ export function judgeChain(
   const exercised = exercisedTypes(history)
   const payers = recordedPayers(record, routes)
   const findings = [
-    ...judged.flatMap(result => findingOf(result) ?? []),
+    ...judged.flatMap(result => findingOf(result) ?? []).map(finding => explained(history, finding)),
     ...own.map((finding): Finding => {
       if (finding.passed !== false) return finding
       const { holds, text, cause } = unlessExcused(history, fails('promise', finding.value))
@@ -350,6 +351,6 @@ function conclude(
   if (!first) return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + caveats }
   const cause = { finding: first.id, kind: first.cause! }
   if (first.passed === null) return { result: 'inconclusive', reason: sentenceOf(first), cause }
-  const reason = sentenceOf(first) + powerLossClause(history, first) + boundaryClause(history, first)
-  return { result: 'failed', reason, cause }
+  const clauses = [powerLossClause, boundaryClause, disagreementClause].map(clause => clause(history, first))
+  return { result: 'failed', reason: sentenceOf(first) + clauses.join(''), cause }
 }

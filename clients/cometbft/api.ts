@@ -15,6 +15,7 @@ import { findPeer, validatorFinder } from '../observer/known-nodes.ts'
 import { cometbftAnswers } from './answers.ts'
 import { BlockBatch } from './block-batch.ts'
 import { CometbftCalls } from './calls.ts'
+import { readExecuted } from './executed.ts'
 import { CALLS_PER_REQUEST, cometbft } from './preset/cometbft.ts'
 import { heightOfRound, roundOf } from './round.ts'
 import { askCometbft, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
@@ -228,6 +229,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     },
     changeValidator: request => changeKvstoreValidator(target, config, request),
     surveys: [cometbftAnswers(target)],
+    executed: request => readExecuted(target, request),
     wallet: load =>
       keyValueWallet(calls, genesisHash, load ? `load-${config.name}` : 'trellis-key', load !== undefined),
     time: () => askDateHeader(config.client),

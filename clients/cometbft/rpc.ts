@@ -88,6 +88,7 @@ const schemas = {
       header: z.object({
         version: z.unknown().optional(),
         last_block_id: z.object({ hash }),
+        app_hash: commitment,
         data_hash: commitment,
         last_results_hash: commitment,
       }),

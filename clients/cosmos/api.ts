@@ -59,6 +59,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       await new CosmosValidators(parts, target, readFacts()).change(request)
     },
     surveys: [...comet.surveys!, cosmosAnswers(target)],
+    executed: async request => (await import('./stores.ts')).readExecutedWithStores(target, request),
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}`, evmDenom } = readFacts()

@@ -23,6 +23,7 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
   return {
     ...comet,
     surveys: [...comet.surveys!, cosmosAnswers(target)],
+    executed: async request => (await import('./stores.ts')).readExecutedWithStores(target, request),
     wallet: load =>
       deferredWallet(async () => {
         const { last_block_height: height } = (await askCometbft(target, 'abci_info')).response

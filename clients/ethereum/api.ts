@@ -10,6 +10,7 @@ import { askDateHeader } from '../observer/json-request.ts'
 import { parseResult } from '../observer/json-rpc.ts'
 import { validatorFinder } from '../observer/known-nodes.ts'
 import { ethereumAnswers } from './answers.ts'
+import { readExecutedPayloads } from './executed.ts'
 import { quantity } from './preset/ethereum.ts'
 import { EthereumError, EthereumRpc, ethereumHash, ethereumNumber, unlessRefused, ZEROS } from './rpc.ts'
 import { addressInKeyFile } from './seals.ts'
@@ -139,6 +140,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       return { count: pool ? pool.pending + pool.queued : 0, bytes: 0 }
     },
     surveys: [ethereumAnswers(apiTargetOf(client))],
+    executed: request => readExecutedPayloads(rpc, request),
     wallet: load => new EthereumWallet(config, load?.accounts),
     generator: async () => new (await import('./generator/generator.ts')).EthereumGenerator(config),
     time: () => askDateHeader(client),

@@ -2,6 +2,7 @@
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 
 import type { ChainParameters } from '../../api/access.ts'
+import type { ExecutedBlock, ExecutedRequest } from '../../api/executed-block.ts'
 import type { TransactionGenerator } from '../../api/generator.ts'
 import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
 import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
@@ -100,6 +101,8 @@ export interface ChainApi {
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   /** What to ask about blocks, and how to read the answers as a whole. */
   readonly surveys?: readonly ApiSurvey[]
+  /** Returns what the client made of the blocks of one height, which explains a disagreement. */
+  executed?(request: ExecutedRequest): Promise<readonly ExecutedBlock[]>
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
   /**

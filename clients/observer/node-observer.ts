@@ -97,6 +97,7 @@ export class NodeObserver {
     return {
       ...lastingWallet(() => this.api, create, this.#parts.config.client.isReadOnly),
       survey: request => onWalletConnections(() => this.#reading.answers.survey(request)),
+      executed: request => onWalletConnections(async () => (await this.api.executed?.(request)) ?? []),
       ...(!this.#parts.config.client.isReadOnly && { generator: this.#generators }),
     }
   }

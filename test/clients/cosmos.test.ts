@@ -159,4 +159,13 @@ describe.skipIf(!program)('a validator and another node', () => {
     await cli.run('restart', 'net', 'drifting-0', '--wipe')
     await expectProblem()
   })
+
+  test('get a verdict that names the block, the store and the node', async () => {
+    const drifting = { name: 'drifting', role: 'full', client: { env: { EXAMPLED_DRIFT_HEIGHT: '40' } } }
+    const cli = await up({ chain: { blockInterval }, groups: [validator, drifting] })
+    const faults = [faultOn('drifting-0', 'slow', { when: { height: 40 }, latency: { delay: '20ms' } })]
+    const { reason } = await expectVerdict(cli, 'failed', { faults })
+    expect(reason).toMatch(/the nodes first disagree on block 40: [^;]*the state root differs in the store `bank`;/)
+    expect(reason).toContain('drifting-0 had the settings of the group `drifting`')
+  })
 })

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import { REFUSED_BLOCK } from '../../../api/executed-block.ts'
 import type { BlockRef } from '../../../api/observation.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { firstWhere } from '../../../foundation/first-where.ts'
@@ -174,7 +175,7 @@ export class ExecutionEngine implements ExecutionPort {
         ? reasonOf(await this.#newPayload(fields, below))
         : `its parent is not ${parent === 'genesis' ? 'the genesis block of this client, ' : ''}${blockHash}`
     if (reason === undefined) this.#executed.add(fields.blockHash)
-    else this.#onRefusal(`refused block ${Number(fields.blockNumber)}: ${reason}`)
+    else this.#onRefusal(`${REFUSED_BLOCK} ${Number(fields.blockNumber)}: ${reason}`)
     dropOldest(this.#executed, MAX_EXECUTED)
     return reason
   }

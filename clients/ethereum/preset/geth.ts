@@ -45,7 +45,8 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     websocket: 'ws://{host}:{port.websocket}',
     metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
   },
-  // Its node needs `testing`, which can also commit blocks. The others are served only if the file's arguments ask for them.
+  // Its node needs `testing`, which can also commit blocks, and `debug` to trace a block that it has refused.
+  // The others are served only if the file's arguments ask for them.
   closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
   takesPeerHost: true,
   chainId: String(CHAIN_ID),
@@ -96,7 +97,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         '--http.port',
         `${api}`,
         '--http.api',
-        'eth,net,web3,txpool,testing',
+        'eth,net,web3,txpool,testing,debug',
         '--ws',
         '--ws.addr',
         host,

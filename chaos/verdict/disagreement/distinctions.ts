@@ -1,0 +1,93 @@
+// Says in what some nodes differed from all others when they executed a block.
+
+import type { RunHistory } from '../../history/history.ts'
+import { versionsIn } from '../../history/versions.ts'
+import { moment } from '../../history/wording.ts'
+import type { Disagreement } from '../../model/disagreement.ts'
+
+/** What had happened to a node when it executed the block. */
+interface Past {
+  readonly node: string
+  readonly executedAt: number
+  /** Its last start on data that it had kept. */
+  readonly restartedAt: number | undefined
+  /** From where it got its chain, unless it has followed that from the beginning. */
+  readonly syncedFrom: 'the genesis' | 'a snapshot' | undefined
+}
+
+/** Returns phrases that each continue the names of the `odd` nodes, and that are true of none of the `others`. */
+export function distinctionsOf(
+  history: RunHistory,
+  disagreement: Pick<Disagreement, 'height' | 'at'>,
+  odd: readonly string[],
+  others: readonly string[],
+): string[] {
+  const own = odd.map(node => pastOf(history, node, disagreement))
+  const rest = others.map(node => pastOf(history, node, disagreement))
+  /** Returns the phrase if all odd nodes have the same one, and no other node has it. */
+  const separating = (phraseOf: (past: Past) => string | undefined): string[] => {
+    const [phrase, ...more] = new Set(own.map(phraseOf))
+    return phrase && more.length === 0 && !rest.some(past => phraseOf(past) === phrase) ? [phrase] : []
+  }
+  const settingsOf = ({ node }: Past) => history.nodeOf(node)?.differences ?? {}
+  const settings = new Set([...own, ...rest].flatMap(past => Object.keys(settingsOf(past))))
+  const generator = history.record.drafts && history.record.generator?.node
+  return [
+    ...restartPhrases(history, own, rest),
+    ...separating(({ syncedFrom }) => (syncedFrom ? `had synced from ${syncedFrom}` : 'had never had to sync')),
+    ...separating(({ node }) => (node === generator ? "served the generator's queries and simulations" : undefined)),
+    ...separating(({ node, executedAt }) => {
+      const [version] = versionsIn(history, node, executedAt, executedAt)
+      return version && `ran the version ${version}`
+    }),
+    ...separating(past => `ran the release \`${releaseOf(history, past)}\``),
+    ...[...settings].flatMap(name =>
+      separating(past => {
+        const value = settingsOf(past)[name]
+        return value === undefined ? `had the default for \`${name}\`` : `had \`${name}: ${value}\``
+      }),
+    ),
+    ...separating(({ node }) => `had the settings of the group \`${history.nodeOf(node)?.group}\``),
+  ]
+}
+
+function restartPhrases(history: RunHistory, own: readonly Past[], rest: readonly Past[]): string[] {
+  const ownTimes = own.flatMap(({ restartedAt }) => restartedAt ?? [])
+  const otherTimes = rest.flatMap(({ restartedAt }) => restartedAt ?? [])
+  if (ownTimes.length === 0) return otherTimes.length === rest.length ? ['had not been restarted'] : []
+  const first = Math.min(...ownTimes)
+  if (ownTimes.length < own.length || first <= Math.max(...otherTimes)) return []
+  const when = first < history.began ? 'before the run' : moment(history, first)
+  return [`had been restarted ${otherTimes.length > 0 ? 'last, ' : ''}${when}`]
+}
+
+function pastOf(history: RunHistory, node: string, { height, at }: Pick<Disagreement, 'height' | 'at'>): Past {
+  const starts = history
+    .events('start')
+    .flatMap(each => (each.node === node && each.event.launchedAt <= at ? each.event : []))
+  const fresh = starts.findLast(({ data }) => data !== 'kept')
+  const since = fresh?.launchedAt ?? -Infinity
+  const shown = history.record.samples.find(
+    sample => sample.node === node && sample.at >= since && (sample.status?.head.height ?? 0) >= height,
+  )
+  const executedAt = Math.min(at, shown?.at ?? at)
+  const restart = starts.findLast(({ launchedAt }) => launchedAt > since && launchedAt <= executedAt)
+  const hasSnapshot = history
+    .events('snapshot')
+    .some(
+      each => each.node === node && each.event.state === 'installed' && each.event.at >= since && each.event.at <= at,
+    )
+  const hasSynced = fresh?.data === 'wiped' || history.nodeOf(node)?.joins !== undefined
+  const syncedFrom = hasSnapshot || fresh?.trusted ? 'a snapshot' : hasSynced ? 'the genesis' : undefined
+  return { node, executedAt, restartedAt: restart?.launchedAt, syncedFrom }
+}
+
+/** Two releases may report the same version. */
+function releaseOf(history: RunHistory, { node, executedAt }: Past): string {
+  const changes = history.record.windows.flatMap(({ fault, hits = [] }) => {
+    const release = history.compiled.get(fault)?.traits.release
+    const inForce = hits.filter(hit => hit.node === node && hit.at <= executedAt)
+    return release ? inForce.map(({ at }) => ({ at, release })) : []
+  })
+  return changes.sort((a, b) => a.at - b.at).at(-1)?.release ?? history.nodeOf(node)?.release ?? 'previous'
+}

@@ -1,0 +1,59 @@
+// Adds to a failed finding what explains it: the disagreement of the nodes, and the generated transactions that are the suspects.
+
+import { type Finding, MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { POLL_MS } from '../../history/constants.ts'
+import { followDrafts } from '../../history/drafts.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { inFlightMs } from '../../history/spans.ts'
+import { firstLines } from '../../history/wording.ts'
+import { type Explanation, explanationOf } from './explanation.ts'
+
+/** These fail when a node or the chain does not finish a block. */
+const standstills: readonly Finding['id'][] = ['crash', 'alarms', 'halt', 'responsive', 'healed']
+/** These show a disagreement, or follow from one. */
+const explainable: readonly Finding['id'][] = [
+  'fork',
+  'state',
+  'results',
+  'answers',
+  'reads',
+  'validators',
+  ...standstills,
+]
+
+/** Returns undefined for a finding that the disagreement does not explain, such as the crash of a node that agreed. */
+function explanationFor(history: RunHistory, { id, passed, nodes }: Finding): Explanation | undefined {
+  const explanation = passed === false && explainable.includes(id) ? explanationOf(history) : undefined
+  const isAboutOddNode = id === 'halt' || (nodes?.some(node => explanation?.odd.includes(node)) ?? true)
+  return isAboutOddNode ? explanation : undefined
+}
+
+export function explained(history: RunHistory, finding: Finding): Finding {
+  const explanation = explanationFor(history, finding)
+  const drafts = explanation?.drafts ?? unfinishedDrafts(history, finding)
+  const lines = explanation && [explanation.text, ...explanation.evidence, ...finding.evidence]
+  return {
+    ...finding,
+    ...(lines && { evidence: firstLines(lines, MAX_EVIDENCE) }),
+    ...(drafts.length > 0 && { drafts }),
+  }
+}
+
+/** Returns the end of the verdict's reason; empty unless a disagreement explains this finding. */
+export function disagreementClause(history: RunHistory, finding: Finding): string {
+  const explanation = explanationFor(history, finding)
+  return explanation ? `; ${explanation.text}` : ''
+}
+
+/** Returns the drafts for the block that the finding's nodes never finished: those that others have executed in it, or that still waited. */
+function unfinishedDrafts({ record }: RunHistory, { id, passed, at, nodes }: Finding): number[] {
+  if (passed !== false || at === undefined || !record.drafts || !standstills.includes(id)) return []
+  const stuck = record.samples.filter(sample => sample.at <= at + POLL_MS && (nodes?.includes(sample.node) ?? true))
+  const heads = new Map(stuck.flatMap(({ node, status }) => (status ? [[node, status.head.height] as const] : [])))
+  const next = Math.max(0, ...heads.values()) + 1
+  // A halt begins with the last block, and the next one takes what is sent until its proposal.
+  const until = at + (id === 'halt' ? inFlightMs(record.testnet.blockIntervalMs) : 0)
+  return followDrafts(record)
+    .filter(draft => draft.height === next || (draft.result === 'sent' && draft.at <= until))
+    .map(({ draft }) => draft.label)
+}

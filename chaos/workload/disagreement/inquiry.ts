@@ -1,0 +1,92 @@
+// Asks the nodes what they made of a block as soon as they seem to disagree, because a later fault may restart or wipe them.
+// It records the lowest block on which they do, and decides no verdict (ADR 166).
+
+import { pause } from '../../../foundation/pause.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { compareExecutions, MAX_COMPARED_NODES, type NodeExecution } from '../../model/disagreement.ts'
+import type { AnswerSurveyParts } from '../answers/survey.ts'
+import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts'
+
+const LOOK_MS = 250
+/** A node that is paused must not hold up the comparison of the others for long. */
+const ANSWER_WITHIN_MS = 3_000
+/** The end of a run waits no longer for the answers that are still open. */
+const LAST_ANSWERS_MS = 1_500
+/** From a block on which nodes disagree, the inquiry goes back by at most so many. */
+const MAX_STEPS_BACK = 16
+const MAX_WAITING_SIGNS = 64
+
+export type InquiryParts = Pick<AnswerSurveyParts, 'record' | 'append' | 'now' | 'wallet'>
+
+export class DisagreementInquiry {
+  readonly #parts: InquiryParts
+  readonly #signs = new DisagreementSigns()
+  readonly #over = new AbortController()
+
+  constructor(parts: InquiryParts) {
+    this.#parts = parts
+  }
+
+  /** Follows the record until `observed` resolves, which is when nothing more is added to it. Never rejects. */
+  async run(observed: Promise<unknown>): Promise<void> {
+    const { record, wallet } = this.#parts
+    if (!record.testnet.nodes.some(({ name }) => wallet(name)?.executed)) return void (await observed)
+    const ended = new AbortController()
+    const lastAnswers = observed.then(async () => {
+      ended.abort()
+      await pause(LAST_ANSWERS_MS, this.#over.signal)
+      this.#over.abort()
+    })
+    while (!ended.signal.aborted) {
+      await this.#follow(this.#signs.take(record))
+      await pause(LOOK_MS, ended.signal)
+    }
+    await this.#follow([...this.#signs.take(record), ...signsAtEnd(record)])
+    this.#over.abort()
+    await lastAnswers
+  }
+
+  async #follow(signs: readonly DisagreementSign[]): Promise<void> {
+    const located = await Promise.all(
+      signs.slice(0, MAX_WAITING_SIGNS).map(async ({ node, height }) => {
+        const found = height ?? (await this.#ask(node))[0]?.height
+        return found ? [{ node, height: found }] : []
+      }),
+    )
+    const byHeight = Map.groupBy(located.flat(), ({ height }) => height)
+    for (const [height, same] of [...byHeight].sort(([a], [b]) => a - b)) {
+      const { disagreement, testnet } = this.#parts.record
+      if (height >= (disagreement?.height ?? Infinity)) return
+      const nodes = new Set([...same.map(({ node }) => node), ...testnet.nodes.map(({ name }) => name)])
+      await this.#traceBack([...nodes].slice(0, MAX_COMPARED_NODES), height)
+    }
+  }
+
+  /** Compares the block of this height, and earlier ones for as long as the nodes disagree on them too. */
+  async #traceBack(nodes: readonly string[], top: number): Promise<void> {
+    const { record, append, now } = this.#parts
+    let asked = nodes
+    for (let height = top; height >= Math.max(1, top - MAX_STEPS_BACK); height--) {
+      const at = now()
+      const executions = (await Promise.all(asked.map(node => this.#ask(node, height)))).flat()
+      const found = compareExecutions(executions)
+      asked = [...new Set(executions.map(({ node }) => node))]
+      if (found) append({ kind: 'facts', facts: { disagreement: { ...found, at, isFirst: height === 1 } } })
+      else {
+        const later = record.disagreement
+        if (later?.height === height + 1 && later.sides.every(side => side.nodes.some(node => asked.includes(node))))
+          append({ kind: 'facts', facts: { disagreement: { ...later, isFirst: true } } })
+        return
+      }
+    }
+  }
+
+  /** Returns nothing for a node that does not answer in time. */
+  async #ask(node: string, height?: number): Promise<NodeExecution[]> {
+    const executed = this.#parts.wallet(node)?.executed
+    if (!executed || this.#over.signal.aborted) return []
+    const limit = AbortSignal.any([this.#over.signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
+    const blocks = await unlessAborted(executed({ height }), limit).catch(() => [])
+    return blocks.map(block => ({ ...block, node }))
+  }
+}

@@ -1,0 +1,18 @@
+// Brings the fields of an executed block into a form of bounded size.
+
+import { hash } from 'node:crypto'
+import { type ExecutedFields, MAX_FIELD_CHARS } from '../../api/executed-block.ts'
+
+const DIGEST_CHARS = 8
+
+/** Long texts that differ only at their ends must still differ, so they end with a digest. */
+function shortened(text: string): string {
+  if (text.length <= MAX_FIELD_CHARS) return text
+  const start = text.slice(0, MAX_FIELD_CHARS - DIGEST_CHARS - 2).toWellFormed()
+  return `${start}…#${hash('sha256', text).slice(0, DIGEST_CHARS)}`
+}
+
+export type NamedValue = readonly [name: string, value: string]
+
+export const executedFields = (values: readonly NamedValue[]): ExecutedFields =>
+  Object.fromEntries(values.map(([name, value]) => [shortened(name), shortened(value)]))
