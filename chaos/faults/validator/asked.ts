@@ -23,7 +23,7 @@ const kindOf: Readonly<Record<ValidatorChange, string>> = {
  * each target, from its request until the set shows that. A return from jail also accounts for the one leave before it.
  */
 export function askedChanges<Change extends SetChange>(history: RunHistory, changes: readonly Change[]): Set<Change> {
-  const { record, compiled, rounds } = history
+  const { record, compiled, rounds, eras } = history
   const asked = new Set<Change>()
   const accountFor = (name: string, kind: string, above: number, upTo: number): void => {
     const found = changes.find(
@@ -36,6 +36,9 @@ export function askedChanges<Change extends SetChange>(history: RunHistory, chan
     )
     if (found) asked.add(found)
   }
+  // Nodes report a set with the block before its first one. A slow answer may have an older head beside it.
+  const newestSetAt = (time: number): number =>
+    Math.max(heightAt(rounds, time) + 1, ...eras.flatMap(({ at, fromHeight }) => (at <= time ? fromHeight : [])))
   const requests = [...compiled.values()].flatMap(({ fault, traits, targets }) => {
     const change = traits.changesValidators?.change
     if (!change) return []
@@ -44,8 +47,7 @@ export function askedChanges<Change extends SetChange>(history: RunHistory, chan
       // A change that the set has not shown in time may still come.
       const isOver = liftedAt && failures.every(({ node }) => node !== name)
       const above = injectedAt ? heightAt(rounds, injectedAt) : Infinity
-      // Nodes report a set with the block before its first one.
-      return { name, change, above, upTo: isOver ? heightAt(rounds, liftedAt) + 1 : Infinity }
+      return { name, change, above, upTo: isOver ? newestSetAt(liftedAt) : Infinity }
     })
   })
   for (const { name, change, above, upTo } of requests) accountFor(name, kindOf[change], above, upTo)

@@ -60,9 +60,12 @@ const leavesLate = all(
   lastWindow({ failures: [{ node: 'd', message: 'late' }] }),
 )
 
+const earlyReport = validatorsFrom(42, [2, 2, 2], { reportedFrom: 39 })
+
 describe('`heal.validators`', () =>
   testFindingAfter('validators', grows({ makerOf: height => 'abc'[height % 3] ?? '' }), [
     ['accepts a leave that a fault asked for', 'passed', '', leaves, equal, withoutD(30)],
+    ['accepts it if a node reported the set beside an older head', 'passed', '', leaves, equal, earlyReport],
     ['accepts it after its time limit too', 'passed', '', leavesLate, equal, withoutD(50)],
     ['fails the leave of another node', 'promise', 'c left', leaves, equal, validatorsFrom(30, [2, 2])],
     ['fails a leave before the request', 'promise', 'd left', leavesLate, equal, withoutD(30)],
