@@ -371,6 +371,9 @@ export const MAX_DEFAULT_SENDERS = 16
 export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joins'>): boolean =>
   role !== 'bootstrap' && role !== 'twin' && !joins
 
+export const nodeDifferences = ['timeZone', 'cores', 'cache'] as const
+export type NodeDifference = (typeof nodeDifferences)[number]
+
 export const testnetSpecSchema = z.strictObject({
   seed: z
     .union([z.int(), z.string().min(1).max(128)], { error: 'expected a string or an integer' })
@@ -455,6 +458,13 @@ export const testnetSpecSchema = z.strictObject({
         .optional()
         .describe(
           'With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md).',
+        ),
+      differences: z
+        .array(z.enum(nodeDifferences))
+        .max(nodeDifferences.length)
+        .optional()
+        .describe(
+          'What differs between the nodes although it must not matter to the chain. `timeZone`: two nodes get other time zones. `cores`: one node gets a single core. `cache`: some nodes get the other caches of their preset. It applies only to clients that Trellis starts. Default: all three when `chaos run --on FILE` or a search starts the testnet for the fault `transactions`, and otherwise none (docs/guides/transactions.md).',
         ),
       runnerPod: runnerPodSchema
         .optional()

@@ -2,6 +2,7 @@
 // ancestor trace a process. README.md describes the messages.
 #include "native.h"
 #include <dirent.h>
+#include <sched.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
@@ -37,6 +38,15 @@ static bool open_streams(bool has_input) {
   return descriptors;
 }
 
+/** Keeps this process and its children on the core where it runs, so that they count one core in any language. */
+static void stay_on_one_core(void) {
+  int core = sched_getcpu();
+  if (core < 0 || core >= CPU_SETSIZE) return;
+  cpu_set_t cores = {0};
+  CPU_SET(core, &cores);
+  sched_setaffinity(0, sizeof cores, &cores);
+}
+
 /** Turns a child of the tracer into the program of a request. Returns only after an error. */
 static void become(char **words) {
   prctl(PR_SET_NAME, "trellis-child");
@@ -47,6 +57,7 @@ static void become(char **words) {
   char **command = words + HEAD_WORDS + atoi(words[3]);
   clearenv();
   for (char **variable = words + HEAD_WORDS; variable < command; variable++) putenv(*variable);
+  if (getenv("TRELLIS_ONE_CORE")) stay_on_one_core();
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);

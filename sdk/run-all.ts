@@ -2,7 +2,7 @@
 
 import pLimit from 'p-limit'
 import type { Testnet } from '../api/testnet.ts'
-import { withWriteWatch } from '../chaos/faults/write-watch.ts'
+import { testnetFor } from '../chaos/faults/testnet-for.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { describeFailure } from './failure.ts'
@@ -60,7 +60,7 @@ export async function runAll<Request extends RunRequest>(
     let started: StartedTestnet | undefined
     try {
       const experiments = its.map(({ experiment }) => experiment)
-      const own = testnet && withWriteWatch(testnet, experiments)
+      const own = testnet && testnetFor(testnet, experiments)
       // The commands of the user do not see a private testnet.
       const lifetime = onKept ? 'temporary' : 'private'
       started = own && (await driver.up({ ...start!, testnet: own, lifetime }, progress, signal))

@@ -36,6 +36,7 @@ import { withExec } from '../clients/families/with-exec.ts'
 import { anyProgram } from '../clients/presets/exec.ts'
 import { seededRng } from '../foundation/random.ts'
 import { attachedFields } from './attached.ts'
+import { withDifferences } from './differences.ts'
 import { genesisOf } from './genesis.ts'
 import { derive } from './identity.ts'
 import { loadFactsOf } from './load.ts'
@@ -72,7 +73,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const loadKey = (name: string, index: number): string =>
     derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 
-  const nodes = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
+  const alike = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
     const client = clientOf(testnet, group)
     const changes = changesOfGroup(spec, group, client ?? {}, promises)
@@ -121,6 +122,8 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       ...(group.nodes && attachedFields(group, group.nodes[index]!, weight, changes?.join !== undefined)),
     }
   })
+
+  const nodes = withDifferences(alike, spec)
 
   const runAccounts = Array.from({ length: FUNDED_RUN_ACCOUNTS }, (_, index): FundedAccount => {
     // Another word here would change the genesis of every existing testnet.

@@ -137,6 +137,7 @@ export function testnetFacts(
           ...(joins && { joins: joinTimeOf(joins, startedAt) }),
           ...(node.release && { release: node.release }),
           ...(peers && { peers }),
+          ...(node.differences && { differences: node.differences }),
           ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
           ...(node.attached?.freezeLimit && { lacks: lacksOfProbe(name, node.attached.freezeLimit) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),

@@ -63,6 +63,8 @@ export interface NodeSpec {
     /** The public key of `keys.network`. */
     readonly publicKey: string
   }
+  /** What `spec.chaos.differences` has changed in the settings of its client, for people. */
+  readonly differences?: Readonly<Record<string, string>>
   /** Present for a node that the file lists or selects. It does not have the `keys`. */
   readonly attached?: {
     readonly url: string

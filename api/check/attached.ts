@@ -61,6 +61,7 @@ const withCompose = [
   'bridges',
   'scripts',
   'chaos.watchWrites',
+  'chaos.differences',
   'groups.client.dataPaths',
   ...ofExec('stopSignal', 'keep', 'stored', 'validators'),
 ]

@@ -46,6 +46,7 @@ function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
     ...(hasNat && { reachable: group.reachable ?? true }),
     ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),
     ...(client && { client }),
+    ...(client && spec.chaos?.differences && { differences: spec.chaos.differences }),
   })
 }
 

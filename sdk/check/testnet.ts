@@ -1,7 +1,7 @@
 // Starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
 
 import type { Result } from '../../api/verdict.ts'
-import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
+import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { chainHistories } from '../../chaos/verdict/chains/upstream.ts'
@@ -44,7 +44,7 @@ export async function tryTestnet(
   signal: AbortSignal,
 ): Promise<TestnetCheck> {
   const powerLoss = unsupportedHere(request.testnet.spec).powerLoss ? undefined : trialPowerLoss(request.testnet)
-  const testnet = withWriteWatch(request.testnet, powerLoss ? [powerLoss] : [])
+  const testnet = testnetFor(request.testnet, powerLoss ? [powerLoss] : [])
   return await onNewTestnet(driver, { ...request, testnet }, progress, signal, async started => {
     const checked = await checkStarted(driver, started, { ...request, testnet }, progress, signal)
     const more =

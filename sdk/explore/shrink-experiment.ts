@@ -6,7 +6,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { seedOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
-import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
+import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
@@ -36,7 +36,7 @@ export async function shrinkExperiment(
   const { parsed } = experiment
   // For their errors, which name the place in the file.
   if (cluster)
-    planRuns(parsed, { testnet: withWriteWatch(testnet, [parsed.value]), world: 'cluster', running: {} }, Date.now())
+    planRuns(parsed, { testnet: testnetFor(testnet, [parsed.value]), world: 'cluster', running: {} }, Date.now())
   else
     await (simulated ? simulatedDriver : localDriver)(process.env).plan({ document: parsed, file, on: testnet }, signal)
   const plain = parsed.plain as WrittenExperiment

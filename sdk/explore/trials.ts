@@ -4,7 +4,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
-import { withWriteWatch } from '../../chaos/faults/write-watch.ts'
+import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
@@ -95,7 +95,7 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
       const { testnet: drawn, experiment } = cluster
         ? candidate
         : withPaths(candidate, origins, path => wordFrom('', path))
-      const testnet = withWriteWatch(drawn, [experiment])
+      const testnet = testnetFor(drawn, [experiment])
       const host = new HostProcess()
       let asking: NodeJS.Timeout | undefined
       try {

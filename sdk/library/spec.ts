@@ -2223,6 +2223,12 @@ export interface TestnetDocument {
        */
       watchWrites?: boolean
       /**
+       * What differs between the nodes although it must not matter to the chain. `timeZone`: two nodes get other time zones. `cores`: one node gets a single core. `cache`: some nodes get the other caches of their preset. It applies only to clients that Trellis starts. Default: all three when `chaos run --on FILE` or a search starts the testnet for the fault `transactions`, and otherwise none (docs/guides/transactions.md). At most 3 items.
+       *
+       * @maxItems 3
+       */
+      differences?: ('timeZone' | 'cores' | 'cache')[]
+      /**
        * On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/guides/kubernetes/platform.md).
        */
       runnerPod?: {

@@ -33,7 +33,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     region = '',
     peerId = name,
   } = [...nodes, ...services].find(it => it.name === name) ?? {}
-  const { exec } = nodes.find(it => it.name === name)?.client?.settings ?? {}
+  const { exec, env = {} } = nodes.find(it => it.name === name)?.client?.settings ?? {}
   const alarms = alarmSettingsOf(exec)
   const { stored, cleanExitCodes, keep = [] } = exec ?? {}
   const { mayFinish = !observed, allowsExits } = services.find(it => it.name === name)?.settings ?? {}
@@ -63,7 +63,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
       cleanExitCodes,
       stored: stored?.map(filled),
       entrypoint: { restarts, allowsExits, mayFinish, tmpfs },
-      env: {},
+      env,
       files: {},
       initial: {},
       processes: [],

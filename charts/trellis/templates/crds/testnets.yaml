@@ -4149,6 +4149,16 @@ spec:
                     watchWrites:
                       description: "With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md)."
                       type: boolean
+                    differences:
+                      description: "What differs between the nodes although it must not matter to the chain. `timeZone`: two nodes get other time zones. `cores`: one node gets a single core. `cache`: some nodes get the other caches of their preset. It applies only to clients that Trellis starts. Default: all three when `chaos run --on FILE` or a search starts the testnet for the fault `transactions`, and otherwise none (docs/guides/transactions.md). At most 3 items."
+                      maxItems: 3
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                          - timeZone
+                          - cores
+                          - cache
                     runnerPod:
                       description: "On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/guides/kubernetes/platform.md)."
                       type: object

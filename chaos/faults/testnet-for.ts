@@ -1,0 +1,35 @@
+// Some faults need a testnet that was started for them. A power loss covers a node's whole life only if its writes were watched,
+// and generated transactions find more where the nodes differ.
+
+import type { z } from 'zod'
+import { isAttached } from '../../api/attached.ts'
+import { nodeDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
+
+import { writtenTraits } from './table.ts'
+
+type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
+
+interface StartedTestnet {
+  readonly spec: Pick<z.input<typeof testnetSpecSchema>, 'chaos' | 'groups' | 'compose'>
+}
+
+/** Returns the testnet with the defaults of `spec.chaos` that the experiments call for. What it sets itself stays. */
+export function testnetFor<Document extends StartedTestnet & { readonly others?: readonly Document[] }>(
+  testnet: Document,
+  experiments: Experiments,
+): Document {
+  const { spec } = testnet
+  const faults = experiments.flatMap(experiment => experiment.spec.faults ?? [])
+  const losesPower = faults.some(fault => writtenTraits(fault).loses === 'unsynced-writes')
+  const mayDiffer = faults.some(fault => 'transactions' in fault) && !isAttached(spec)
+  const defaults = {
+    ...(losesPower && { watchWrites: true }),
+    ...(mayDiffer && { differences: [...nodeDifferences] }),
+  }
+  const others = testnet.others?.map(other => testnetFor(other, experiments))
+  return {
+    ...testnet,
+    ...(others && { others }),
+    ...((losesPower || mayDiffer) && { spec: { ...spec, chaos: { ...defaults, ...spec.chaos } } }),
+  }
+}
