@@ -1,5 +1,6 @@
 // The injection phase: runs every fault at its time.
 
+import { onlySends } from '../faults/transactions/action.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId } from '../model/link-rules.ts'
 import { runLength } from '../model/run-length.ts'
 import { stagesOf } from '../model/stages.ts'
@@ -7,7 +8,7 @@ import { aimOf } from '../progress/faults.ts'
 import { END_OF_FAULTS } from '../progress/progress.ts'
 import { Failpoint } from './failpoint.ts'
 import { type FaultContext, runFault } from './fault.ts'
-import { abortForJudge, healBeforeStage } from './recovery.ts'
+import { abortForJudge, healBeforeStage, untilFailed } from './recovery.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
 
@@ -43,27 +44,46 @@ const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], ends
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()
+  // Further transactions would only bury the one that has caused a failure. So a stage that sends some ends with the failure.
+  const over = new AbortController()
+  const watching =
+    faults.some(onlySends) &&
+    untilFailed(session, over.signal).then(
+      () => over.abort(),
+      error => abortForJudge(session, error),
+    )
   const run = (each: CompiledFault): Promise<void> =>
     runs.getOrInsertComputed(each.fault.name, async () => {
       const before = faults.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
       if (before) await run(before)
       if (each.fault.elsewhere) return await session.shared.untilOver(each.fault.name)
-      await injectFault(session, each, startedAt)
+      await injectFault(session, each, startedAt, {
+        calledOff: over.signal,
+        lifted: onlySends(each) ? over.signal : undefined,
+      })
       session.shared.reportOver(each.fault.name)
     })
-  await Promise.all(faults.map(run))
+  await Promise.all(faults.map(run)).finally(() => over.abort())
+  await watching
 }
 
-/** Runs one fault from its start to its end. `lifted`: of a script, which ends the fault before its duration is over. */
+interface EarlyEnd {
+  /** Once this has aborted, a fault that waits for its time does not begin. */
+  readonly calledOff?: AbortSignal | undefined
+  /** Ends the fault before its duration is over. */
+  readonly lifted?: AbortSignal | undefined
+}
+
+/** Runs one fault from its start to its end. */
 export async function injectFault(
   session: Session,
   planned: CompiledFault,
   startedAt: number,
-  lifted?: AbortSignal,
+  { calledOff, lifted }: EarlyEnd = {},
 ): Promise<void> {
   const failpoint = new Failpoint(session, planned)
   try {
-    if (await waitForStart(session, planned, startedAt, failpoint))
+    if (await waitForStart(session, planned, { startedAt, failpoint, calledOff }))
       await injectNow(session, planned, { startedAt, failpoint, lifted })
   } finally {
     await failpoint.release()

@@ -62,6 +62,22 @@ export function abortForJudge(session: Session, error: unknown): false {
   return false
 }
 
+/** While transactions are generated, the judge looks at most this often. */
+const SENDING_LOOK_MS = 1_500
+
+/** Resolves with true once the run has failed in a way that needs no heal, and with false when the signal aborts. */
+export async function untilFailed(session: Session, signal: AbortSignal): Promise<boolean> {
+  const { now } = session
+  for (let restMs = 0; ; ) {
+    await pause(Math.max(SENDING_LOOK_MS, restMs), signal)
+    if (signal.aborted) return false
+    const lookedAt = now()
+    session.noteExits()
+    if (hasFailedBeforeHeal(session.history())) return true
+    restMs = REST_FACTOR * (now() - lookedAt)
+  }
+}
+
 /**
  * Waits for the heal after the stages so far, and watches the nodes until every rule holds. Returns whether the next stage may begin.
  * `next`: its faults.

@@ -96,7 +96,7 @@ export async function injectScript(
       step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }
       revise()
     }
-    await injectFault(session, compiledOf(name), startedAt, step.lift.signal)
+    await injectFault(session, compiledOf(name), startedAt, { lifted: step.lift.signal })
     const window = session.record.windows.find(({ fault }) => fault === name)
     const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
     if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)

@@ -27,19 +27,19 @@ type Cause = NonNullable<FaultStart['cause']>
 type Picked = NonNullable<FaultStart['picked']>
 
 /**
- * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when the signal
+ * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when a signal
  * aborts. The fault of `when.after` must be over.
  */
 export async function waitForStart(
   session: Session,
   compiled: CompiledFault,
-  startedAt: number,
-  failpoint: Failpoint,
+  { startedAt, failpoint, calledOff }: { startedAt: number; failpoint: Failpoint; calledOff: AbortSignal | undefined },
 ): Promise<boolean> {
   const { record, signal, now } = session
   const { fault } = compiled
   const { when, select } = fault
-  if (!when) await pause(startedAt + fault.atMs - now(), signal)
+  if (!when) await pause(startedAt + fault.atMs - now(), calledOff ? AbortSignal.any([signal, calledOff]) : signal)
+  if (calledOff?.aborted) return false
   if (signal.aborted || !(when || select.pick)) return !signal.aborted
   const start = session.recorder.start(fault.name)
   const giveUp = (reason: string): false => {

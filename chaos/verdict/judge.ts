@@ -152,14 +152,18 @@ const checkServices = (history: RunHistory): NamedResult[] =>
     return { id, group: 'limits', title: `Service ${service.name}`, ...result }
   })
 
-/** The findings whose failure ends the wait for a heal. */
-const judgedBeforeHeal: readonly FindingId[] = ['crash', 'alarms', 'fork']
+/** Returns the findings whose failure ends the wait for a heal. */
+function judgedBeforeHeal({ record }: RunHistory): readonly FindingId[] {
+  const always = ['crash', 'alarms', 'fork'] as const
+  // Generated transactions are sent to make nodes disagree, so there these findings are worth their cost at every look.
+  return record.generator ? [...always, 'state', 'results', 'answers'] : always
+}
 
 const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false && !isOpen
 
 /** Returns whether the run has failed in such a way that nobody needs to wait for its heal. */
 export const hasFailedBeforeHeal = (history: RunHistory): boolean =>
-  judgedBeforeHeal.some(id => resultOf(history, id).answers.some(isFinalFailure))
+  judgedBeforeHeal(history).some(id => resultOf(history, id).answers.some(isFinalFailure))
 
 /** The user's limits and the validity of the test are about the whole run. `history` is judged when its blocks have been read. */
 const judgedAfterStage = findingIds.filter(id => id !== 'history' && !['limits', 'validity'].includes(checks[id].group))
@@ -191,7 +195,7 @@ export function openFindings(history: RunHistory): OpenQuestion[] {
   const isEarly = isHealing && history.lastRoundAt < history.deadline
   // A fault that could not be lifted may leave no node to judge, and then no evidence is to come.
   if (history.expected.length === 0 && history.lastRoundAt >= history.deadline) return []
-  const ids = isEarly ? judgedBeforeHeal : findingIds
+  const ids = isEarly ? judgedBeforeHeal(history) : findingIds
   const all = [...ids.map(id => ({ id, ...resultOf(history, id) })), ...(isEarly ? [] : checkServices(history))]
   if (all.some(({ answers }) => answers.some(isFinalFailure))) return []
   if (isEarly) return ['healed']
