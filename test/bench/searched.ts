@@ -22,12 +22,20 @@ export async function withFile<T>(testnet: string, use: (file: string) => Promis
   return await use(file).finally(remove)
 }
 
-/** Runs `trellis explore` with `name` as its seed. With `shrinkMs` it is stopped that long after its first find. */
+interface SearchTerms {
+  readonly launcher?: string | undefined
+  /** The search is stopped so long after its first find. */
+  readonly shrinkMs?: number | undefined
+  /** It is stopped when this accepts a line of its progress. */
+  readonly isEnough?: (line: string) => boolean
+}
+
+/** Runs `trellis explore` with `name` as its seed. */
 export async function search(
   name: string,
   args: readonly string[],
   { say }: BenchOptions,
-  { launcher, shrinkMs }: { readonly launcher?: string | undefined; readonly shrinkMs?: number | undefined } = {},
+  { launcher, shrinkMs, isEnough }: SearchTerms = {},
 ): Promise<Searched> {
   const cli = commandLine(realNodes, launcher)
   const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
@@ -36,6 +44,7 @@ export async function search(
   try {
     const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
     child.stderr!.on('data', text => {
+      if (isEnough && !child.killed && String(text).split('\n').some(isEnough)) child.kill('SIGINT')
       if (foundAfterSeconds !== undefined || !/^found /m.test(String(text))) return
       foundAfterSeconds = (performance.now() - began) / 1_000
       if (shrinkMs !== undefined) setTimeout(() => child.kill('SIGINT'), shrinkMs).unref()

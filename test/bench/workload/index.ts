@@ -5,6 +5,7 @@ import { type Bench, inParts } from '../row.ts'
 import { lostIndex, rareBugBench, serializableReads } from './bugs.ts'
 import { cpuOfTransaction } from './cpu.ts'
 import { millionOperations } from './million.ts'
+import { marketRows, soundRows } from './searches.ts'
 
 /** These only need a verdict, so they run side by side. A run with a loss waits longest, for its transaction. */
 const bugParts = [
@@ -23,5 +24,7 @@ export const workloadBench: Bench = async options => {
   const running = bugParts.map(part => part(options))
   // An error must not end the process before the other parts have taken their testnets down.
   await Promise.allSettled(running)
-  return [...(await Promise.all(running)).flat(), ...(await speedParts(options)), ...(await coverageParts(options))]
+  const rows = (await Promise.all(running)).flat()
+  for (const part of [speedParts, coverageParts, marketRows, soundRows]) rows.push(...(await part(options)))
+  return rows
 }
