@@ -11,6 +11,7 @@ export type LifeThemeName = 'epochs' | 'validators' | 'releases' | 'time'
 /** What a run of a search is about (docs/guides/search.md). */
 export type ThemeName =
   | LifeThemeName
+  | 'transactions'
   | 'plain'
   | 'one kind'
   | 'one validator'
@@ -36,6 +37,8 @@ export interface ReportedFailure {
 export interface Find extends ReportedFailure {
   /** One line for each fault of the experiment. */
   readonly faults: readonly string[]
+  /** The number of transactions that its experiment lists, without queries and simulations. Absent if it has no list. */
+  readonly transactions?: number
   /** The size of its testnet. */
   readonly nodes: number
   /** The values that were drawn for the varied settings. Shrinking may have lowered counts since. */
@@ -77,6 +80,8 @@ export interface SearchReport {
     /** The transactions, reads and lookups that were checked, by their unit. */
     readonly operations: Readonly<Record<string, number>>
     readonly assertions: number
+    /** Whether each type of generated transactions has succeeded, without the types that were left out. */
+    readonly transactionTypes?: Readonly<Record<string, boolean>> | undefined
     /** Present once a run has shown the crash points of the clients: how many there are, and those at which a crash has failed. */
     readonly crashPoints?: {
       readonly known: number

@@ -159,6 +159,11 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
     if (known) known.isReached ||= isReached
     else if (tried.assertions.length < MAX_ASSERTIONS) tried.assertions.push({ message, isReached })
   }
+  for (const { name, succeeded, whyLeftOut } of verdict.exercised ?? []) {
+    if (whyLeftOut !== undefined) continue
+    tried.transactionTypes ??= {}
+    tried.transactionTypes[name] ||= succeeded > 0
+  }
   for (const { symptom } of verdict.known ?? []) state.known = [...new Set(state.known).add(symptom)]
   noteGaps(state, history, verdict)
   state.crashPoints ??= []

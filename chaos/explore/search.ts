@@ -1,7 +1,6 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
 import type { ThemeName } from '../../api/search.ts'
-import { asRecorded } from './as-recorded.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -13,9 +12,11 @@ import {
 } from './candidate.ts'
 import { confirm, formsToTry, isCertain } from './confirm.ts'
 import { noteTried } from './reached.ts'
-import { adoptForm, REPETITIONS, repeatFind, shrinkOnce } from './shrink.ts'
+import { adoptForm, REPETITIONS, repeatFind, shrinkOnce, tryGuesses } from './shrink.ts'
 import { type Confirmed, countRun, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
 import { errorWords, failsLike, isRelated, isSameSymptom, proofOf } from './symptom.ts'
+import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
+import { hasLongList } from './transactions/lists.ts'
 import { failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
@@ -89,7 +90,10 @@ export async function search(
     })
   }
   const mayDraw = (): boolean =>
-    !hasEnoughFinds() && (resumed.length > 0 || state.next < plan.runs) && executor.hasTimeToDraw()
+    !hasEnoughFinds() &&
+    !state.finds.some(isUrgent) &&
+    (resumed.length > 0 || state.next < plan.runs) &&
+    executor.hasTimeToDraw()
   const furtherJobs = (): number => {
     if (!executor.hasTimeFor(0)) return 0
     if (!mayDraw()) return executor.jobs()
@@ -135,6 +139,10 @@ export async function search(
   }
   throw errors[0]
 }
+
+/** Hundreds of transactions tell nobody what the bug is, and most further runs would end with it. So such a find gets all the time. */
+const isUrgent = ({ candidate, parent, isRepeatable, isShrunk }: Confirmed): boolean =>
+  !parent && isRepeatable !== false && !isShrunk && hasLongList(candidate)
 
 const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
   passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
@@ -232,6 +240,7 @@ function addFind(
     ...(parent ? { parent, name: `${parent}/${name}` } : { name }),
     candidate: run.candidate,
     verdict: run.verdict,
+    clues: cluesOf(run),
     triggers: [kindsOf(checkedOf(executor, run.candidate))],
     refusedSteps: [],
     isShrunk: false,
@@ -267,7 +276,8 @@ function nextStep(
     }
     return refined(find, adopted())
   }
-  if (!find.isShrunk && executor.hasTimeFor(RESERVED_RUNS)) return refined(find, shrinkOnce(executor, find))
+  if (!find.isShrunk && (isUrgent(find) || executor.hasTimeFor(RESERVED_RUNS)))
+    return refined(find, shrinkOnce(executor, find))
   return repeatFind(executor, find).then(listener.onChange)
 }
 
@@ -276,11 +286,17 @@ function nextFind({ finds, toConfirm }: SearchState, mayShrink: boolean): Confir
   const turnAmong = (some: readonly Confirmed[]) =>
     some.find(({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink)) ??
     some.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
-  return toConfirm.length > 0 ? undefined : (turnAmong(distinctFinds({ finds })) ?? turnAmong(finds))
+  if (toConfirm.length > 0) return undefined
+  return finds.find(isUrgent) ?? turnAmong(distinctFinds({ finds })) ?? turnAmong(finds)
 }
 
 /** Looks for a form in which a certain find fails again. It stays a find without one. */
 async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
+  const guessed = await tryGuesses(executor, find)
+  if (guessed) {
+    find.isRepeatable = true
+    return guessed
+  }
   const forms = formsToTry(executor, find.candidate)
   const outcome = await confirm(executor, find, forms)
   find.isRepeatable = 'run' in outcome

@@ -3,7 +3,10 @@ import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
 import { confirm, isCertain } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
-import { failsLike } from './symptom.ts'
+import { errorWords, failsLike } from './symptom.ts'
+import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
+import { hasLongList } from './transactions/lists.ts'
+import { guessedLists, listsWithPauses, shorterLists } from './transactions/shorter.ts'
 import type { SearchExecutor, TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
@@ -14,16 +17,33 @@ const SEEDS = 3
 
 /** Tries as many simplifications as the executor runs at a time, and takes the first that fails twice. Returns its run. */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
-  const steps = nextSteps(executor, find)
+  const steps = nextSteps(executor, find, allSteps(executor, find))
+  find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
+  return find.isShrunk ? undefined : await trySteps(executor, find, steps)
+}
+
+/** Tries the forms that the failure of a list of transactions suggests, until one fails. Returns its run. */
+export async function tryGuesses(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
+  for (;;) {
+    const steps = nextSteps(executor, find, guessedLists(checkedOf(executor, find.candidate), find.clues))
+    const run = await trySteps(executor, find, steps)
+    if (run || steps.length === 0) return run
+  }
+}
+
+async function trySteps(
+  executor: SearchExecutor,
+  find: Confirmed,
+  steps: readonly Simplification[],
+): Promise<TrialRun | undefined> {
   const runs = await Promise.all(steps.map(step => attempt(executor, find, step)))
   find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
-  find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
   const index = runs.findIndex(Boolean)
   const run = runs[index]
   if (!run) return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  // The steps of a long list would take twice as long, so one run suffices there if it alone shows a bug that has never been missed.
-  const needsOneRun = steps[index]?.isOneOfMany && find.fails === find.of && isCertain(run, find.finding)
+  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug that has never been missed.
+  const needsOneRun = find.clues && find.fails === find.of && isCertain(run, find.finding)
   const outcome =
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }
@@ -37,17 +57,30 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
 export function adoptForm(
   executor: SearchExecutor,
   find: Confirmed,
-  { run, fails, of }: Pick<Confirmed, 'fails' | 'of'> & { readonly run: TrialRun },
+  { run: failed, fails, of }: Pick<Confirmed, 'fails' | 'of'> & { readonly run: TrialRun },
 ): TrialRun {
-  Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails, of })
+  // What a long list has after the failure is not worth a try of its own.
+  const run = hasLongList(failed.candidate) ? asRecorded(executor, failed) : failed
+  Object.assign(find, { candidate: run.candidate, verdict: run.verdict, clues: cluesOf(run), fails, of })
   const kinds = kindsOf(checkedOf(executor, run.candidate))
   if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
   return run
 }
 
-function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] {
+/** A shorter list makes all later tries faster, so those steps come first. */
+function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplification> {
+  const checked = checkedOf(executor, find.candidate)
+  yield* guessedLists(checked, find.clues)
+  // Without the words of an error, another failure could easily take the place of this one.
+  yield* shorterLists(checked, errorWords(find).size > 0)
+  yield* simplifications(checked)
+  yield* listsWithPauses(checked)
+}
+
+/** Returns the first steps that can run and were not refused, as many as the executor runs at a time. */
+function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simplification>): Simplification[] {
   const steps = new Map<string, Simplification>()
-  for (const simpler of simplifications(checkedOf(executor, find.candidate))) {
+  for (const simpler of all) {
     const checked = find.refusedSteps.includes(simpler.step) ? '' : executor.check(simpler.candidate)
     if (typeof checked === 'string') continue
     const text = JSON.stringify(checked.candidate)
@@ -58,9 +91,13 @@ function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] 
 }
 
 /** Returns a run of the simpler experiment that fails in the same way. */
-async function attempt(executor: SearchExecutor, find: Confirmed, { candidate, isOfTime }: Simplification) {
+async function attempt(
+  executor: SearchExecutor,
+  find: Confirmed,
+  { candidate, isOfTime, tries: least = 1 }: Simplification,
+) {
   // A shorter time that fails only with luck would make the find worse.
-  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : find.fails < find.of ? 2 : 1
+  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : Math.max(least, find.fails < find.of ? 2 : 1)
   for (let count = 0; count < tries; count++) {
     const run = await executor.run(
       count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),

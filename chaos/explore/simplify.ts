@@ -5,7 +5,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { milliseconds } from '../../api/units.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
-import { onlySends } from '../faults/transactions/action.ts'
+import { testnetFor } from '../faults/testnet-for.ts'
 import { hasBoundaries } from '../model/calendar.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
@@ -31,8 +31,8 @@ export interface Simplification {
   readonly candidate: Candidate
   /** True when it only changes a time. */
   readonly isOfTime?: boolean
-  /** True when it is one of the many steps that shorten a list of transactions. */
-  readonly isOneOfMany?: boolean
+  /** The least number of real runs after which the step is refused. */
+  readonly tries?: number
 }
 
 /** With fewer validators, another failure easily takes the place of the one that is shrunk. */
@@ -52,7 +52,6 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
           step: `${fault.name}: ${step}`,
           candidate: replaced(candidate, fault.name, onTestnetOf(fault, simpler)),
           isOfTime,
-          isOneOfMany: onlySends(compiled[index]!),
         }
   }
   // A chain may fail at a boundary of its calendar whatever has happened before.
@@ -205,7 +204,7 @@ function fieldsAbout(experiment: WrittenExperiment, testnet: string) {
   return { text: JSON.stringify(testnet === spec.testnet ? { ...spec, faults } : { faults }), withText }
 }
 
-/** Leaves out the load, groups and nodes that no fault names. `position` is that of the testnet in the candidate. */
+/** Leaves out the load, the differences between nodes, groups and nodes that no fault names. `position` is that of the testnet in the candidate. */
 function* smallerTestnets(
   { candidate, chains }: CheckedCandidate,
   testnet: WrittenTestnet,
@@ -221,6 +220,9 @@ function* smallerTestnets(
   })
   if (spec.load)
     yield withSpec('no load', { ...without(spec, 'load'), groups: spec.groups.filter(({ role }) => role !== 'load') })
+  const { differences = [] } = testnetFor(testnet, [candidate.experiment]).spec.chaos ?? {}
+  for (const kept of differences.length > 1 ? [[], ...differences.map(kind => [kind])] : differences.map(() => []))
+    yield withSpec(`nodes that differ in [${kept}]`, { ...spec, chaos: { ...spec.chaos, differences: kept } })
   for (const [index, group] of spec.groups.entries()) {
     const { name, count = 1 } = group
     const names = Array.from({ length: count }, (_, number) => `${name}-${number}`)

@@ -5,6 +5,7 @@ import type { VariedValue } from '../../api/variations.ts'
 import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
 import type { CrashPoint } from './crash-points.ts'
+import type { DraftClues } from './transactions/as-recorded.ts'
 
 /** An experiment that has failed once. */
 export interface UnconfirmedFailure {
@@ -25,6 +26,8 @@ export interface Confirmed extends UnconfirmedFailure {
   verdict: Verdict
   /** The kinds of faults of each form that has failed. A later failure with all kinds of one of them counts as the same. */
   readonly triggers: string[][]
+  /** Present while it has a list of transactions. */
+  clues?: DraftClues | undefined
   /** The simplifications after which it did not fail. */
   refusedSteps: string[]
   /** Whether it has failed again in some form, without which it is not shrunk. Absent until that was tried. */
@@ -55,6 +58,8 @@ export interface SearchState {
     readonly themes: Partial<Record<ThemeName, number>>
     /** Absent until a run has crossed one. */
     boundaries?: Record<string, number>
+    /** Absent until a run has generated transactions. */
+    transactionTypes?: Record<string, boolean>
     restarts: number
     blocks: number
     oldestChain: number

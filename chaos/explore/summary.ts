@@ -13,24 +13,39 @@ import {
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { WrittenDraft } from '../faults/transactions/action.ts'
+import { isSent } from '../model/drafts.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
 import { type CrashPoint, crashPointText, groupsWithoutPoints, MAX_CRASH_POINTS, MAX_TRIES } from './crash-points.ts'
 import { type Confirmed, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
+import { draftsIn, draftsOf } from './transactions/lists.ts'
 
 const LISTED_REASONS = 3
+const LISTED_TYPES = 5
 
 /** Returns the folder of a failure and the command that repeats it. */
 export type PlaceOfFailure = (name: string) => Pick<ReportedFailure, 'folder' | 'command'>
 
+/** Returns `2 transactions (MsgCreate, MsgCancel)`, or the like. */
+function listText(drafts: readonly WrittenDraft[]): string {
+  const sent = drafts.filter(isSent).length
+  const asked = sent < drafts.length ? ` and ${drafts.length - sent} to simulate or query` : ''
+  const types = new Set(drafts.map(({ type }) => type))
+  return `${plural(sent, 'transaction')}${asked} (${listed([...types], LISTED_TYPES)})`
+}
+
 /** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
-function faultText({ name, stage, at, when, duration, repeat, select, ...action }: WrittenFault): string {
+function faultText(fault: WrittenFault): string {
+  const { name, stage, at, when, duration, repeat, select, ...action } = fault
   const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
   const [[kind, fields] = []] = Object.entries(action)
+  const drafts = draftsOf(fault)
+  const details = drafts.length > 0 ? listText(drafts) : Object.keys(fields ?? {}).length > 0 && inline(fields)
   const someOf = select?.names && select.count ? `${select.count} of ` : ''
   return [
-    `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${Object.keys(fields ?? {}).length > 0 ? `${inline(fields)} ` : ''}`,
+    `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${details ? `${details} ` : ''}`,
     `on ${someOf}${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
     select?.names && select.testnet ? ` of ${select.testnet}` : '',
     duration ? ` for ${duration}` : '',
@@ -45,6 +60,7 @@ function faultText({ name, stage, at, when, duration, repeat, select, ...action 
 export function findOf(find: Confirmed, all: readonly Confirmed[], placeOf: PlaceOfFailure): Find {
   const { name, finding, candidate, values, fails, of, isRepeatable, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
+  const drafts = draftsIn(candidate)
   const nodes = testnetsIn(candidate.testnet)
     .flatMap(({ spec }) => spec.groups)
     .reduce((sum, { count = 1 }) => sum + count, 0)
@@ -52,6 +68,7 @@ export function findOf(find: Confirmed, all: readonly Confirmed[], placeOf: Plac
     ...placeOf(name),
     finding,
     faults,
+    ...(drafts.length > 0 && { transactions: drafts.filter(isSent).length }),
     nodes,
     values,
     fails,
@@ -97,6 +114,9 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     ...state.unconfirmed.map(failure => doubted(failure, failure.why)),
     ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it was confirmed')),
   ]
+  const failing = Object.entries(tried.transactionTypes ?? {}).flatMap(([name, hasSucceeded]) =>
+    hasSucceeded ? [] : name,
+  )
   const idle = goals.kinds.filter(kind => !(kind in tried.faults) && !(kind in state.notDrawn))
   return {
     testnet,
@@ -121,6 +141,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
       ...goals.states.filter(name => !state.reached.includes(name)),
       ...missed.map(({ message }) => `the assertion "${message}"`),
       ...(state.crashPoints ?? []).filter(isUnreached).map(point => `the crash point of ${crashPointText(point)}`),
+      ...(failing.length > 0 ? [`a success of these types of transactions: ${failing.join(', ')}`] : []),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),

@@ -22,9 +22,17 @@ export interface Symptom {
 export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
   verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
 
+/** Nodes that execute a block in different ways fail one of these, depending on what the runner happens to read first. */
+const DISAGREEMENT: readonly string[] = ['state', 'results', 'answers']
+
 /** Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or both with none. */
 export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Symptom): boolean {
-  const own = { finding: symptom.finding, verdict }
+  const findings = DISAGREEMENT.includes(symptom.finding) ? DISAGREEMENT : [symptom.finding]
+  return findings.some(finding => isLike({ finding, verdict }, symptom))
+}
+
+function isLike(own: Symptom, symptom: Symptom): boolean {
+  const { verdict } = own
   if (!failuresOf(verdict).includes(own.finding) || !proofOf(own) !== !proofOf(symptom)) return false
   const [fewer, more] = [errorWords(own), errorWords(symptom)].sort((a, b) => a.size - b.size)
   // A caller may have added words to the error.

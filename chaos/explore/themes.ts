@@ -21,6 +21,8 @@ export interface Theme {
   readonly isAsWritten?: boolean
   /** Whether it has only one validator, whatever else is drawn. */
   readonly hasOneValidator?: boolean
+  /** Whether it gets a late node that starts from a snapshot, if its preset can have one. */
+  readonly hasSnapshotNode?: boolean
   /** Whether its stages change the testnet for good, so that each is drawn after those before it. */
   readonly isStory?: boolean
 }

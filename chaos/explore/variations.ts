@@ -42,6 +42,23 @@ export function resized(spec: Spec, count: number): NonNullable<Change> {
   return { value: countOf(groups.filter(isProducer)), spec: { ...spec, groups } }
 }
 
+const hasLateGroup = ({ groups }: Spec): boolean => groups.some(({ joins }) => joins)
+
+/** Adds a full node with the program of the first validator. */
+function withLateGroup(spec: Spec, fields: Pick<Group, 'joins' | 'sync'>): Spec {
+  const { client, image, pod } = spec.groups.find(isProducer) ?? {}
+  const late: Group = { name: 'late', role: 'full', ...fields, ...(image && { image }), ...(pod && { pod }) }
+  if (client !== undefined) late.client = client
+  return { ...spec, groups: [...spec.groups, late] }
+}
+
+/** Returns the testnet with a node that joins from the first snapshot; undefined if the file has late nodes of its own. */
+export function withSnapshotNode(spec: Spec): Change {
+  if (hasLateGroup(spec)) return undefined
+  const late = withLateGroup(spec, { joins: { height: 1 }, sync: 'snapshot' })
+  return { value: 'snapshot on a late node', spec: withJoinAfterSnapshot(late) }
+}
+
 /** Each leaves alone what the file has chosen already, apart from the size. */
 const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) => Change>> = {
   size(spec, chance) {
@@ -51,12 +68,9 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
     return resized(spec, most === 1 || chance.is(1 / 3) ? 1 : chance.whole(2, most))
   },
   lateNode(spec, chance) {
-    if (spec.groups.some(({ joins }) => joins)) return undefined
+    if (hasLateGroup(spec)) return undefined
     const height = chance.whole(10, 40)
-    const { client, image, pod } = spec.groups.find(isProducer)!
-    const late: Group = { name: 'late', role: 'full', joins: { height }, ...(image && { image }), ...(pod && { pod }) }
-    if (client !== undefined) late.client = client
-    return { value: `at height ${height}`, spec: { ...spec, groups: [...spec.groups, late] } }
+    return { value: `at height ${height}`, spec: withLateGroup(spec, { joins: { height } }) }
   },
   load(spec, chance) {
     const rate = Math.round(chance.logarithmic(2, 50))

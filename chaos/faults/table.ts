@@ -122,4 +122,4 @@ export const allVariants: readonly Variant[] = [
   ...allFaultTypes.flatMap(({ search }) => search?.variants ?? []),
   ...pairs,
 ]
-export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind)), ...lifeKinds]
+export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind)), ...lifeKinds, 'transactions']

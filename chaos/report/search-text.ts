@@ -49,12 +49,15 @@ function triedTexts(tried: SearchReport['tried']): string[] {
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a)
   const kinds = counts.map(([kind, count]) => `${count} ${kind}`).join(', ')
   const untried = crashPoints ? crashPoints.known - crashPoints.survived - crashPoints.failed.length : 0
+  const types = Object.values(tried.transactionTypes ?? {})
+  const exercised = `${types.filter(Boolean).length} of ${plural(types.length, 'type')} of transactions succeeded`
   const reached = assertions > 0 ? `, ${plural(assertions, 'assertion')} reached` : ''
   return [
     `${plural(faultsTried({ faults }), 'fault')} that took effect, ${differentFaults} without repetitions${kinds && `: ${kinds}`}`,
     `${pairs.length} of ${plural((counts.length * (counts.length - 1)) / 2, 'pair')} of these kinds in one stage`,
     ...(themes.length > 0 ? [`whole runs that passed: ${themes.join(', ')}`] : []),
     ...(boundaries.length > 0 ? [`boundaries crossed: ${boundaries.join(', ')}`] : []),
+    ...(types.length > 0 ? [exercised] : []),
     `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
     `the oldest chain had ${plural(oldestChain, 'block')}, and the oldest process ran for ${age(longestLife * 1_000)}`,
     operations.length > 0 ? `checked: ${operations.join(', ')}` : 'no transaction was checked',

@@ -17,10 +17,5 @@ spec:
       duration: 5s
       select: { roles: [validator], percent: 50% }
       restart: { stagger: 6s }
-    - name: replay
-      stage: 2
-      duration: 3s
-      select: { roles: [validator], count: 1 }
-      kill: { wipe: true }
   heal:
     within: 30s

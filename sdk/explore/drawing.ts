@@ -15,11 +15,12 @@ import {
 } from '../../chaos/explore/candidate.ts'
 import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
-import { type PlaceInSearch, placeOfRun } from '../../chaos/explore/life/order.ts'
+import { type PlaceInSearch, placeAmongTransactions, placeOfRun } from '../../chaos/explore/life/order.ts'
 import { lifeTheme, lifeThemesOf } from '../../chaos/explore/life/stories.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { OPENING, owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
+import { TRANSACTIONS, transactionsTheme, withTransactions } from '../../chaos/explore/transactions/theme.ts'
 import type { SearchSpace } from '../../chaos/faults/choices.ts'
 import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
@@ -105,6 +106,10 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
     if (lifeKinds.includes(kind)) return life.refusals.get(kind)
+    if (kind === TRANSACTIONS) {
+      const checked = check(candidateOf(written, [{ name: kind, duration: '30s', transactions: {} }]))
+      return typeof checked === 'string' ? checked : undefined
+    }
     let why: string | undefined
     for (const attempt of attempts()) {
       const { variant } = settingsOf(new Chance(`${attempt}`))
@@ -134,7 +139,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
 
   const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))
   const lifeThemes = lifeThemesOf(drawnKinds, life.hasNearBoundary)
-  const placeOf = (run: number): PlaceInSearch => placeOfRun(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
+  const generates = drawnKinds.includes(TRANSACTIONS)
+  const placeOf = (run: number): PlaceInSearch =>
+    (generates ? placeAmongTransactions : placeOfRun)(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
 
   const planOf: Drawing['planOf'] = (state, leftMs) => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
@@ -161,9 +168,14 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const themeAt = (run: number): { theme: Theme; key: string; number?: number } => {
       const place = placeOf(run)
       const kinds = kindsOfRun(run)
+      const inUse = (theme: Theme): Theme => (kinds.includes(TRANSACTIONS) ? withTransactions(theme) : theme)
       if ('theme' in place) {
-        const key = `${place.theme}-${place.turn}`
-        return { theme: lifeTheme(place.theme, place.turn, kinds, new Chance(`${seed}/${key}`)), key }
+        const { theme: name, turn } = place
+        const key = `${name}-${turn}`
+        const chance = new Chance(`${seed}/${key}`)
+        const theme =
+          name === 'transactions' ? transactionsTheme(turn, kinds, chance) : inUse(lifeTheme(name, turn, kinds, chance))
+        return { theme, key }
       }
       const { number } = place
       const { crashPoints = [] } = state
@@ -178,7 +190,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         firstCrashRun: state.firstCrashRun,
         unfinished: state.unfinished.map(placeOf).flatMap(each => ('number' in each ? each.number : [])),
       })
-      return { theme, key: `${number}`, number }
+      return { theme: theme.name === 'mixed' ? inUse(theme) : theme, key: `${number}`, number }
     }
     let empty = 0
     const draw: SearchPlan['draw'] = run => {
@@ -193,6 +205,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           reduce: mayReduce && (number ?? run) % WHOLE_EVERY !== 0 && attempt === 0,
           isAsWritten: theme.isAsWritten && attempt === 0,
           hasOneValidator: theme.hasOneValidator,
+          hasSnapshotNode: theme.hasSnapshotNode && attempt === 0,
         })
         const own = isDeterministic
           ? withSeed(candidateOf(variant, []), `${seed}-${number === undefined ? key : number + 1}`).testnet
@@ -237,7 +250,11 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           states: possibleStates(spaceOf(written)!.testnet),
           kinds,
           leastFaults: LEAST_FAULTS,
-          themes: [...owedThemes(ordinaryAmong(drawnKinds)), ...lifeThemes],
+          themes: [
+            ...owedThemes(ordinaryAmong(drawnKinds)),
+            ...lifeThemes,
+            ...(generates ? (['transactions'] as const) : []),
+          ],
         },
     planOf,
     onRefusal: (state, reason) => {
@@ -251,7 +268,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   }
 }
 
-const ordinaryAmong = (kinds: readonly SearchKind[]): SearchKind[] => kinds.filter(kind => !lifeKinds.includes(kind))
+const ordinaryAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
+  kinds.filter(kind => kind !== TRANSACTIONS && !lifeKinds.includes(kind))
 
 const attempts = () => Array(MAX_DRAW_ATTEMPTS).keys()
 

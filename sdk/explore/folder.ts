@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { findSummary } from '../../chaos/report/search-text.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
@@ -126,7 +127,9 @@ export class SearchFolder {
     const dataFile = given.dataFile && keepFailureData(given.dataFile) ? given.dataFile : undefined
     if (dataFile) this.#dataOfFolders.set(name, dataFile)
     const run = { ...given, dataFile }
-    const { candidate } = run
+    const { testnet, experiment } = run.candidate
+    // In a cluster the command of a find starts the testnet by itself, where the experiment cannot choose its defaults.
+    const candidate = { testnet: this.#settings.cluster ? testnetFor(testnet, [experiment]) : testnet, experiment }
     const here = resolve(this.#path, name)
     const safe = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)]).documents(
       candidate,

@@ -12,7 +12,9 @@ import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
+import { draftsIn } from '../../chaos/explore/transactions/lists.ts'
 import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
+import { isSent } from '../../chaos/model/drafts.ts'
 import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -187,6 +189,9 @@ async function searchInFolder(
         },
         onFind: (find, failed, isOriginal) => {
           folder.saveRun(find.name, failed)
+          const sent = draftsIn(find.candidate).filter(isSent).length
+          if (!isOriginal && sent > 0)
+            progress.line(`shrunk ${join(settings.out, find.name)} to ${plural(sent, 'transaction')}`)
           if (!isOriginal) return
           folder.saveRun(join(find.name, 'original'), failed)
           progress.line(

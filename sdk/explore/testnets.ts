@@ -3,7 +3,6 @@
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
-import { clientNameOf } from '../../api/protocols.ts'
 import { blockKeepers } from '../../api/state-sync.ts'
 import {
   hasAlternatives,
@@ -15,9 +14,9 @@ import {
 import { type Assignment, valuesOf, variedFields, withValues } from '../../api/vary.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
-import { drawTestnet, resized, withAlternative } from '../../chaos/explore/variations.ts'
-import { clients } from '../../clients/families/presets.ts'
+import { drawTestnet, resized, withAlternative, withSnapshotNode } from '../../chaos/explore/variations.ts'
 import { Chance } from '../../foundation/chance.ts'
+import { presetVariations } from '../../testnet/preset-variations.ts'
 import { UsageError } from '../errors.ts'
 import { checkWritten } from './check.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -32,6 +31,8 @@ interface TestnetTerms {
   readonly isAsWritten?: boolean | undefined
   /** Leaves one validator in the first group, if the size may vary. */
   readonly hasOneValidator?: boolean | undefined
+  /** Adds a late node that starts from a snapshot, if the variations allow both. No other node then does. */
+  readonly hasSnapshotNode?: boolean | undefined
 }
 
 interface DrawnTestnet {
@@ -63,22 +64,28 @@ export function testnetsFor(
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
   const mustKeepBlocks = blockKeepers(searched.testnet.spec)?.length !== 0
-  return (chance, { reduce = false, isAsWritten = false, hasOneValidator = false } = {}) => {
+  return (chance, { reduce = false, isAsWritten = false, hasOneValidator = false, hasSnapshotNode = false } = {}) => {
     const isReduced = reduce && !hasOneValidator && reduction.length > 0
     const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
     const varied = withValues(testnetKind, written, assignments)
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
     const given = 'value' in varied ? varied.value : written
     const sole = hasOneValidator && variations.size && !hasSize ? resized(given.spec, 1) : undefined
+    const late = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(given.spec) : undefined
     const { testnet, values } = drawTestnet(
-      sole ? { ...given, spec: sole.spec } : given,
-      isAsWritten ? {} : { ...variations, ...((hasSize || sole) && { size: false }) },
+      { ...given, spec: (sole ?? late ?? given).spec },
+      isAsWritten ? {} : { ...variations, ...((hasSize || sole) && { size: false }), ...(late && { sync: false }) },
       chance,
       drawn => isValid(drawn, mustKeepBlocks),
     )
     return {
       variant: testnet,
-      values: { ...(sole && { size: sole.value }), ...values, ...valuesOf(assignments) },
+      values: {
+        ...(sole && { size: sole.value }),
+        ...(late && { sync: late.value }),
+        ...values,
+        ...valuesOf(assignments),
+      },
       isReduced,
     }
   }
@@ -90,10 +97,8 @@ function isValid(testnet: WrittenTestnet, mustKeepBlocks = false): boolean {
   return 'value' in checked && !(mustKeepBlocks && blockKeepers(checked.value.spec)?.length === 0)
 }
 
-/** A preset that is a file has put its variations into the testnet already. */
 function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Variations): Variations {
-  const name = clientNameOf(spec.chain, spec.groups[0]!.client)
-  const ofPreset = name && name !== 'exec' ? clients[name].variations : {}
+  const ofPreset = presetVariations(spec)
   const variations = withPresetVariations(own, ofPreset, written.spec)
   for (const [name, entry] of Object.entries(variations)) {
     const place = `spec.variations.${name}`

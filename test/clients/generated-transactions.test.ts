@@ -3,7 +3,7 @@
 // @module-tag judging
 import { afterAll, expect, test } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
-import { recordedAsFault } from '../../chaos/faults/transactions/reduce.ts'
+import { recordedAsFault } from '../../chaos/faults/transactions/recorded.ts'
 import { followDrafts } from '../../chaos/history/drafts.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { commandLine } from '../local/command-line.ts'

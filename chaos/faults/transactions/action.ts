@@ -56,7 +56,7 @@ export const transactionsSchema = z.strictObject({
     .describe('Sends these instead of generating any. `trellis shrink` writes such a list.'),
 })
 
-type WrittenDraft = z.infer<typeof writtenDraft>
+export type WrittenDraft = z.infer<typeof writtenDraft>
 
 export type TransactionsAction = { readonly kind: 'transactions' } & DraftOrder['source']
 

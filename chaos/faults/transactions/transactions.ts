@@ -7,7 +7,7 @@ import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import { listedDrafts, resolveTransactions, type TransactionsAction, transactionsSchema } from './action.ts'
 import { transactionsEffect } from './effect.ts'
-import { recordedAsFault, simplerLists } from './reduce.ts'
+import { recordedAsFault } from './recorded.ts'
 
 const NO_REPEAT = 'does not apply to `transactions`, whose drafts each have a label of their own'
 
@@ -77,9 +77,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
   },
   effect: transactionsEffect,
   search: {
-    asRecorded: ({ fault }, record, until) =>
-      'rate' in fault.action ? recordedAsFault(record, fault.name, until) : undefined,
-    simpler: compiled => (listedDrafts(compiled).length > 0 ? simplerLists(listedDrafts(compiled)) : []),
+    asRecorded: ({ fault }, record, until) => recordedAsFault(record, fault.name, until),
     shrinkableTargets: () => [],
   },
 }

@@ -1,17 +1,18 @@
 // Shrinking of generated transactions, on bugs that are functions of the drafts.
 // @module-tag gate
 import { expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
-import { planCandidate } from '../../sdk/explore/check.ts'
-import { type DraftRow, drafted, generating } from '../../test/fixtures/chaos/drafts.ts'
-import { runWith } from '../../test/fixtures/chaos/record-changes.ts'
-import { readSearchOf } from '../../test/fixtures/search.ts'
-import { generates, listedDrafts } from '../faults/transactions/action.ts'
+import type { Verdict } from '../../../api/verdict.ts'
+import { planCandidate } from '../../../sdk/explore/check.ts'
+import { type DraftRow, drafted, generating } from '../../../test/fixtures/chaos/drafts.ts'
+import { runWith } from '../../../test/fixtures/chaos/record-changes.ts'
+import { readSearchOf } from '../../../test/fixtures/search.ts'
+import { generates, listedDrafts } from '../../faults/transactions/action.ts'
+import { type Candidate, checkedOf } from '../candidate.ts'
+import { search } from '../search.ts'
+import { newSearch } from '../state.ts'
+import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded } from './as-recorded.ts'
-import { type Candidate, checkedOf } from './candidate.ts'
-import { search } from './search.ts'
-import { newSearch } from './state.ts'
-import type { SearchExecutor, TrialRun } from './trial.ts'
+import { draftsIn, draftsOf, withoutOtherFaults, withShortPauses } from './lists.ts'
 
 const START = 20_000
 const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
@@ -103,4 +104,87 @@ test.each([
   expect(state.finds.map(({ candidate }) => labelsOf(candidate))).toEqual([left])
   // A bisection tries both halves at each level, for each draft that the bug needs.
   expect(runs).toBeLessThanOrEqual(2 * needed.length * Math.ceil(Math.log2(rows.length)))
+})
+
+const listOf = (
+  name: string,
+  stage: number,
+  drafts: readonly (readonly [label: number, at: string, of?: number])[],
+) => ({
+  name,
+  stage,
+  duration: '30s',
+  transactions: {
+    drafts: drafts.map(([label, at, of]) => ({ label, at, type: 'Send', content: { of: of ? `{${of}.id}` : '' } })),
+  },
+})
+const restart = { name: 'restart', stage: 1, at: '15s', duration: '1s', select: { names: ['miner-1'] }, restart: {} }
+const twoStages = readSearchOf(bitcoin).candidateWith([
+  listOf('first', 1, [
+    [1, '5s'],
+    [2, '5.5s'],
+    [3, '25s', 1],
+  ]),
+  restart,
+  listOf('second', 2, [
+    [4, '10s', 3],
+    [5, '20s'],
+  ]),
+])
+const timesOf = ({ experiment }: Candidate): string[] =>
+  experiment.spec.faults.map(
+    fault => `${fault.name} ${fault.at ?? '0s'}+${fault.duration}: ${draftsOf(fault).map(({ at = '0s' }) => at)}`,
+  )
+
+test('short pauses keep the order of drafts and faults, and the time after the very last draft', () => {
+  expect(timesOf(withShortPauses(twoStages, 2_000))).toEqual([
+    'first 0s+7.5s: 0s,0.5s,5.5s',
+    'restart 2.5s+1s: ',
+    'second 0s+12s: 0s,2s',
+  ])
+})
+
+test('without the other faults, the lists of all stages become one', () => {
+  expect(timesOf(withoutOtherFaults(twoStages))).toEqual(['first 0s+60s: 5s,5.5s,25s,40s,50s'])
+})
+
+/** Searches with a bug that needs these drafts and faults. Returns what is left, and the runs until that was reached. */
+async function shrink(candidate: Candidate, needs: { drafts: number[]; faults: string[] }, suspects: number[] = []) {
+  const nameOf = (each: Candidate): string =>
+    `${draftsIn(each).map(({ label }) => label)} ${each.experiment.spec.faults.flatMap(fault => (fault.transactions ? [] : fault.name))}`
+  const tried: string[] = []
+  const executor: SearchExecutor = {
+    jobs: () => 1,
+    isDeterministic: false,
+    check,
+    hasTimeFor: () => true,
+    hasTimeToDraw: () => true,
+    run: async each => {
+      tried.push(nameOf(each))
+      const fails =
+        needs.drafts.every(label => draftsIn(each).some(draft => draft.label === label)) &&
+        needs.faults.every(name => each.experiment.spec.faults.some(fault => fault.name === name))
+      const verdict = verdictOf(fails ? START : undefined)
+      const findings = verdict.findings.map(finding => ({ ...finding, drafts: suspects }))
+      return { candidate: each, tookMs: 1_000, verdict: { ...verdict, findings } }
+    },
+  }
+  const state = newSearch('seed')
+  const ignore = (): void => {}
+  const plan = { draw: () => ({ ...checkedOf({ check }, candidate), values: {} }), runs: 1, finds: 1 }
+  await search(state, plan, executor, { onChange: ignore, onFailure: ignore, onFind: ignore, onDuplicate: ignore })
+  const [left = ''] = state.finds.map(find => nameOf(find.candidate))
+  return { left, runs: tried.indexOf(left) }
+}
+
+test.each([
+  { name: 'a draft of a later stage keeps those that it refers to', drafts: [4], faults: [], left: '1,3,4 ' },
+  { name: 'a restart stays where the bug needs it', drafts: [2, 5], faults: ['restart'], left: '2,5 restart' },
+  { name: 'all transactions go where the bug needs none', drafts: [], faults: ['restart'], left: ' restart' },
+])('in shrinking, $name', async ({ left, ...needs }) => {
+  expect((await shrink(twoStages, needs)).left).toBe(left)
+})
+
+test('the first try after a failure has only the suspects of its verdict and what they refer to', async () => {
+  expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toEqual({ left: '1,3,4 ', runs: 1 })
 })

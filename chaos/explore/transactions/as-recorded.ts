@@ -1,0 +1,81 @@
+// Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the same again.
+
+import { milliseconds } from '../../../api/units.ts'
+import { secondsText } from '../../../foundation/format.ts'
+import { faultTypeOf } from '../../faults/table.ts'
+import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
+import { followDrafts } from '../../history/drafts.ts'
+import { failedFindings } from '../../verdict/judge.ts'
+import { type CandidateCheck, checkedOf, type WrittenFault, withFaults } from '../candidate.ts'
+import type { TrialRun } from '../trial.ts'
+import { draftsIn, type Labels, References, withOnlyDrafts } from './lists.ts'
+
+/** A halt is dated by the last block, and its cause may have been sent only for the next one. */
+const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
+/** With its indentation, the file of a find must stay below the limit on an input. */
+const MAX_WRITTEN_CHARS = 300_000
+/** Where a file has no room for all drafts, it reaches so many times as far back for those that have changed the state. */
+const REACH_OF_SUCCESSES = 4
+
+/** What a failed run has shown about its drafts, by their labels. Shrinking first tries what this suggests. */
+export interface DraftClues {
+  /** Those that the verdict suspects. */
+  readonly suspects: readonly number[]
+  readonly succeeded: readonly number[]
+}
+
+/** Returns undefined for a run whose experiment lists no drafts. */
+export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | undefined {
+  if (draftsIn(candidate).length === 0) return undefined
+  const drafts = [record, ...(record?.others ?? [])].flatMap(chain => (chain ? followDrafts(chain) : []))
+  return {
+    suspects: failedFindings(verdict).find(finding => finding.drafts)?.drafts ?? [],
+    succeeded: drafts.flatMap(({ draft, result }) => (result === 'succeeded' ? draft.label : [])),
+  }
+}
+
+/**
+ * Returns the run with a candidate in which each fault that sends drafts lists those that it has sent, and ends soon after the
+ * failure. Returns the run as it is if it has no such fault, or if the result could not run.
+ */
+export function asRecorded(executor: { readonly check: CandidateCheck }, run: TrialRun): TrialRun {
+  const { candidate, record, verdict } = run
+  const [failure] = failedFindings(verdict)
+  if (!record || !failure) return run
+  const compiled = checkedOf(executor, candidate).faults
+  const faults = candidate.experiment.spec.faults.map((written): WrittenFault => {
+    const own = compiled.find(({ fault }) => fault.name === written.name)
+    const chain = record.others?.find(({ testnet }) => testnet.name === written.select?.testnet) ?? record
+    const { blockIntervalMs } = chain.testnet
+    const until = (failure.at ?? Infinity) + Math.max(AFTER_FAILURE.ms, AFTER_FAILURE.blocks * blockIntervalMs)
+    const fields = own && faultTypeOf(own.fault.action).search?.asRecorded?.(own, chain, until)
+    if (!fields) return written
+    const window = chain.windows.find(({ fault }) => fault === written.name)
+    // As a share, because the times of a portable experiment grow with the block interval.
+    const share = (until + blockIntervalMs - (window?.injectedAt ?? 0)) / (own.fault.durationMs ?? Infinity)
+    const seconds = Math.ceil((share * milliseconds(written.duration ?? '0s')) / 1_000)
+    return { ...written, ...(share < 1 && { duration: secondsText(seconds * 1_000) }), ...fields }
+  })
+  if (faults.every((fault, index) => fault === candidate.experiment.spec.faults[index])) return run
+  const listed = withFaults(candidate, faults)
+  const checked = executor.check(withOnlyDrafts(listed, labelsThatFit({ ...run, candidate: listed })))
+  return typeof checked === 'string' ? run : { ...run, candidate: checked.candidate }
+}
+
+/** Returns the labels of as many drafts as a file has room for: the suspects, the newest, and all that these refer to. */
+function labelsThatFit(run: TrialRun): Labels {
+  const { suspects = [], succeeded = [] } = cluesOf(run) ?? {}
+  const drafts = draftsIn(run.candidate)
+  const references = new References(drafts)
+  const { complete } = references
+  const successes = new Set(succeeded)
+  for (let count = drafts.length; count > 0; count = Math.floor(count * 0.8)) {
+    const newest = drafts.slice(-count)
+    const older = drafts.slice(-REACH_OF_SUCCESSES * count).filter(({ label }) => successes.has(label))
+    const chosen = new Set([...suspects, ...[...newest, ...older].map(({ label }) => label)])
+    const kept = references.withNeeded(chosen.intersection(complete))
+    const chars = JSON.stringify(drafts.filter(({ label }) => kept.has(label))).length
+    if (kept.size <= MAX_WRITTEN_DRAFTS && chars <= MAX_WRITTEN_CHARS) return kept
+  }
+  return new Set()
+}

@@ -1,0 +1,149 @@
+// The written lists of transactions in an experiment, taken as one: a draft may refer to one of an earlier stage.
+
+import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { milliseconds } from '../../../api/units.ts'
+import { tenthsText } from '../../faults/choices.ts'
+import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import { type Candidate, stagesIn, type WrittenFault, withFaults, withStages } from '../candidate.ts'
+
+export type Labels = ReadonlySet<number>
+
+/** A person can read a list of so many drafts. */
+const SHORT_LIST = 8
+
+export const draftsOf = ({ transactions }: WrittenFault): readonly WrittenDraft[] =>
+  (transactions as { readonly drafts?: readonly WrittenDraft[] } | undefined)?.drafts ?? []
+
+export const draftsIn = ({ experiment }: Candidate): WrittenDraft[] => experiment.spec.faults.flatMap(draftsOf)
+
+export const hasLongList = (candidate: Candidate): boolean => draftsIn(candidate).length > SHORT_LIST
+
+const isList = ({ transactions }: WrittenFault): boolean => transactions !== undefined && 'drafts' in transactions
+
+const withList = (fault: WrittenFault, drafts: readonly WrittenDraft[]): WrittenFault => ({
+  ...fault,
+  transactions: { drafts: [...drafts] },
+})
+
+/** Which drafts refer to which. */
+export class References {
+  readonly labels: Labels
+  readonly #needs: ReadonlyMap<number, readonly number[]>
+  readonly #neededBy = new Map<number, number[]>()
+
+  constructor(drafts: readonly WrittenDraft[]) {
+    this.#needs = new Map(drafts.map(draft => [draft.label, labelsNeededBy(draft)]))
+    this.labels = new Set(this.#needs.keys())
+    for (const [label, needed] of this.#needs)
+      for (const other of needed) this.#neededBy.getOrInsert(other, []).push(label)
+  }
+
+  /** Returns these labels, and those of all drafts that they refer to, directly or not. */
+  withNeeded(labels: Iterable<number>): Labels {
+    return follow(labels, this.#needs).intersection(this.labels)
+  }
+
+  /** Returns these labels, and those of all drafts that refer to them, directly or not. */
+  withDependent(labels: Iterable<number>): Labels {
+    return follow(labels, this.#neededBy)
+  }
+
+  /** Returns the labels of the drafts that lack none to which they refer. */
+  get complete(): Labels {
+    return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
+  }
+
+  /** Returns the labels by their depth: first those that refer to no draft, then those that refer only to these, and so on. */
+  get levels(): number[][] {
+    const depths = new Map<number, number>()
+    for (const [label, needed] of this.#needs)
+      depths.set(label, Math.max(-1, ...needed.map(other => depths.get(other) ?? 0)) + 1)
+    const byDepth = Map.groupBy(this.labels, label => depths.get(label) ?? 0)
+    return [...byDepth].sort(([a], [b]) => a - b).map(([, labels]) => labels)
+  }
+}
+
+function follow(start: Iterable<number>, links: ReadonlyMap<number, readonly number[]>): Set<number> {
+  const reached = new Set(start)
+  // The loop also visits what it adds.
+  for (const label of reached) for (const next of links.get(label) ?? []) reached.add(next)
+  return reached
+}
+
+/** Returns the candidate with only these drafts. A list that has none of them goes, and so does a stage that has nothing else. */
+export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
+  const stages = stagesIn(candidate).map(stage =>
+    stage.flatMap(fault => {
+      const drafts = draftsOf(fault).filter(({ label }) => kept.has(label))
+      return !isList(fault) ? fault : drafts.length > 0 ? withList(fault, drafts) : []
+    }),
+  )
+  return withStages(
+    candidate,
+    stages.filter(stage => stage.length > 0),
+  )
+}
+
+const msOf = (time = '0s'): number => milliseconds(time)
+
+/** Returns the item with this time, which a file leaves out if it is 0. */
+function startingAt<Item extends { readonly at?: string | undefined }>(item: Item, ms: number): Item {
+  const { at: _, ...rest } = item
+  return (ms > 0 ? { ...item, at: tenthsText(ms) } : rest) as Item
+}
+
+/** Returns the candidate without any other fault, and with its lists joined into one. */
+export function withoutOtherFaults(candidate: Candidate): Candidate {
+  const lists = candidate.experiment.spec.faults.filter(isList)
+  const drafts: WrittenDraft[] = []
+  let lengthMs = 0
+  for (const list of lists) {
+    drafts.push(...draftsOf(list).map(draft => startingAt(draft, lengthMs + msOf(draft.at))))
+    lengthMs += msOf(list.duration)
+  }
+  const joined = lists.slice(0, 1).map(({ name }) => withList({ name, duration: tenthsText(lengthMs) }, drafts))
+  return withFaults(candidate, joined)
+}
+
+/**
+ * Returns the candidate with no pause longer than `pauseMs` between the drafts and the faults of a stage. Their order stays, and so does the
+ * time after the very last draft, in which the failure may come. A stage whose faults wait or repeat has no known order, and stays as it is.
+ */
+export function withShortPauses(candidate: Candidate, pauseMs: number): Candidate {
+  const stages = stagesIn(candidate)
+  return withStages(
+    candidate,
+    stages.map((stage, index) =>
+      stage.some(isList) && stage.every(({ when, repeat }) => !when && !repeat)
+        ? shortenPauses(stage, pauseMs, index === stages.length - 1)
+        : stage,
+    ),
+  )
+}
+
+function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: boolean): WrittenFault[] {
+  const busy = stage
+    .flatMap(fault => {
+      const from = msOf(fault.at)
+      if (!isList(fault)) return { from, to: from + msOf(fault.duration) }
+      return draftsOf(fault).map(({ at }) => ({ from: from + msOf(at), to: from + msOf(at) }))
+    })
+    .sort((a, b) => a.from - b.from)
+  const cuts: { readonly from: number; readonly to: number }[] = []
+  let busyUntil = -pauseMs
+  for (const { from, to } of busy) {
+    cuts.push({ from: busyUntil + pauseMs, to: from })
+    busyUntil = Math.max(busyUntil, to)
+  }
+  if (!isLast) cuts.push({ from: busyUntil + pauseMs, to: Number.POSITIVE_INFINITY })
+  const shortened = (ms: number): number =>
+    cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms)
+  return stage.map(fault => {
+    const startMs = msOf(fault.at)
+    const moved = startingAt(fault, shortened(startMs))
+    if (!isList(fault)) return moved
+    const sinceStart = (time: string | undefined): number => shortened(startMs + msOf(time)) - shortened(startMs)
+    const drafts = draftsOf(fault).map(draft => startingAt(draft, sinceStart(draft.at)))
+    return withList({ ...moved, duration: tenthsText(sinceStart(fault.duration)) }, drafts)
+  })
+}

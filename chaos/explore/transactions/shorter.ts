@@ -1,0 +1,132 @@
+// The experiments with shorter lists of transactions that shrinking tries (ADR 168). Each try takes a new testnet, so the guesses
+// that the failed run suggests come first, and a bisection follows.
+
+import { isProducer } from '../../../api/roles.ts'
+import { isSent } from '../../model/drafts.ts'
+import { type Candidate, type CheckedCandidate, withFaults } from '../candidate.ts'
+import type { Simplification } from '../simplify.ts'
+import type { DraftClues } from './as-recorded.ts'
+import { draftsIn, type Labels, References, withOnlyDrafts, withoutOtherFaults, withShortPauses } from './lists.ts'
+
+/** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
+const LAST_SUCCESSES = 32
+/** A draft that refers to another is in a block so many block intervals later. */
+const PAUSE_BLOCKS = 2
+/** A guess is worth its run if it leaves at most this share of the drafts. */
+const GUESSED_SHARE = 0.6
+/** A bug such as the order of a map shows only in some runs, and the best guess must not be lost to chance. */
+const SUSPECT_TRIES = 2
+
+/** Returns the candidate with only these drafts, and without the pauses that the others leave. */
+const shortened = ({ testnet }: CheckedCandidate, candidate: Candidate, kept: Labels): Candidate =>
+  withShortPauses(withOnlyDrafts(candidate, kept), PAUSE_BLOCKS * testnet.blockIntervalMs)
+
+/** Yields the forms that the clues of the last failure suggest, the smallest first. None is yielded for an experiment without a list. */
+export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | undefined): Generator<Simplification> {
+  const { candidate } = checked
+  const references = new References(draftsIn(candidate))
+  if (references.labels.size === 0 || !clues) return
+  const alone = withoutOtherFaults(candidate)
+  const hasOtherFaults = candidate.experiment.spec.faults.some(({ transactions }) => !transactions)
+  function* keeping(what: string, chosen: Iterable<number>, tries = 1): Generator<Simplification> {
+    const kept = references.withNeeded(chosen)
+    if (kept.size === 0 || kept.size > GUESSED_SHARE * references.labels.size) return
+    if (hasOtherFaults)
+      yield { step: `only ${what}, without faults`, candidate: shortened(checked, alone, kept), tries }
+    yield { step: `only ${what}`, candidate: shortened(checked, candidate, kept), tries }
+  }
+  const suspects = references.withNeeded(clues.suspects)
+  const succeeded = clues.succeeded.filter(label => references.labels.has(label))
+  yield* keeping(`the suspects ${clues.suspects}`, suspects, SUSPECT_TRIES)
+  yield* keeping(`what has to do with ${clues.suspects}`, references.withDependent(suspects))
+  yield* keeping('the last successes', succeeded.slice(-LAST_SUCCESSES))
+  yield* keeping('the successes', succeeded)
+}
+
+/** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
+export function* shorterLists(checked: CheckedCandidate, mayHaveOneNode: boolean): Generator<Simplification> {
+  const { candidate } = checked
+  const drafts = draftsIn(candidate)
+  if (drafts.length === 0) return
+  const references = new References(drafts)
+  const others = candidate.experiment.spec.faults.filter(({ transactions }) => !transactions)
+  if (others.length > 0) {
+    yield {
+      step: 'only the transactions',
+      candidate: shortened(checked, withoutOtherFaults(candidate), references.labels),
+    }
+    yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, new Set()) }
+  } else if (mayHaveOneNode) yield { step: 'one node', candidate: onOneNode(candidate) }
+  const sent = references.withNeeded(drafts.filter(isSent).map(({ label }) => label))
+  if (sent.size < drafts.length) yield { step: 'no queries', candidate: shortened(checked, candidate, sent) }
+  for (const { step, left } of removals(references)) yield { step, candidate: shortened(checked, candidate, left) }
+  yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
+}
+
+/** Yields the forms without one draft in which the others keep their times, for a bug that needs a pause. */
+export function* listsWithPauses(checked: CheckedCandidate): Generator<Simplification> {
+  const { candidate } = checked
+  const references = new References(draftsIn(candidate))
+  for (const label of references.labels) {
+    const left = references.labels.difference(references.withDependent([label]))
+    const paused = withOnlyDrafts(candidate, left)
+    if (left.size > 0 && JSON.stringify(paused) !== JSON.stringify(shortened(checked, candidate, left)))
+      yield { step: `a pause for draft ${label}`, candidate: paused }
+  }
+}
+
+/** Many such runs fit on a machine. */
+function onOneNode(candidate: Candidate): Candidate {
+  const { testnet, experiment } = candidate
+  const first = testnet.spec.groups.filter(isProducer).slice(0, 1)
+  const groups = first.map(({ overrides: _, ...group }) => ({ ...group, count: 1 }))
+  return withFaults({ testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }, experiment.spec.faults)
+}
+
+/**
+ * Returns what is left without a range of drafts and all that refer to them, the largest removals first. A range has drafts of one
+ * depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
+ */
+function removals(references: References): { readonly step: string; readonly left: Labels }[] {
+  return references.levels
+    .flatMap((labels, depth) =>
+      labelRanges(labels).map(range => ({
+        step: `no drafts of depth ${depth} from ${range.from} to ${range.to - 1}`,
+        left: references.labels.difference(references.withDependent(range.labels)),
+      })),
+    )
+    .filter(({ left }) => left.size > 0)
+    .sort((a, b) => a.left.size - b.left.size)
+}
+
+interface LabelRange {
+  readonly from: number
+  /** The first label behind it. */
+  readonly to: number
+  readonly labels: readonly number[]
+}
+
+/** Labels have at most nine digits. */
+const ALL_LABELS = 2 ** 30
+
+/**
+ * Returns the whole of the labels, the halves, the quarters, and so on down to single ones. The ranges lie on a fixed grid, so a range
+ * that was needed keeps its name, and is not tried again when the list has become shorter. Neither is a half that has all the labels
+ * that are left of its whole.
+ */
+function labelRanges(all: readonly number[]): LabelRange[] {
+  const whole = { from: 0, to: ALL_LABELS, labels: all }
+  const found: LabelRange[] = [whole]
+  const ranges: LabelRange[] = [whole]
+  for (const { from, to, labels } of ranges) {
+    if (labels.length < 2 || to - from < 2) continue
+    const middle = (from + to) / 2
+    const halves = [
+      { from, to: middle, labels: labels.filter(label => label < middle) },
+      { from: middle, to, labels: labels.filter(label => label >= middle) },
+    ]
+    if (halves.every(half => half.labels.length > 0)) found.push(...halves)
+    ranges.push(...halves)
+  }
+  return found
+}

@@ -1,0 +1,150 @@
+// The runs of a search that are about generated transactions, and the transactions that come beside the faults of others (ADR 168).
+
+import type { SearchKind } from '../../../api/search.ts'
+import { milliseconds } from '../../../api/units.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import { type FaultChoices, tenthsText, type WrittenAction } from '../../faults/choices.ts'
+import { timeEvents } from '../../faults/life-events.ts'
+import { isolation } from '../../faults/partition/partition.ts'
+import type { LoadShape } from '../../model/drafts.ts'
+import { nameOfKind, type WrittenFault } from '../candidate.ts'
+import type { StageDraw } from '../draw.ts'
+import { STRONG_ATTEMPTS, type Theme } from '../themes.ts'
+
+export const TRANSACTIONS: SearchKind = 'transactions'
+
+/** A fault that comes while the transactions go on. */
+interface Interruption {
+  readonly kind: SearchKind
+  /** Its length in block intervals. */
+  readonly blocks?: number
+  draw(choose: FaultChoices): { readonly action: WrittenAction; readonly nodes?: readonly string[] }
+}
+
+/** The first node has the generator. A node that is no validator is missed least. */
+function spareNode(choose: FaultChoices): string[] {
+  const [first, ...others] = choose.present
+  const spare = others.filter(({ weight, role }) => weight === 0 && role !== 'bootstrap' && role !== 'light')
+  const node = choose.chance.pick(spare.length > 0 ? spare : others) ?? first
+  return node ? [node.name] : []
+}
+
+const onSpareNode = (kind: SearchKind, action: WrittenAction, blocks: number): Interruption => ({
+  kind,
+  blocks,
+  draw: choose => ({ action, nodes: spareNode(choose) }),
+})
+
+const interruptions = {
+  /** It empties what the node keeps in memory. */
+  restart: onSpareNode('restart', { restart: {} }, 1),
+  /** The node executes all blocks again, at another time and without the queries that others have served. */
+  wipe: onSpareNode('wipe', { kill: { wipe: true } }, 1),
+  /** The node syncs afterwards. */
+  absence: onSpareNode('kill', { kill: {} }, 8),
+  crash: { kind: 'kill', blocks: 1, draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
+  /** A chain with forks has a reorg afterwards, and any other a failed round. */
+  cut: { kind: 'partition', blocks: 8, draw: choose => ({ action: isolation, nodes: choose.nodes('half') }) },
+  /** All that the transactions have scheduled becomes due in one block. */
+  jump: { kind: 'timeJump', draw: choose => ({ action: timeEvents.byDays.draw(choose, [])[0]?.action ?? {} }) },
+} satisfies Record<string, Interruption>
+
+/** One stage. Its interruptions divide it into equal parts. */
+interface Episode {
+  readonly shape: LoadShape
+  readonly blocks: number
+  readonly during: readonly Interruption[]
+}
+
+const { restart, wipe, absence, crash, cut, jump } = interruptions
+const LONG_BLOCKS = 36
+const SHORT_BLOCKS = 20
+
+/** The stages of the first run, those that find the most first. */
+const FIRST_EPISODES: readonly Episode[] = [
+  { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, restart] },
+  { shape: 'bursts', blocks: LONG_BLOCKS, during: [wipe] },
+  { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, jump] },
+  { shape: 'full-blocks', blocks: SHORT_BLOCKS, during: [cut] },
+  { shape: 'full-mempool', blocks: SHORT_BLOCKS, during: [absence] },
+  { shape: 'silence', blocks: SHORT_BLOCKS, during: [cut] },
+]
+
+/** In every second stage of a later run the state grows, and the others have any shape. */
+function drawEpisodes(chance: Chance): Episode[] {
+  return FIRST_EPISODES.map((_, index) => {
+    if (index % 2 === 0)
+      return { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, chance.pick([restart, crash, jump])] }
+    const { shape, blocks } = chance.pick(FIRST_EPISODES)
+    return { shape, blocks, during: [chance.pick([wipe, absence, cut])] }
+  })
+}
+
+/** Transactions per second in this theme, and beside the faults of another. */
+const RATES = { own: 20, beside: 5 }
+
+const generating = (durationMs: number, fields: object, number: number): WrittenFault => ({
+  name: `${TRANSACTIONS}-${number}`,
+  duration: tenthsText(durationMs),
+  transactions: fields,
+})
+
+function faultOf(
+  { kind, blocks, draw }: Interruption,
+  number: number,
+  atMs: number,
+  choose: FaultChoices,
+): WrittenFault {
+  const { action, nodes } = draw(choose)
+  return {
+    name: `${nameOfKind(kind)}-${number}`,
+    ...(atMs > 0 && { at: tenthsText(atMs) }),
+    ...(blocks && { duration: tenthsText(choose.blocks(blocks)) }),
+    ...(nodes && { select: { names: [...nodes] } }),
+    ...action,
+  }
+}
+
+/**
+ * Returns a run of the theme. It ends with a node that executes the chain from its genesis. `turn`: the number of its earlier runs.
+ * `kinds`: the kinds of faults that it may have.
+ */
+export function transactionsTheme(turn: number, kinds: readonly SearchKind[], chance: Chance): Theme {
+  const isAllowed = ({ kind }: Interruption): boolean => kinds.includes(kind)
+  const stageOf =
+    ({ shape, blocks, during }: Episode): StageDraw =>
+    (choose, attempt) => {
+      // A chain need not survive every fault, and the transactions matter more.
+      const own = during.filter(isAllowed).slice(0, Math.max(0, during.length - Math.floor(attempt / STRONG_ATTEMPTS)))
+      const ms = choose.blocks(blocks)
+      const fields = shape === 'steady' ? { rate: RATES.own } : { shape }
+      const faults = own.map((each, index) => faultOf(each, index + 2, (ms * (index + 1)) / (own.length + 1), choose))
+      return [generating(ms, fields, 1), ...faults]
+    }
+  return {
+    name: 'transactions',
+    stages: (turn === 0 ? FIRST_EPISODES : drawEpisodes(chance)).map(stageOf),
+    closing: isAllowed(wipe) ? [choose => [faultOf(wipe, 1, 0, choose)]] : [],
+    isAsWritten: turn === 0,
+    hasSnapshotNode: turn > 0,
+  }
+}
+
+/** The transactions outlast the faults of a stage by so many block intervals, so that a block can execute them. */
+const AFTER_FAULTS_BLOCKS = 5
+
+/** Returns the theme with generated transactions in each stage, as far as the chain can have them there. */
+export function withTransactions(theme: Theme): Theme {
+  const beside =
+    (draw: StageDraw): StageDraw =>
+    (choose, attempt) => {
+      const faults = draw(choose, attempt)
+      if (faults.length === 0 || attempt >= STRONG_ATTEMPTS) return faults
+      const endMs = Math.max(
+        ...faults.map(({ at = '0s', duration = '0s' }) => milliseconds(at) + milliseconds(duration)),
+      )
+      const durationMs = endMs + choose.blocks(AFTER_FAULTS_BLOCKS)
+      return [...faults, generating(durationMs, { rate: RATES.beside }, faults.length + 1)]
+    }
+  return { ...theme, stages: theme.stages.map(beside) }
+}
