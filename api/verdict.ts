@@ -101,6 +101,8 @@ export interface Finding {
   readonly operations?: readonly Operation[]
   /** The labels of the generated transactions that most likely caused a failure. Absent without any. */
   readonly drafts?: readonly number[]
+  /** The height of the block that the nodes have executed in different ways, if that explains the failure. */
+  readonly disputedBlock?: number
   /** The end of what the command of a step or a check printed, if anything. */
   readonly output?: string
 }

@@ -63,7 +63,7 @@ const changing = [...joining, 'validator-leaves', 'weight-changes', 'unbonding-e
 const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated, ...atEpochs]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
-const needGenerator = ['all-transactions']
+const needGenerator = ['all-transactions', 'replay-transactions']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
 
 test.each<[Chain, string[]]>([

@@ -7,7 +7,7 @@ import { errorWords, failsLike } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { hasLongList } from './transactions/lists.ts'
 import { guessedLists, listsWithPauses, shorterLists } from './transactions/shorter.ts'
-import type { SearchExecutor, TrialRun } from './trial.ts'
+import { failuresOf, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Ends the shrinking of an experiment with very many faults. */
@@ -43,7 +43,7 @@ async function trySteps(
   if (!run) return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
   // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug that has never been missed.
-  const needsOneRun = find.clues && find.fails === find.of && isCertain(run, find.finding)
+  const needsOneRun = find.clues && find.fails === find.of && failuresOf(run.verdict).some(id => isCertain(run, id))
   const outcome =
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }

@@ -22,17 +22,17 @@ export interface Symptom {
 export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
   verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
 
-/** Nodes that execute a block in different ways fail one of these, depending on what the runner happens to read first. */
-const DISAGREEMENT: readonly string[] = ['state', 'results', 'answers']
+/** Nodes that execute a block in different ways fail one of several findings, depending on what the runner happens to see first. */
+const isDisagreement = ({ finding, verdict }: Symptom): boolean =>
+  verdict.findings.some(({ id, disputedBlock }) => id === finding && disputedBlock !== undefined)
 
-/** Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or both with none. */
+/**
+ * Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or both with none.
+ * Any two disagreements about a block are alike too.
+ */
 export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Symptom): boolean {
-  const findings = DISAGREEMENT.includes(symptom.finding) ? DISAGREEMENT : [symptom.finding]
-  return findings.some(finding => isLike({ finding, verdict }, symptom))
-}
-
-function isLike(own: Symptom, symptom: Symptom): boolean {
-  const { verdict } = own
+  if (isDisagreement(symptom) && failuresOf(verdict).some(finding => isDisagreement({ finding, verdict }))) return true
+  const own = { finding: symptom.finding, verdict }
   if (!failuresOf(verdict).includes(own.finding) || !proofOf(own) !== !proofOf(symptom)) return false
   const [fewer, more] = [errorWords(own), errorWords(symptom)].sort((a, b) => a.size - b.size)
   // A caller may have added words to the error.
@@ -58,6 +58,8 @@ export function isRelated(failure: Symptom, earlier: Symptom): boolean {
 
 /** Returns the words and the source line of the error with which a client crashed or raised an alarm; none if it named no error. */
 export function errorWords(symptom: Symptom): Set<string> {
+  // The error then only says that the node has noticed the disagreement.
+  if (isDisagreement(symptom)) return new Set()
   const { value = '', evidence = [] } = proofOf(symptom) ?? {}
   const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[symptom.finding]?.exec(value)?.[1] ?? ''
   if (symptom.finding !== 'alarms' && !ERROR_MARK.test(quoted)) return new Set()

@@ -105,6 +105,20 @@ export function withoutOtherFaults(candidate: Candidate): Candidate {
   return withFaults(candidate, joined)
 }
 
+/** Returns the candidate with a pause before each of these drafts, so that no two of them are in one block. */
+export function withPausesBefore(candidate: Candidate, labels: Labels, pauseMs: number): Candidate {
+  const faults = candidate.experiment.spec.faults.map(fault => {
+    if (!isList(fault)) return fault
+    let delayMs = 0
+    const drafts = draftsOf(fault).map(draft => {
+      if (labels.has(draft.label)) delayMs += pauseMs
+      return startingAt(draft, msOf(draft.at) + delayMs)
+    })
+    return withList({ ...fault, duration: tenthsText(msOf(fault.duration) + delayMs) }, drafts)
+  })
+  return withFaults(candidate, faults)
+}
+
 /**
  * Returns the candidate with no pause longer than `pauseMs` between the drafts and the faults of a stage. Their order stays, and so does the
  * time after the very last draft, in which the failure may come. A stage whose faults wait or repeat has no known order, and stays as it is.

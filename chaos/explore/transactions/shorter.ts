@@ -6,12 +6,23 @@ import { isSent } from '../../model/drafts.ts'
 import { type Candidate, type CheckedCandidate, withFaults } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
-import { draftsIn, type Labels, References, withOnlyDrafts, withoutOtherFaults, withShortPauses } from './lists.ts'
+import {
+  draftsIn,
+  type Labels,
+  References,
+  withOnlyDrafts,
+  withoutOtherFaults,
+  withPausesBefore,
+  withShortPauses,
+} from './lists.ts'
 
 /** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
 const LAST_SUCCESSES = 32
 /** A draft that refers to another is in a block so many block intervals later. */
 const PAUSE_BLOCKS = 2
+/** Drafts that are so many block intervals apart are in different blocks. */
+const APART_BLOCKS = 1.3
+const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
 const GUESSED_SHARE = 0.6
 /** A bug such as the order of a map shows only in some runs, and the best guess must not be lost to chance. */
@@ -28,18 +39,27 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
   if (references.labels.size === 0 || !clues) return
   const alone = withoutOtherFaults(candidate)
   const hasOtherFaults = candidate.experiment.spec.faults.some(({ transactions }) => !transactions)
-  function* keeping(what: string, chosen: Iterable<number>, tries = 1): Generator<Simplification> {
+  function* keeping(
+    what: string,
+    chosen: Iterable<number>,
+    { tries = 1, apart = NONE } = {},
+  ): Generator<Simplification> {
     const kept = references.withNeeded(chosen)
     if (kept.size === 0 || kept.size > GUESSED_SHARE * references.labels.size) return
-    if (hasOtherFaults)
-      yield { step: `only ${what}, without faults`, candidate: shortened(checked, alone, kept), tries }
-    yield { step: `only ${what}`, candidate: shortened(checked, candidate, kept), tries }
+    const formOf = (whole: Candidate): Candidate =>
+      withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * checked.testnet.blockIntervalMs)
+    if (hasOtherFaults) yield { step: `only ${what}, without faults`, candidate: formOf(alone), tries }
+    yield { step: `only ${what}`, candidate: formOf(candidate), tries }
   }
-  const suspects = references.withNeeded(clues.suspects)
-  const succeeded = clues.succeeded.filter(label => references.labels.has(label))
-  yield* keeping(`the suspects ${clues.suspects}`, suspects, SUSPECT_TRIES)
-  yield* keeping(`what has to do with ${clues.suspects}`, references.withDependent(suspects))
-  yield* keeping('the last successes', succeeded.slice(-LAST_SUCCESSES))
+  const suspects = new Set(clues.suspects).intersection(references.labels)
+  const succeeded = new Set(clues.succeeded).intersection(references.labels)
+  const effective = suspects.intersection(succeeded)
+  // With one of them in each block, the next failure names the right one.
+  const likely = effective.size > 0 ? effective : suspects
+  if (likely.size > 1) yield* keeping(`${[...likely]} in turn`, likely, { apart: likely })
+  yield* keeping(`the suspects ${[...suspects]}`, suspects, { tries: suspects.size === 1 ? SUSPECT_TRIES : 1 })
+  yield* keeping(`what has to do with ${[...likely]}`, references.withDependent(references.withNeeded(likely)))
+  yield* keeping('the last successes', [...succeeded].slice(-LAST_SUCCESSES))
   yield* keeping('the successes', succeeded)
 }
 

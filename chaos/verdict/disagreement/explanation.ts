@@ -14,6 +14,7 @@ const MAX_SHOWN_VALUES = 3
 const MAX_SHOWN_CHARS = 48
 
 export interface Explanation {
+  readonly height: number
   /** Names the block, the transaction, the field, and how the odd nodes differed from the others. */
   readonly text: string
   /** A line for each side, with its whole values. */
@@ -35,6 +36,7 @@ export const explanationOf = oncePerHistory((history): Explanation | undefined =
   const block = isFirst ? `first disagree on block ${height}` : `disagree on block ${height}, if not earlier`
   const what = [...refusalPhrases(disagreement), ...resultPhrases(disagreement, culprit), ...statePhrases(disagreement)]
   return {
+    height,
     text: `the nodes ${block}: ${what.join(', and ')}; ${oddNodesText(history, disagreement)}`,
     evidence: sides.map(side => sideLine(disagreement, side)),
     odd: outsiders(sides.map(({ nodes }) => nodes)),

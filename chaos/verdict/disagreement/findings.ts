@@ -35,6 +35,7 @@ export function explained(history: RunHistory, finding: Finding): Finding {
   return {
     ...finding,
     ...(lines && { evidence: firstLines(lines, MAX_EVIDENCE) }),
+    ...(explanation && { disputedBlock: explanation.height }),
     ...(drafts.length > 0 && { drafts }),
   }
 }
