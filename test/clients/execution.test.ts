@@ -13,7 +13,7 @@ import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../loca
 import { until } from '../cluster/until.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
-import { faultOn, injectFaults } from './experiment.ts'
+import { expectVerdict, faultOn, injectFaults } from './experiment.ts'
 import { sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
@@ -167,6 +167,22 @@ describe.skipIf(!hasGeth).concurrent('beside a healthy validator, the geth of a 
     expect(signalGeth(full, 'SIGKILL')).toBe(true)
     await finalReceiptAt(full, await sendEthereumTransaction(validator, 0, 1))
     expect(await receiptAt(full, early)).toEqual(await receiptAt(validator, early))
+  })
+
+  test('has missed a fork: the verdict names the transaction whose gas differs', async context => {
+    const config = '{ osakaTime: 9999999997, bpo1Time: 9999999998, bpo2Time: 9999999999 }'
+    const cli = await upWith(context, `client: { files: { genesis.json: { config: ${config} } } }`)
+    // Osaka raises the least price of the precompile for modular exponentiation from 200 to 500 (EIP-7883).
+    const content = { to: `0x${'5'.padStart(40, '0')}`, gas: 30_000 }
+    const drafts = [{ label: 7, type: 'transfer', from: 0, content }]
+    const { reason, findings } = await expectVerdict(cli, 'failed', {
+      steadyState: { within: '120s', samples: 2, finalizing: false },
+      faults: [{ name: 'send', duration: '8s', transactions: { drafts } }],
+      heal: { within: '5s' },
+    })
+    expect(reason).toMatch(/first disagree on block \d+: full-0 refused it, .* \(transfer, draft 7\), `gasUsed` is/)
+    expect(reason).toContain('21200 on full-0')
+    expect(findings.find(({ passed }) => passed === false)?.drafts).toEqual([7])
   })
 
   test('has other rules: status says which block it refused, and the node gives the judge no figures', async context => {
