@@ -16,7 +16,7 @@ import { quantity } from '../preset/ethereum.ts'
 import { ethereumNumber, unlessRefused } from '../rpc.ts'
 import { ethereumAmount as amount, type BatchingRpc } from '../wallet/batches.ts'
 import { type AccountRole, accountRoles, type GeneratorAccounts } from './accounts.ts'
-import { gasPerHeight, intrinsicGasOf, roomForBytes, withinBlock } from './allowance.ts'
+import { GasAllowance, intrinsicGasOf, roomForBytes, withinBlock } from './allowance.ts'
 import { assemble } from './assembly.ts'
 import { type ChainState, type FirstPrices, pricesAt, readChainState, whyCrowded } from './chain-state.ts'
 import { type EthereumContent, type EthereumEnvelope, parseEthereumContent } from './content.ts'
@@ -82,8 +82,8 @@ export class EthereumSession {
   readonly #ledger = new DraftLedger<Signing>()
   /** By account, the nonce of the last draft that was given up. A mempool may still have it. */
   readonly #givenUp = new Map<number | undefined, number | undefined>()
+  readonly #allowance = new GasAllowance()
   #state: ChainState
-  #gasAtHead = 0
   /** The height at which a draft of the last call had to wait for room in a block. */
   #backlogAt: number | undefined
   #probedAtMs = Date.now()
@@ -150,7 +150,7 @@ export class EthereumSession {
 
   async #followHead(): Promise<void> {
     const state = await readChainState(this.#chain.rpc, this.#chain.accounts.all, this.#state)
-    if (state !== this.#state) this.#gasAtHead = 0
+    if (state !== this.#state) this.#allowance.beginHeight()
     this.#state = state
   }
 
@@ -175,12 +175,10 @@ export class EthereumSession {
     return { onChain: this.#nonceOnChain(account), pending: own.flatMap(({ sequence }) => sequence ?? []) }
   }
 
-  /** Returns why a transaction with so much gas must wait. One that is alone at its height may take more than the share. */
+  /** Returns why a transaction with so much gas must wait. */
   #whyWaiting(gas: number): string | undefined {
-    const isUsedUp = this.#gasAtHead > 0 && this.#gasAtHead + gas >= gasPerHeight(this.#state)
-    return isUsedUp
-      ? 'the rest of the next block is left to the transfers'
-      : whyCrowded(this.#state, this.#chain.firstPrices)
+    if (!this.#allowance.hasRoomFor(gas, this.#state)) return 'the rest of the next block is left to the transfers'
+    return whyCrowded(this.#state, this.#chain.firstPrices)
   }
 
   /** Returns the outcome of the draft, and those of its rivals for the nonce; none while it has no receipt. */
@@ -188,6 +186,7 @@ export class EthereumSession {
     if (!receipt?.blockNumber) return []
     const { draft, detail, sequence } = pending
     const { blockNumber: height, status, gasUsed, contractAddress, logs } = receipt
+    this.#allowance.noteReceipt(detail.gas, Number(gasUsed))
     const common = {
       label: draft.label,
       height,
@@ -314,7 +313,7 @@ export class EthereumSession {
       sidecarVersion: features.sidecarVersion,
     }
     const signed = signEthereumTransaction({ ...unsigned, ...this.#flawOf(content, nonces) }, accounts.at(draft.from))
-    this.#gasAtHead += gas
+    this.#allowance.reserve(gas)
     return { kind: 'signed', ...signed, sequence, detail: { envelope, gas, signedAtMs: Date.now() } }
   }
 
