@@ -221,6 +221,8 @@ const workloadSchema = z.object({
 const generatorSchema = z.object({
   node,
   types: transactionTypesSchema,
+  /** When it had funded its accounts and found out what the chain has. */
+  readyAt: millis.optional(),
   /** The last thing that kept drafts from being sent. */
   obstacle: message.optional(),
 })

@@ -151,6 +151,7 @@ function undisturbed(
         ...timeline.mayEnd,
         ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
         ...disturbing(cutOff.get(name) ?? []),
+        ...probingOf(history, name),
         ...(history.newcomers.has(name) ? [{ from: run.from, to: timeline.answers[0]?.at ?? Infinity }] : []),
       ]
       const spans = disturbances.map(it => ({
@@ -160,6 +161,15 @@ function undisturbed(
       return [name, partsOutside(spans, run)]
     }),
   )
+}
+
+/**
+ * Returns the time in which the generator tried the features of the chain at this node. A client may load large tables when one
+ * is first used, and answer nothing meanwhile. That belongs to its start, and so it ends with the first fault at the latest.
+ */
+function probingOf({ record: { generator }, began, injecting }: RunHistory, name: string): Disturbance[] {
+  if (generator?.node !== name || generator.readyAt === undefined) return []
+  return [{ from: began, to: Math.min(generator.readyAt, injecting), isUnproven: true }]
 }
 
 /** Every fault touches its targets, unless it only sends or found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */

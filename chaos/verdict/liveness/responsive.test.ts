@@ -25,6 +25,11 @@ import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 /** b hangs between these seconds. */
 const hangs = (from: number, to: number): RecordChange => hung(from * 1_000, to * 1_000, ['b'])
 const spells = (seconds: number, ...starts: number[]) => all(...starts.map(from => hangs(from, from + seconds)))
+const generatorAt =
+  (node: string, readySecond: number): RecordChange =>
+  run => {
+    run.generator = { node, types: [], readyAt: readySecond * 1_000 }
+  }
 const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
 const halves = faultOn({ kind: 'partition', shape: 'halves', direction: 'both' }, names)
 const isolated = faultOn({ kind: 'partition', shape: 'isolate', direction: 'both' }, ['b'])
@@ -87,6 +92,10 @@ describe('a node that gives no answer', () =>
     ['in short spells far apart', 'passed', '', spells(4, 42, 63)],
     ['for single polls', 'passed', '', spells(2, 42, 45, 48, 51, 54, 57, 60, 63)],
     ['while a fault touches it', 'passed', '', hangs(25, 35)],
+    ['while its generator tries what the chain has', 'passed', '', hangs(8, 16), generatorAt('b', 17)],
+    ['after that', 'promise', 'b hung', hangs(8, 16), generatorAt('b', 7)],
+    ['while the generator of another node does so', 'promise', 'b hung', hangs(8, 16), generatorAt('a', 17)],
+    ['after the first fault, however late its generator is', 'promise', 'b hung', hangs(45, 52), generatorAt('b', 60)],
     [
       'since a short fault without effect',
       'promise',

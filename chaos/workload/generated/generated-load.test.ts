@@ -134,7 +134,7 @@ test('written drafts are sent in their order and not before their time, with wha
     { node: 'a', raw: '3 of 0' },
   ])
   expect(record.drafts?.at(-1)?.at).toBeGreaterThanOrEqual(startedAt + 1_500)
-  expect(record.generator).toEqual({ node: 'b', types: [{ name: 'funded by 7' }] })
+  expect(record.generator).toEqual({ node: 'b', types: [{ name: 'funded by 7' }], readyAt: expect.any(Number) })
 })
 
 test('a written draft waits for as long as the sequence before it advances', async () => {

@@ -82,7 +82,8 @@ export class GeneratedLoad {
   constructor(parts: GeneratedLoadParts) {
     this.#parts = parts
     this.#nextLabel = parts.firstLabel
-    parts.append({ kind: 'facts', facts: { generator: { node: parts.node, types: parts.types } } })
+    const generator = { node: parts.node, types: parts.types, readyAt: parts.now() }
+    parts.append({ kind: 'facts', facts: { generator } })
   }
 
   /** Begins to send what the fault orders. Returns a function that ends it. Drafts that still wait then are never sent. */
