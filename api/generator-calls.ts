@@ -67,6 +67,18 @@ const stepSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('impossible'), reason }),
 ])
 
+const count = z.int().min(0)
+
+export const fillReportSchema = z.object({
+  signed: count,
+  executed: count,
+  waiting: count,
+  hasLeftSome: z.boolean().optional(),
+  isPoolFull: z.boolean().optional(),
+  isAtBound: z.boolean().optional(),
+  refusal: reason.optional(),
+})
+
 const drafts = z.array(draftSchema).max(MAX_CALL_DRAFTS)
 
 export const generatorCalls = {
@@ -92,4 +104,5 @@ export const generatorCalls = {
     argument: z.object({ refused: z.array(z.object({ label, reason })).max(MAX_CALL_DRAFTS) }),
     result: z.array(outcomeSchema).max(10 * MAX_CALL_DRAFTS),
   },
+  fill: { argument: z.object({ target: z.enum(['blocks', 'mempool']), most: count }), result: fillReportSchema },
 } satisfies Record<keyof TransactionGenerator, { argument: z.ZodType; result: z.ZodType }>

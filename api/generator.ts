@@ -110,7 +110,29 @@ export interface OutcomeRequest {
   readonly refused: readonly { readonly label: number; readonly reason: string }[]
 }
 
-/** Each run gets a new one. Its calls never overlap. */
+export interface FillRequest {
+  readonly target: 'blocks' | 'mempool'
+  /** The most new transactions that it may sign. */
+  readonly most: number
+}
+
+/** What has happened to the filler since the last call. */
+export interface FillReport {
+  signed: number
+  executed: number
+  /** How many the node has taken that are in no block yet. */
+  waiting: number
+  /** A block has executed some, and has left the next one although that had waited for a whole block. */
+  hasLeftSome?: boolean | undefined
+  /** The node has said or shown that its mempool is full. */
+  isPoolFull?: boolean | undefined
+  /** As many wait as are ever sent. */
+  isAtBound?: boolean | undefined
+  /** Why the node has not taken one, unless its mempool was full. */
+  refusal?: string | undefined
+}
+
+/** Each run gets a new one. Its calls never overlap, except that `fill` may run beside one of the others. */
 export interface TransactionGenerator {
   /**
    * Takes the next step to learn what the chain takes and to fund its accounts. It does not wait for a block. The workload
@@ -126,4 +148,9 @@ export interface TransactionGenerator {
   carryOut(drafts: readonly Draft[]): Promise<readonly DraftStep[]>
   /** Returns each new outcome of a signed draft once, and learns from it. */
   outcomes(request: OutcomeRequest): Promise<readonly DraftOutcome[]>
+  /**
+   * Sends its own node as much filler as the target lacks: transactions that only take room. They are no drafts, because
+   * they are many and all alike.
+   */
+  fill(request: FillRequest): Promise<FillReport>
 }

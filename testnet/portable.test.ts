@@ -63,7 +63,7 @@ const changing = [...joining, 'validator-leaves', 'weight-changes', 'unbonding-e
 const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated, ...atEpochs]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
-const needGenerator = ['all-transactions', 'replay-transactions']
+const needGenerator = ['all-transactions', 'replay-transactions', 'reorg-of-full-blocks', 'sync-with-full-mempool']
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
 
 test.each<[Chain, string[]]>([
@@ -71,7 +71,7 @@ test.each<[Chain, string[]]>([
   ['cometbft', [...onClients, 'reorg-of-six', ...joining]],
   ['bitcoin', [...onClients, ...changing]],
   ['two', [...onClients, ...needSpare, ...joining, 'reorg-of-six', 'bridge', 'majorities-ring', 'minority-third']],
-  ['raft', [...onClients, ...changing, 'reorg-of-six', 'majorities-ring', 'minority-third']],
+  ['raft', [...onClients, ...changing, 'sync-in-silence', 'reorg-of-six', 'majorities-ring', 'minority-third']],
   [
     'forgetful',
     [
@@ -83,6 +83,7 @@ test.each<[Chain, string[]]>([
       'cut-while-syncing',
       'slow-best-miner',
       'days-pass',
+      'sync-in-silence',
     ],
   ],
 ])(

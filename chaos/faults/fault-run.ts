@@ -11,6 +11,7 @@ import type { FaultEvidence, StartEvidence } from '../journal/entries.ts'
 import type { FaultStart, FaultWindow, RunRecord } from '../journal/record.ts'
 import type { DraftOrder } from '../model/drafts.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
+import type { LoadShape } from '../model/shapes.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 import type { Processes } from '../target/processes.ts'
@@ -126,6 +127,8 @@ export interface FaultRun {
   announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
   /** Lets the workload send drafts, and returns a function that ends that; undefined if the run has no generator. */
   sendDrafts(order: DraftOrder): (() => void) | undefined
+  /** Gives a shape to all that the workload sends, and returns a function that ends it. */
+  shapeLoad(shape: LoadShape): () => void
   /** Runs a command of the user, at most once. */
   step(command: UserCommand): Promise<void>
   /** Returns the part of an actuator that restarts nodes, which carry out the maintenance while they are stopped. */

@@ -74,6 +74,7 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   entry('drafts', { drafts: shape.drafts.unwrap() }),
   entry('draft-results', { results: shape.draftResults.unwrap() }),
   entry('draft-obstacle', { obstacle: shape.notes.element }),
+  entry('filling', { filling: shape.fillings.unwrap().element }),
   entry('answers', { check: shape.answerChecks.unwrap().element }),
   entry('interruption', { interruption: shape.interruptions.unwrap().element, position }),
   /** The interruptions from this position on were taken back. */

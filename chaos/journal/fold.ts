@@ -90,6 +90,10 @@ export class RecordFold {
       case 'draft-obstacle':
         record.generator = { ...existing(record.generator, 'generator'), obstacle: entry.obstacle }
         break
+      case 'filling':
+        record.fillings ??= []
+        record.fillings.push(entry.filling)
+        break
       case 'answers':
         record.answerChecks ??= []
         record.answerChecks.push(entry.check)

@@ -6,7 +6,7 @@ import { attackReportSchema } from '../../api/attack.ts'
 import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
 import { countedCallsSchema } from '../../api/failpoints.ts'
-import { draftResultSchema, draftSchema, transactionTypesSchema } from '../../api/generator-calls.ts'
+import { draftResultSchema, draftSchema, fillReportSchema, transactionTypesSchema } from '../../api/generator-calls.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
@@ -30,7 +30,7 @@ import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { disagreementSchema } from '../model/disagreement.ts'
-import { MAX_RECORDED_DRAFTS } from '../model/drafts.ts'
+import { MAX_RECORDED_DRAFTS, MAX_RECORDED_FILLINGS } from '../model/drafts.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, recordedName as node, text } from '../model/record-fields.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
@@ -369,6 +369,11 @@ const nodeRecordSchema = z.object({
   draftResults: z
     .array(draftResultSchema)
     .max(3 * MAX_RECORDED_DRAFTS)
+    .optional(),
+  /** What became of the filler that was sent for full blocks or a full mempool. */
+  fillings: z
+    .array(fillReportSchema.extend({ fault: text, at: millis }))
+    .max(MAX_RECORDED_FILLINGS)
     .optional(),
   /** What the workloads did, in the order in which the operations ended. */
   operations: z.array(operationSchema).max(MAX_OPERATIONS).optional(),

@@ -1,13 +1,13 @@
 // The drafts of generated transactions, as a fault orders them and a record keeps them.
 
 import type { Draft } from '../../api/generator.ts'
+import type { LoadShape } from './shapes.ts'
 
 /** A run generates no more once its record has so many drafts, or they have so many characters. */
 export const MAX_RECORDED_DRAFTS = 100_000
 export const MAX_RECORDED_DRAFT_CHARS = 64 * 1_024 * 1_024
-
-export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
-export type LoadShape = (typeof loadShapes)[number]
+/** It sends no more filler once it has so many reports about that, which come at most four times a second. */
+export const MAX_RECORDED_FILLINGS = 100_000
 
 /** A draft with its time, in milliseconds after the start of its fault. */
 export interface TimedDraft {
@@ -21,9 +21,8 @@ export interface DraftOrder {
   /** The nodes that get the transactions. */
   readonly nodes: readonly string[]
   /** The generated transactions per second, or the drafts to send again, in the order of their times. */
-  readonly source:
-    | { readonly rate: number; readonly shape?: LoadShape | undefined }
-    | { readonly drafts: readonly TimedDraft[] }
+  readonly source: { readonly rate: number } | { readonly drafts: readonly TimedDraft[] }
+  readonly shape?: LoadShape | undefined
 }
 
 /** What the workload must know before the first fault of a run that needs a generator. */

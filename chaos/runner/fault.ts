@@ -44,6 +44,7 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     leased: terms => leasedActuator(terms, context),
     announceJump: jump => context.session.shared.announceJump(jump),
     sendDrafts: order => context.session.workload.sendDrafts(order),
+    shapeLoad: shape => context.session.workload.shapeLoad(shape),
     step: command => runStep(context.session, command, context.window),
     maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })

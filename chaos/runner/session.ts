@@ -139,7 +139,7 @@ export class Session implements LiveTestnet {
     this.workload = new Workload({
       ...asUsers,
       isStopped: node => this.isStopped(node) || this.#isLearner.get(node) === true,
-      generatorPlan: planGenerator(this.compiled, testnet.nodes),
+      generatorPlan: planGenerator(this.compiled, testnet),
       setFacts: workload => this.recorder.set({ workload }),
       lastRound: () => this.sampler.rounds.at(-1),
       heightOf: hash => this.recorder.observations.readAll().blocks.heights.get(hash),

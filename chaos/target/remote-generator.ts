@@ -22,5 +22,6 @@ export function remoteGenerator(endpoint: NodeEndpoint, run: string): Transactio
     propose: request => call('propose', generatorCalls.propose.result, request),
     carryOut: drafts => call('carryOut', generatorCalls.carryOut.result, drafts),
     outcomes: request => call('outcomes', generatorCalls.outcomes.result, request),
+    fill: request => call('fill', generatorCalls.fill.result, request),
   }
 }

@@ -58,14 +58,16 @@ export class OrderDesk {
     }
   }
 
-  /**
-   * Counts a generated transaction, or returns why the limit allows none. They leave half of it to the transfers, which
-   * must go on after the faults. Their fees are paid from their funding, which has been counted.
-   */
-  chargeGenerated(): string | undefined {
-    if (this.#limit && this.#transactions <= Math.ceil(this.#limit.transactions / 2))
-      return `the rest of spec.load.limit.transactions (${this.#limit.transactions}) was kept for the transfers`
-    this.#transactions--
+  /** How many generated transactions the limit still allows. They leave half of it to the transfers, which must go on after the faults. */
+  get roomForGenerated(): number {
+    return Math.max(0, this.#transactions - Math.ceil((this.#limit?.transactions ?? 0) / 2))
+  }
+
+  /** Counts generated transactions, or returns why the limit allows none. Their funding has been counted, and pays their fees. */
+  chargeGenerated(count = 1): string | undefined {
+    if (this.roomForGenerated === 0)
+      return `the rest of spec.load.limit.transactions (${this.#limit?.transactions}) was kept for the transfers`
+    this.#transactions -= Math.min(count, this.#transactions)
     return undefined
   }
 

@@ -69,8 +69,11 @@ export class WorkloadTraffic {
     return this.#streams.reduce((sum, { sender }) => sum + sender.strandedAccounts, 0)
   }
 
-  /** Begins the requests that are due, and does not wait for them. `cuts`: the partitions in force. */
-  step(step: Omit<SenderStep, 'rate' | 'targets'>, cuts: readonly FaultWindow[]): void {
+  /**
+   * Begins the requests that are due, and does not wait for them. `cuts`: the partitions in force. `factor` multiplies
+   * every rate, and with 0 the conflicts wait too.
+   */
+  step(step: Omit<SenderStep, 'rate' | 'targets'>, cuts: readonly FaultWindow[], factor = 1): void {
     const all = [...step.nodes.values()]
     for (const { sender, rate, nodes, isBulk } of this.#streams) {
       if (this.last) {
@@ -80,9 +83,10 @@ export class WorkloadTraffic {
         sender.step({ ...step, targets, rate: targets.length > 0 ? PROBING_RATE : 0 })
       } else {
         const own = all.filter(({ name }) => nodes.has(name))
-        sender.step({ ...step, rate, targets: own.length > 0 ? own : all })
+        sender.step({ ...step, rate: factor * rate, targets: own.length > 0 ? own : all })
       }
     }
+    if (factor === 0) return
     for (const { fault, sides } of cuts.filter(({ fault }) => !this.#cuts.has(fault))) {
       const [one, other] = [sides[0]!, sides.at(-1)!].map(side => new Set(side)) as [Set<string>, Set<string>]
       // A bridge is on both sides.

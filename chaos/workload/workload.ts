@@ -13,6 +13,7 @@ import type { RecordedEvent, RunRecord, WorkloadFacts } from '../journal/record.
 import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
 import type { DraftOrder, GeneratorPlan } from '../model/drafts.ts'
 import { type LoadStream, maySpend, planLoad } from '../model/load.ts'
+import { type LoadShape, rateFactor, type ShapeInForce } from '../model/shapes.ts'
 import { reasonOf } from '../target/reason.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
 import { FailingWallets } from './failing-wallets.ts'
@@ -69,6 +70,7 @@ export class Workload {
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
   /** These are only asked: they have no mempool, and no results of blocks. */
   readonly #light = new Set<string>()
+  readonly #shapes = new Set<ShapeInForce>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
   #traffic: WorkloadTraffic | undefined
   /** Present until the generator that the run needs is ready. */
@@ -150,6 +152,14 @@ export class Workload {
     return this.#generated?.begin(order)
   }
 
+  /** Gives a shape to all that the run sends. Returns a function that ends it. */
+  shapeLoad(shape: LoadShape): () => void {
+    const inForce = { shape, since: this.#parts.now() }
+    this.#shapes.add(inForce)
+    this.#step()
+    return () => this.#shapes.delete(inForce)
+  }
+
   /** Notes a head, which may be replaced before a sample shows it. */
   readonly noteEvent = ({ node, event }: RecordedEvent): void => {
     if (event.kind === 'head' && this.#isActive) this.#reading?.blocks.note(event, node)
@@ -196,6 +206,10 @@ export class Workload {
     return all.find(({ whyUnsent }) => whyUnsent) ?? all[0]
   }
 
+  get #rateFactor(): number {
+    return rateFactor([...this.#shapes], this.#parts.now(), this.#parts.record.testnet.blockIntervalMs)
+  }
+
   get #stepMs(): number {
     const halfMs = this.#parts.record.testnet.blockIntervalMs / 2
     return Math.max(STEP_MS.least, Math.min(STEP_MS.most, halfMs))
@@ -232,7 +246,7 @@ export class Workload {
     const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
     const stepMs = this.#stepMs
     const isWorking = isGrowing && cuts.length === 0
-    this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts)
+    this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts, this.#rateFactor)
     this.#reading.blocks.step(nodes.filter(({ name }) => !this.#light.has(name)))
     const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length)
     this.#log.progress = (now() - record.phases[0]!.at) / lengthMs
@@ -328,7 +342,9 @@ export class Workload {
       seed: record.experiment.seed,
       firstLabel: generatorPlan.firstLabel,
       nodes: () => this.#findNodes().filter(node => canSend(node) && node.isCurrent),
-      charge: () => this.#desk.chargeGenerated(),
+      desk: this.#desk,
+      rateFactor: () => this.#rateFactor,
+      isSilent: () => this.#shapes.values().some(({ shape }) => shape === 'silence'),
       append,
       now,
     })

@@ -16,13 +16,9 @@ interface HeldGenerator {
  */
 export function runGenerators(load: () => ChainApi['generator']): (run: string) => TransactionGenerator {
   let held: HeldGenerator | undefined
-  let latestCall: Promise<unknown> = Promise.resolve()
-
-  function inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const call = latestCall.then(() => onWalletConnections(work))
-    latestCall = call.catch(() => {})
-    return call
-  }
+  const inTurn = newQueue()
+  // A node with a full mempool is slow to answer, and the filler must not wait for the queries of drafts.
+  const inTurnOfFiller = newQueue()
 
   function readyFor(run: string): TransactionGenerator {
     if (held?.run !== run || !held.ready) throw new Error('the generator of this run is not prepared')
@@ -43,5 +39,16 @@ export function runGenerators(load: () => ChainApi['generator']): (run: string) 
     propose: request => inTurn(() => readyFor(run).propose(request)),
     carryOut: drafts => inTurn(() => readyFor(run).carryOut(drafts)),
     outcomes: request => inTurn(() => readyFor(run).outcomes(request)),
+    fill: request => inTurnOfFiller(() => readyFor(run).fill(request)),
   })
+}
+
+/** Returns a function that does each piece of work after the one before. */
+function newQueue(): <T>(work: () => Promise<T>) => Promise<T> {
+  let latestCall: Promise<unknown> = Promise.resolve()
+  return work => {
+    const call = latestCall.then(() => onWalletConnections(work))
+    latestCall = call.catch(() => {})
+    return call
+  }
 }

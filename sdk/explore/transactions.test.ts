@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { type CheckedCandidate, kindsOf, stagesIn } from '../../chaos/explore/candidate.ts'
-import { loadShapes } from '../../chaos/model/drafts.ts'
+import { loadShapes } from '../../chaos/model/shapes.ts'
 import { cometbft, searchOf } from '../../test/fixtures/search.ts'
 
 const cosmos = {

@@ -3519,15 +3519,15 @@ export interface ExperimentDocument {
         within?: string
       }
       /**
-       * Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.
+       * Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). Its `shape` makes bursts, full blocks, a full mempool or silence. It disturbs no node, and may overlap with any other fault.
        */
       transactions?: {
         /**
-         * Generated transactions per second, besides queries and simulations. Not with `drafts`. Default: `10`. From 0.01 to 200.
+         * Generated transactions per second, besides queries and simulations. With 0, only the `shape` is left. Not with `drafts`. Default: `10`. From 0 to 200.
          */
         rate?: number
         /**
-         * `bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`.
+         * `bursts` sends everything at five times its rate, for a fifth of the time. `full-blocks` and `full-mempool` add filler. `silence` sends nothing, and also stops the transfers of the workload. Default: `steady`.
          */
         shape?: 'steady' | 'bursts' | 'full-blocks' | 'full-mempool' | 'silence'
         /**

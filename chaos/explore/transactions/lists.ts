@@ -4,6 +4,7 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import type { LoadShape } from '../../model/shapes.ts'
 import { type Candidate, stagesIn, type WrittenFault, withFaults, withStages } from '../candidate.ts'
 
 export type Labels = ReadonlySet<number>
@@ -20,10 +21,22 @@ export const hasLongList = (candidate: Candidate): boolean => draftsIn(candidate
 
 const isList = ({ transactions }: WrittenFault): boolean => transactions !== undefined && 'drafts' in transactions
 
+/** Returns the fault's `shape` as a field; undefined for a steady load. */
+function shapeField({ transactions }: WrittenFault): { readonly shape: LoadShape } | undefined {
+  const { shape = 'steady' } = transactions ?? {}
+  return shape === 'steady' ? undefined : { shape }
+}
+
 const withList = (fault: WrittenFault, drafts: readonly WrittenDraft[]): WrittenFault => ({
   ...fault,
-  transactions: { drafts: [...drafts] },
+  transactions: { ...shapeField(fault), drafts: [...drafts] },
 })
+
+/** Returns what is left of a list without its drafts, which is its shape or nothing. */
+function withoutDrafts(fault: WrittenFault): WrittenFault[] {
+  const shape = shapeField(fault)
+  return shape ? [{ ...fault, transactions: { ...shape, rate: 0 } }] : []
+}
 
 /** Which drafts refer to which. */
 export class References {
@@ -70,12 +83,12 @@ function follow(start: Iterable<number>, links: ReadonlyMap<number, readonly num
   return reached
 }
 
-/** Returns the candidate with only these drafts. A list that has none of them goes, and so does a stage that has nothing else. */
+/** Returns the candidate with only these drafts. A list that has none of them goes unless it has a shape, and so does a stage that has nothing else. */
 export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
   const stages = stagesIn(candidate).map(stage =>
     stage.flatMap(fault => {
       const drafts = draftsOf(fault).filter(({ label }) => kept.has(label))
-      return !isList(fault) ? fault : drafts.length > 0 ? withList(fault, drafts) : []
+      return !isList(fault) ? fault : drafts.length > 0 ? withList(fault, drafts) : withoutDrafts(fault)
     }),
   )
   return withStages(
@@ -139,7 +152,8 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
   const busy = stage
     .flatMap(fault => {
       const from = msOf(fault.at)
-      if (!isList(fault)) return { from, to: from + msOf(fault.duration) }
+      // A shape needs its whole time.
+      if (!isList(fault) || shapeField(fault)) return { from, to: from + msOf(fault.duration) }
       return draftsOf(fault).map(({ at }) => ({ from: from + msOf(at), to: from + msOf(at) }))
     })
     .sort((a, b) => a.from - b.from)

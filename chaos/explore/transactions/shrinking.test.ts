@@ -53,6 +53,18 @@ test('the written form has what reached a node until shortly after the failure, 
   ])
 })
 
+test.each<[DraftRow[], object]>([
+  [[{ result: 'sent' }], { shape: 'full-blocks', drafts: [{ label: 1, type: 'Send', content: {} }] }],
+  [[], { shape: 'full-blocks', rate: 0 }],
+])('a shape stays with all its time, also without any draft (%#)', (rows, transactions) => {
+  const fault = { name: 'fault-1', duration: '60s', transactions: { shape: 'full-blocks' } } as const
+  const run = { ...failedRun(rows, START + 10_000), candidate: readSearchOf(bitcoin).candidateWith([fault]) }
+  const { candidate } = asRecorded({ check }, run)
+  expect(withShortPauses(candidate, 2_000).experiment.spec.faults).toEqual([
+    { ...fault, duration: '14s', transactions },
+  ])
+})
+
 test('of more drafts than a file takes, it has the newest and those that they need', () => {
   const rows = Array.from({ length: 50 }, (_, index) => ({
     content: { data: 'ab'.repeat(5_000), of: index > 40 ? '{1.id}' : '' },

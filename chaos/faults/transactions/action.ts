@@ -4,9 +4,11 @@ import { z } from 'zod'
 import { draftActions, draftValue, MAX_LABEL, MAX_TYPE_CHARS } from '../../../api/generator-calls.ts'
 import { longDuration, milliseconds } from '../../../api/units.ts'
 import { secondsText } from '../../../foundation/format.ts'
-import { type DraftOrder, type GeneratorPlan, loadShapes, type TimedDraft } from '../../model/drafts.ts'
+import type { DraftOrder, GeneratorPlan, TimedDraft } from '../../model/drafts.ts'
 import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
+import type { LoadFacts } from '../../model/load.ts'
 import type { SelectableNode } from '../../model/select.ts'
+import { type LoadShape, loadShapes } from '../../model/shapes.ts'
 import { actsOnProcesses } from '../../model/traits.ts'
 
 /** A chain with forty types gets each of them a few times in ten seconds, and a small machine still keeps up. */
@@ -36,17 +38,17 @@ const writtenDraft = z.strictObject({
 export const transactionsSchema = z.strictObject({
   rate: z
     .number()
-    .min(0.01)
+    .min(0)
     .max(MAX_RATE)
     .optional()
     .describe(
-      `Generated transactions per second, besides queries and simulations. Not with \`drafts\`. Default: \`${USUAL_RATE}\`.`,
+      `Generated transactions per second, besides queries and simulations. With 0, only the \`shape\` is left. Not with \`drafts\`. Default: \`${USUAL_RATE}\`.`,
     ),
   shape: z
     .enum(loadShapes)
     .optional()
     .describe(
-      '`bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`.',
+      '`bursts` sends everything at five times its rate, for a fifth of the time. `full-blocks` and `full-mempool` add filler. `silence` sends nothing, and also stops the transfers of the workload. Default: `steady`.',
     ),
   drafts: z
     .array(writtenDraft)
@@ -58,16 +60,17 @@ export const transactionsSchema = z.strictObject({
 
 export type WrittenDraft = z.infer<typeof writtenDraft>
 
-export type TransactionsAction = { readonly kind: 'transactions' } & DraftOrder['source']
+export type TransactionsAction = { readonly kind: 'transactions'; readonly shape?: LoadShape } & DraftOrder['source']
 
 export function resolveTransactions({
   rate = USUAL_RATE,
   shape,
   drafts,
 }: z.infer<typeof transactionsSchema>): TransactionsAction {
-  if (!drafts) return { kind: 'transactions', rate, ...(shape && { shape }) }
+  const common = { kind: 'transactions' as const, ...(shape && { shape }) }
+  if (!drafts) return { ...common, rate }
   const timed = drafts.map(({ at = '0s', ...draft }) => ({ atMs: milliseconds(at), draft }))
-  return { kind: 'transactions', drafts: timed.toSorted((a, b) => a.atMs - b.atMs) }
+  return { ...common, drafts: timed.toSorted((a, b) => a.atMs - b.atMs) }
 }
 
 /** Returns the drafts as a file has them. */
@@ -86,8 +89,7 @@ export const onlySends = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => f
 
 /** Whether the chain must heal under the fault as fast as without it. Full blocks may slow a sync, and silence may stop the blocks. */
 export function isOrdinaryLoad(compiled: Pick<CompiledFault, 'fault'>): boolean {
-  const { shape = 'steady' } = compiled.fault.action as { readonly shape?: string }
-  return onlySends(compiled) && ['steady', 'bursts'].includes(shape)
+  return onlySends(compiled) && ['steady', 'bursts'].includes(shapeOf(compiled))
 }
 
 /** Returns the drafts that the fault lists; none for one that generates, or for any other fault. */
@@ -96,15 +98,23 @@ export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly T
   return onlySends(compiled) && 'drafts' in action ? action.drafts : []
 }
 
+export const shapeOf = (compiled: Pick<CompiledFault, 'fault'>): LoadShape =>
+  (onlySends(compiled) && (compiled.fault.action as TransactionsAction).shape) || 'steady'
+
+/** Whether the fault makes no sense without a generator. The others shape the transfers, which every chain has. */
+export const needsGenerator = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
+  onlySends(compiled) && (listedDrafts(compiled).length > 0 || !['bursts', 'silence'].includes(shapeOf(compiled)))
+
 export const generates = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
-  onlySends(compiled) && listedDrafts(compiled).length === 0
+  onlySends(compiled) && listedDrafts(compiled).length === 0 && shapeOf(compiled) !== 'silence'
 
 /** Returns what the workload needs for these faults; undefined if they need no generator. */
 export function planGenerator(
   all: readonly CompiledFault[],
-  nodes: readonly SelectableNode[],
+  { nodes, load }: { readonly nodes: readonly SelectableNode[]; readonly load: LoadFacts },
 ): GeneratorPlan | undefined {
-  if (!all.some(onlySends)) return undefined
+  const canGenerate = load.generator !== undefined && load.whyNoGenerator === undefined
+  if (!all.some(needsGenerator) && !(canGenerate && all.some(generates))) return undefined
   const others = all.filter(fault => !onlySends(fault))
   /** Ranks a node by the worst thing that the other faults do to it. */
   const trouble = ({ name, joins }: SelectableNode & { readonly joins?: unknown }): number => {

@@ -5,8 +5,9 @@ import { plural } from '../../../foundation/format.ts'
 import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/drafts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { isSent } from '../../model/drafts.ts'
-import type { FaultEffect } from '../effect.ts'
-import { listedDrafts, type TransactionsAction } from './action.ts'
+import { both, type FaultEffect } from '../effect.ts'
+import { listedDrafts, shapeOf, type TransactionsAction } from './action.ts'
+import { shapeEffects } from './shape-effect.ts'
 
 const resultTexts = {
   failed: 'failed in their blocks',
@@ -18,11 +19,29 @@ const resultTexts = {
 /** The results by which a chain turns a draft down. */
 const refusals: readonly string[] = ['failed', 'refused', 'dropped', 'unanswered']
 
+/** A shape must have happened. It may keep generated transactions from the chain, so beside it only written ones are owed. */
+export function transactionsEffect(history: RunHistory, window: Window<TransactionsAction>): FaultEffect {
+  const { compiled } = window
+  const shape = shapeOf(compiled)
+  const ofDrafts = draftsEffect(history, window)
+  if (shape === 'steady') return ofDrafts
+  const ofShape = shapeEffects[shape](history, window)
+  const isWritten = listedDrafts(compiled).length > 0
+  if (!isWritten && !history.record.drafts?.some(({ fault }) => fault === compiled.fault.name))
+    return { ...ofShape, lines: [] }
+  return {
+    holds: isWritten ? both(ofShape.holds, ofDrafts.holds) : ofShape.holds,
+    text: `${ofShape.text}; ${ofDrafts.text}`,
+    lines: ofDrafts.lines,
+    figures: { ...ofShape.figures, ...ofDrafts.figures },
+  }
+}
+
 /**
  * Generated transactions took effect if a block has executed one. Written ones did once each has reached a node, or needs
  * one that the chain has turned down, as a fixed chain may. Any other case is unknown, and so excuses nothing.
  */
-export function transactionsEffect({ record }: RunHistory, { compiled }: Window<TransactionsAction>): FaultEffect {
+function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsAction>): FaultEffect {
   const all = followDrafts(record)
   const own = all.filter(({ fault }) => fault === compiled.fault.name)
   const transactions = own.filter(({ draft }) => isSent(draft))

@@ -78,8 +78,8 @@ describe('before the run', () => {
       select: { names: [name] },
       action,
     })
-    const { nodes } = runWith().testnet
-    const planOf = (...all: ExperimentFault[]) => planGenerator(compile({ seed: '', faults: all }, nodes), nodes)
+    const facts = runWith().testnet
+    const planOf = (...all: ExperimentFault[]) => planGenerator(compile({ seed: '', faults: all }, facts.nodes), facts)
     const others = [
       on('a', { kind: 'kill' }, null),
       on('b', { kind: 'kill', wipe: true }),

@@ -1,46 +1,62 @@
 // `transactions` sends transactions that use the whole chain: generated ones, or a written list of them again (ADR 161).
+// It can also give the load a shape (ADR 165).
 
 import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { span } from '../../../foundation/format.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
-import { listedDrafts, resolveTransactions, type TransactionsAction, transactionsSchema } from './action.ts'
+import {
+  listedDrafts,
+  needsGenerator,
+  resolveTransactions,
+  shapeOf,
+  type TransactionsAction,
+  transactionsSchema,
+} from './action.ts'
 import { transactionsEffect } from './effect.ts'
 import { recordedAsFault } from './recorded.ts'
+import { simplerShapes, withShape } from './simpler-shapes.ts'
 
+const SILENT = 'is `silence`, which sends nothing'
 const NO_REPEAT = 'does not apply to `transactions`, whose drafts each have a label of their own'
 
 export const transactionsFault: FaultType<typeof transactionsSchema, TransactionsAction> = {
   meaning:
-    'Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.',
+    'Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). Its `shape` makes bursts, full blocks, a full mempool or silence. It disturbs no node, and may overlap with any other fault.',
   page: {
     title: 'transactions that use the whole chain',
     finds:
       'Transactions on which the nodes disagree or halt, for example because of state that a restart empties, the order of a map, or the wall clock.',
     tookEffectWhen:
-      'a block has executed one of the generated transactions. With `drafts`, each must have reached a node, unless it refers to one that the chain has turned down',
+      'a block has executed one of the generated transactions. With `drafts`, each must have reached a node, unless it refers to one that the chain has turned down. With a `shape`, the record must show [that shape](../../guides/transactions.md#give-the-load-a-shape)',
     example: { file: 'examples/chaos/all-transactions.yaml', on: 'examples/clients/geth.yaml' },
     notes: [
       'A transaction that is refused, fails or is dropped is no finding. The verdict says which types have succeeded.',
       '`spec.load.generator` of the Testnet leaves out types, gives values, and adds contracts. [The guide](../../guides/transactions.md) has the details.',
       'Trellis funds the accounts of the generator before the first fault, so a script cannot add this fault to a run that has begun.',
     ],
-    onlyOn: 'clients',
-    requires: 'It needs a Cosmos SDK chain, an EVM chain or Bitcoin, to which Trellis can send its own transactions.',
+    requires:
+      'It needs a Cosmos SDK chain, an EVM chain or Bitcoin, to which Trellis can send its own transactions. The shapes `bursts` and `silence` work on every chain that gets transfers.',
   },
   schema: transactionsSchema,
   resolve: resolveTransactions,
   traits: () => ({ tests: consensusPromises, needs: [] }),
   canSelect: ({ role }) => role !== 'light',
   rules: ({ rate, shape, drafts }, { repeat }) => [
+    [shape === 'silence' && (rate !== undefined || drafts), 'transactions.shape', SILENT, 'remove `rate` and `drafts`'],
     [
-      shape && drafts,
-      'transactions.shape',
+      rate !== undefined && drafts,
+      'transactions.rate',
       'cannot be combined with `drafts`, which have their own times',
       'remove it',
     ],
-    [rate && drafts, 'transactions.rate', 'cannot be combined with `drafts`, which have their own times', 'remove it'],
+    [
+      rate === 0 && (shape ?? 'steady') === 'steady',
+      'transactions.rate',
+      'is 0, so the fault does nothing',
+      'raise it, or write a `shape`',
+    ],
     [repeat, 'repeat', NO_REPEAT, 'lengthen `duration`, or write several faults'],
   ],
   serverRules: {
@@ -53,13 +69,20 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
       },
       {
         path: 'spec.faults[].transactions',
-        rule: '!has(self.shape) || !has(self.drafts)',
-        message: 'cannot be combined with drafts, which have their own times: remove it',
+        rule: "!has(self.shape) || self.shape != 'silence' || !(has(self.rate) || has(self.drafts))",
+        message: 'is silence, which sends nothing: remove rate and drafts',
         fieldPath: '.shape',
+      },
+      {
+        path: 'spec.faults[].transactions',
+        rule: "!has(self.rate) || self.rate > 0.0 || (has(self.shape) && self.shape != 'steady')",
+        message: 'is 0, so the fault does nothing: raise it, or write a shape',
+        fieldPath: '.rate',
       },
     ],
   },
   whyNotOnChain: (compiled, { load, name }, all) => {
+    if (!needsGenerator(compiled)) return load.whyNoSending
     if (load.whyNoGenerator) return load.whyNoGenerator
     if (!load.generator)
       return `Trellis cannot generate transactions for ${name}; that needs a Cosmos SDK chain, an EVM chain or Bitcoin, with funded accounts and without \`exec.submit\``
@@ -70,14 +93,28 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
     const isCutShort = lastMs >= (compiled.fault.durationMs ?? Infinity)
     return [isCutShort && `its last draft is due after ${span(lastMs)}, when it is over: lengthen \`duration\``]
   },
-  async act({ fault, targets }, { sendDrafts, hold, giveUp }) {
-    const end = sendDrafts({ fault: fault.name, nodes: targets, source: fault.action })
-    if (!end) return giveUp('no generator was prepared before the first fault: write it into the experiment')
-    await hold({ targets: [], inject: async () => undefined, lift: async () => {} }).finally(end)
+  async act(compiled, { sendDrafts, shapeLoad, hold, giveUp }) {
+    const { fault, targets } = compiled
+    const shape = shapeOf(compiled)
+    const order = { fault: fault.name, nodes: targets, source: fault.action, shape }
+    const endDrafts = shape === 'silence' ? undefined : sendDrafts(order)
+    if (!endDrafts && needsGenerator(compiled))
+      return giveUp('no generator was prepared before the first fault: write it into the experiment')
+    const endShape = shapeLoad(shape)
+    try {
+      await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
+    } finally {
+      endDrafts?.()
+      endShape()
+    }
   },
   effect: transactionsEffect,
   search: {
-    asRecorded: ({ fault }, record, until) => recordedAsFault(record, fault.name, until),
+    asRecorded(compiled, record, until) {
+      const shape = shapeOf(compiled)
+      return shape === 'silence' ? undefined : withShape(recordedAsFault(record, compiled.fault.name, until), shape)
+    },
+    simpler: simplerShapes,
     shrinkableTargets: () => [],
   },
 }

@@ -19,7 +19,7 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { Newcomers } from '../../history/newcomers.ts'
-import type { LoadShape } from '../../model/drafts.ts'
+import type { LoadShape } from '../../model/shapes.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 
 const fork = forked(times.gone, Infinity)

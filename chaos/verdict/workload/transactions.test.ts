@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { BugSymptom } from '../../../api/known-bugs.ts'
 import type { LossCause } from '../../../api/promises.ts'
-import { drafted } from '../../../test/fixtures/chaos/drafts.ts'
+import { drafted, filled } from '../../../test/fixtures/chaos/drafts.ts'
 import { faultOn, grows, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
@@ -189,6 +189,9 @@ testFinding('transactions', [
     testnet({ emptyBlocks: false, blockWithin: '1m' }),
   ],
   ['a backlog is draining', 'too-short', 'still draining', lost, backlog],
+  ['filler has just filled a block', 'too-short', 'still draining', lost, filled({ at: 45_000, hasLeftSome: true })],
+  ['it did so long ago', 'promise', 'is lost', lost, filled({ at: 25_000, hasLeftSome: true })],
+  ['it has filled none', 'promise', 'is lost', lost, filled({ at: 45_000, executed: 8 })],
   [
     'one was sent in the last second',
     'passed',
@@ -230,6 +233,15 @@ testFinding('transactions', [
   ],
   ['the chain promises to keep it', 'promise', 'is lost', lost, fullPool(25_100), losing('restart')],
   ['it was full long before', 'promise', 'is lost', lost, fullPool(20_000), losing('full-mempool')],
+  [
+    'filler filled it',
+    'passed',
+    'full mempool',
+    lost,
+    filled({ at: 25_100, isPoolFull: true }),
+    losing('full-mempool'),
+  ],
+  ['it did long before', 'promise', 'is lost', lost, filled({ at: 20_000, isPoolFull: true }), losing('full-mempool')],
   ['it was full long after', 'promise', 'is lost', lostAt(500), fullPool(25_000), losing('full-mempool')],
   ['another one was full', 'promise', 'is lost', lost, fullPool(25_100, 'b'), losing('full-mempool')],
   [

@@ -31,7 +31,10 @@ const indexAt = (blocks: readonly { readonly seenAt: number }[], time: number): 
 export const countBlocksIn = (blocks: readonly { readonly seenAt: number }[], { from, to }: TimeSpan): number =>
   indexAt(blocks, to) - indexAt(blocks, from)
 
-/** Returns the places in the final chain of the blocks with a transaction that had waited for INCLUDING_BLOCKS. */
+/**
+ * Returns the places in the final chain of the blocks that had no room for the filler, or have a transaction that had
+ * waited for INCLUDING_BLOCKS.
+ */
 const backlogBlocks = oncePerHistory((history): number[] => {
   const { log, chain, includedIn } = workloadOf(history)
   const oldest = new Map<FinalChainBlock | undefined, number>()
@@ -39,8 +42,9 @@ const backlogBlocks = oncePerHistory((history): number[] => {
     const block = includedIn(transaction)
     if (!oldest.has(block)) oldest.set(block, transaction.sends.at(-1)!.end)
   }
+  const full = new Set(history.record.fillings?.flatMap(it => (it.hasLeftSome ? indexAt(chain, it.at) : [])))
   return chain.flatMap((block, index) =>
-    index - indexAt(chain, oldest.get(block) ?? Infinity) >= INCLUDING_BLOCKS ? index : [],
+    full.has(index) || index - indexAt(chain, oldest.get(block) ?? Infinity) >= INCLUDING_BLOCKS ? index : [],
   )
 })
 
@@ -136,12 +140,19 @@ export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan
   return calm.some(time => time.to - time.from >= leastMs && hadRoom(history, node, time))
 }
 
-const fullPools = oncePerHistory(({ record }) => {
+const fullPools = oncePerHistory(({ record, names }) => {
   const sends = (record.operations ?? []).filter(operation => operation.kind === 'send' && operation.isPoolFull)
   const generated = followDrafts(record).flatMap(({ node, poolFullAt: at }) =>
     node !== undefined && at !== undefined ? { node, start: at, end: at } : [],
   )
-  return [...sends, ...generated].map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS }))
+  // One node passes the filler on to all others, whose mempools are as large.
+  const filled = unionOf(
+    (record.fillings ?? []).flatMap(({ at, isPoolFull }) => (isPoolFull ? { from: at, to: at + SPELL_MS } : [])),
+  )
+  return [
+    ...[...sends, ...generated].map(({ node, start, end }) => ({ node, from: start, to: end + SPELL_MS })),
+    ...names.flatMap(node => filled.map(time => ({ node, ...time }))),
+  ]
 })
 
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */

@@ -34,6 +34,7 @@ function noteGenerator(chain: readonly { readonly raw: string }[]): TransactionG
           ? { kind: 'asked' }
           : { kind: 'signed', id: `${label} ${content.text}`, raw: `${label} ${content.text}`, detail: undefined },
       ),
+    fill: async ({ most }) => ({ signed: Math.min(3, most), executed: 0, waiting: 0 }),
     outcomes: async request => [
       ...ledger.settleRefused(request),
       ...ledger.pending.flatMap(({ draft, id }) => {
@@ -94,7 +95,9 @@ async function start(limit?: LoadFacts['limit']) {
     seed: 'seed',
     firstLabel: plan.firstLabel,
     nodes: () => nodes.filter(({ name }) => !down.has(name)),
-    charge: () => desk.chargeGenerated(),
+    desk,
+    rateFactor: () => 1,
+    isSilent: () => false,
     append: entry => fold.apply(entrySchema.parse(JSON.parse(JSON.stringify(entry)))),
     now: Date.now,
   })
@@ -107,6 +110,7 @@ async function start(limit?: LoadFacts['limit']) {
     chain,
     down,
     record: fold.record,
+    fill: () => load.begin({ fault: 'fill', nodes: [], source: { rate: 1 }, shape: 'full-blocks' }),
     send: (source: DraftOrder['source'], to = ['a', 'b']) => load.begin({ fault: 'load', nodes: to, source }),
     results: () => followDrafts(fold.record).map(({ result }) => result),
     replaceSidecar: () => Object.assign(sidecars, { b: newSidecar() }),
@@ -180,4 +184,11 @@ test('generated transactions leave half of the limit to the transfers', async ()
   await eventually(() => expect(record.generator?.obstacle).toContain('spec.load.limit.transactions'))
   await eventually(() => expect(results().filter(result => result === 'succeeded')).toHaveLength(5))
   expect(chain).toHaveLength(5)
+})
+
+test('filler leaves half of the limit to the transfers', async () => {
+  const { fill, record } = await start({ transactions: 10 })
+  fill()
+  await eventually(() => expect(record.generator?.obstacle).toContain('spec.load.limit.transactions'))
+  expect(record.fillings?.map(({ signed }) => signed)).toEqual([3, 2])
 })

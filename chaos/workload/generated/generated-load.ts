@@ -17,8 +17,15 @@ import { pause } from '../../../foundation/pause.ts'
 import { unlessAborted } from '../../../foundation/unless-aborted.ts'
 import type { JournalEntry } from '../../journal/entries.ts'
 import type { GeneratorFacts } from '../../journal/record.ts'
-import { type DraftOrder, MAX_RECORDED_DRAFT_CHARS, MAX_RECORDED_DRAFTS } from '../../model/drafts.ts'
+import {
+  type DraftOrder,
+  MAX_RECORDED_DRAFT_CHARS,
+  MAX_RECORDED_DRAFTS,
+  MAX_RECORDED_FILLINGS,
+} from '../../model/drafts.ts'
+import { fillTargetOf } from '../../model/shapes.ts'
 import { reasonOf } from '../../target/reason.ts'
+import type { OrderDesk } from '../orders.ts'
 import type { SendingNode } from '../sender.ts'
 import { DraftSupply } from './supply.ts'
 
@@ -30,6 +37,8 @@ const MAX_WAITING = 200
  * while others are carried out, because it may be the last of a long sequence.
  */
 const PATIENCE_BLOCKS = 20
+/** The most filler of one call. */
+const MAX_FILLER = 1_000
 
 export interface GeneratingNode extends SendingNode {
   readonly chain: { readonly height: number }
@@ -45,8 +54,11 @@ export interface GeneratedLoadParts {
   readonly firstLabel: number
   /** Returns the nodes that answer, take transactions and have the newest blocks. */
   readonly nodes: () => readonly GeneratingNode[]
-  /** Counts one transaction against the limit of the file. Returns why that allows no more. */
-  readonly charge: () => string | undefined
+  /** Counts transactions against the limit of the file. */
+  readonly desk: Pick<OrderDesk, 'chargeGenerated' | 'roomForGenerated'>
+  /** Returns the number by which the shapes in force multiply every rate now. */
+  readonly rateFactor: () => number
+  readonly isSilent: () => boolean
   readonly append: (entry: JournalEntry) => void
   readonly now: () => number
 }
@@ -69,7 +81,7 @@ export class GeneratedLoad {
   #refused: OutcomeRequest['refused'][number][] = []
   /** An account stays with its node, so that no node gets a transaction without the one before it. */
   readonly #nodeOfAccount = new Map<Draft['from'], string>()
-  readonly #recorded = { drafts: 0, chars: 0 }
+  readonly #recorded = { drafts: 0, chars: 0, fillings: 0 }
   #turn = 0
   /** The height at which a draft was last carried out. */
   #advancedAt = 0
@@ -95,11 +107,15 @@ export class GeneratedLoad {
 
   /** Sends, and follows what was sent, until the signal aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#repeat(() => this.#step(signal), signal), this.#repeat(() => this.#fill(), signal)])
+  }
+
+  async #repeat(step: () => Promise<void>, signal: AbortSignal): Promise<void> {
     const { now } = this.#parts
     while (!signal.aborted) {
       const nextAt = now() + STEP_MS
       try {
-        if (this.#supplies.size + this.#pending.size > 0) await unlessAborted(this.#step(signal), signal)
+        if (this.#supplies.size + this.#pending.size > 0) await unlessAborted(step(), signal)
       } catch (error) {
         this.#isPrepared = false
         if (!signal.aborted) this.#noteObstacle(`the generator failed: ${reasonOf(error)}`)
@@ -118,12 +134,36 @@ export class GeneratedLoad {
       this.#isPrepared = true
     }
     await this.#readOutcomes()
+    if (this.#parts.isSilent()) return
     for (const supply of this.#supplies) await this.#takeDue(supply, own.chain.height)
     if (signal.aborted) return
     const signed = await this.#carryOut(own.chain.height)
     if (signal.aborted) return
     const byNode = Map.groupBy(signed, each => this.#chooseNode(each))
     await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
+  }
+
+  /** Lets the generator send the filler that the faults ask for. A full mempool includes full blocks. */
+  async #fill(): Promise<void> {
+    const { node, nodes, generator, desk, append, now, isSilent } = this.#parts
+    const orders = [...this.#supplies].map(({ order }) => order).filter(({ shape }) => fillTargetOf(shape))
+    if (orders.length === 0 || isSilent() || this.#whyStopped !== undefined) return
+    if (!this.#isPrepared || !nodes().some(({ name }) => name === node)) return
+    if (this.#recorded.fillings + orders.length > MAX_RECORDED_FILLINGS)
+      return this.#stop('the journal had no room for more filler')
+    const whySpent = desk.chargeGenerated(0)
+    if (whySpent !== undefined) return this.#stop(whySpent)
+    const target = orders.some(({ shape }) => fillTargetOf(shape) === 'mempool') ? 'mempool' : 'blocks'
+    const most = Math.min(MAX_FILLER, desk.roomForGenerated)
+    const report = await generator.fill({ target, most }).catch(error => {
+      // Without an answer it may have sent them all.
+      desk.chargeGenerated(most)
+      throw error
+    })
+    desk.chargeGenerated(report.signed)
+    if (report.signed + report.executed === 0 && !report.isPoolFull && report.refusal === undefined) return
+    this.#recorded.fillings += orders.length
+    for (const { fault } of orders) append({ kind: 'filling', filling: { fault, at: now(), ...report } })
   }
 
   async #readOutcomes(): Promise<void> {
@@ -141,7 +181,7 @@ export class GeneratedLoad {
     const { fault } = supply.order
     const room = MAX_WAITING - this.#waiting.length
     if (room <= 0 || this.#whyStopped !== undefined || this.#findReceivers(supply).length === 0) return
-    const count = Math.min(room, supply.takeCount(now()))
+    const count = Math.min(room, supply.takeCount(now(), this.#parts.rateFactor()))
     const firstLabel = this.#nextLabel
     const drafts =
       count > 0
@@ -191,7 +231,7 @@ export class GeneratedLoad {
   /** Returns the name of the node that gets the draft; undefined if it must not be sent, or no node can take it. */
   #chooseNode({ draft, supply }: SignedDraft): string | undefined {
     const names = this.#findReceivers(supply).map(({ name }) => name)
-    const whySpent = this.#parts.charge()
+    const whySpent = this.#parts.desk.chargeGenerated()
     if (whySpent !== undefined) return void this.#stop(whySpent)
     const chosen =
       names.find(name => name === this.#nodeOfAccount.get(draft.from)) ?? names[this.#turn++ % names.length]

@@ -20,13 +20,14 @@ export class DraftSupply {
     this.#countedAt = now
   }
 
-  /** Returns how many new transactions are due, and counts them as made. */
-  takeCount(now: number): number {
+  /** Returns how many new transactions are due, and counts them as made. `factor` multiplies the rate. */
+  takeCount(now: number, factor: number): number {
     const { source } = this.order
     if (!('rate' in source)) return 0
     const elapsedMs = Math.min(MAX_BACKLOG_MS, now - this.#countedAt)
     this.#countedAt = now
-    this.#due += (source.rate * elapsedMs) / 1_000
+    if (factor * source.rate === 0) return 0
+    this.#due += (factor * source.rate * elapsedMs) / 1_000
     const count = Math.floor(this.#due)
     this.#due -= count
     return count

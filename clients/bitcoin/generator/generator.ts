@@ -6,16 +6,19 @@ import type {
   Draft,
   DraftOutcome,
   DraftStep,
+  FillRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
   ProposalRequest,
   TransactionGenerator,
 } from '../../../api/generator.ts'
+import { Filling } from '../../generator/filling.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft } from '../../generator/ledger.ts'
 import type { BitcoinDialect } from '../dialect.ts'
 import { CoinAccount, PAYMENT_PATIENCE_BLOCKS, type Payment, type PaymentState, totalValue } from './account.ts'
 import { BlockFollower } from './block-follower.ts'
+import { bitcoinFiller } from './bulk.ts'
 import { MAX_INPUTS, type PaymentContent, paymentSchema, UNCONFIRMED_ID } from './notation.ts'
 import { PaymentProposer } from './proposer.ts'
 import { CoinReserve } from './reserve.ts'
@@ -45,6 +48,7 @@ export class BitcoinGenerator implements TransactionGenerator {
   #reserve: CoinReserve | undefined
   /** The accounts with drafts that are not signed yet. */
   #awaited = new Set<Draft['from']>()
+  #filling: Filling | undefined
 
   constructor(rpc: BitcoinDialect, hasStartingBlocks: boolean) {
     this.#rpc = rpc
@@ -96,6 +100,11 @@ export class BitcoinGenerator implements TransactionGenerator {
       return state === 'pending' ? [] : this.#settle(draft, detail, state)
     })
     return [...refused, ...settled]
+  }
+
+  async fill(request: FillRequest) {
+    this.#filling ??= new Filling(await bitcoinFiller(this.#rpc))
+    return await this.#filling.fill(request)
   }
 
   #settle({ label, type }: Draft, { payment, alsoTypes }: SignedPayment, state?: PaymentState): DraftOutcome {

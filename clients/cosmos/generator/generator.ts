@@ -1,6 +1,7 @@
 // The generator of transactions of a Cosmos SDK chain (ADR 162). This file prepares it; session.ts does the work.
 import type {
   Draft,
+  FillRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
@@ -8,9 +9,11 @@ import type {
   TransactionGenerator,
 } from '../../../api/generator.ts'
 import type { CometbftCalls } from '../../cometbft/calls.ts'
+import { Filling } from '../../generator/filling.ts'
 import { type CosmosAccount, cosmosSigner } from '../transfer.ts'
 import { OwnAccounts } from './accounts.ts'
 import { Application, ApplicationError } from './application.ts'
+import { cosmosFiller } from './bulk.ts'
 import { catalogOf } from './catalog.ts'
 import type { OperatorVote } from './proposals.ts'
 import { GeneratorSession, type SessionParts } from './session.ts'
@@ -29,6 +32,7 @@ export class CosmosGenerator implements TransactionGenerator {
   #application: Application | undefined
   #learned: SessionParts | undefined
   #session: GeneratorSession | undefined
+  #filling: Filling | undefined
 
   constructor(parts: CosmosGeneratorParts) {
     this.#parts = parts
@@ -55,6 +59,12 @@ export class CosmosGenerator implements TransactionGenerator {
 
   async outcomes(request: OutcomeRequest) {
     return await this.#prepared().outcomes(request)
+  }
+
+  async fill(request: FillRequest) {
+    if (!this.#learned) throw new Error('the generator is not prepared')
+    this.#filling ??= new Filling(await cosmosFiller(this.#learned.application, this.#learned.accounts))
+    return await this.#filling.fill(request)
   }
 
   #prepared(): GeneratorSession {

@@ -3,6 +3,7 @@
 
 import type {
   Draft,
+  FillRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
@@ -10,6 +11,7 @@ import type {
   TransactionGenerator,
 } from '../../../api/generator.ts'
 import type { WalletPreparation } from '../../../api/wallet.ts'
+import { Filling } from '../../generator/filling.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
 import type { EthereumAccount, EthereumAccounts } from '../preset/accounts.ts'
@@ -18,6 +20,7 @@ import { EthereumFunding } from '../wallet/funding.ts'
 import { EthereumSender, type GasOffer } from '../wallet/sender.ts'
 import { workloadAccountsOf } from '../wallet/wallet.ts'
 import { GeneratorAccounts } from './accounts.ts'
+import { ethereumFiller } from './bulk.ts'
 import { firstPricesOf, pricesAt, readChainState } from './chain-state.ts'
 import { ChainFeatures } from './features.ts'
 import { OwnContracts } from './own-contracts.ts'
@@ -41,6 +44,7 @@ export class EthereumGenerator implements TransactionGenerator {
   #start: GeneratorStart | undefined
   #funded: WalletPreparation | undefined
   #session: EthereumSession | undefined
+  #filling: Filling | undefined
 
   constructor({ client }: Pick<ObservedNode, 'client'>) {
     this.#client = client
@@ -92,6 +96,13 @@ export class EthereumGenerator implements TransactionGenerator {
 
   async outcomes(request: OutcomeRequest) {
     return await this.#ready().outcomes(request)
+  }
+
+  async fill(request: FillRequest) {
+    if (!this.#start) throw new Error('the generator has not been prepared')
+    const { treasury } = this.#start.accounts.funded
+    this.#filling ??= new Filling(await ethereumFiller(this.#rpc, treasury, this.#client.metricsUrl))
+    return await this.#filling.fill(request)
   }
 
   async #begin(funder: EthereumAccount, { price }: GasOffer, { maySpend }: GeneratorRequest): Promise<GeneratorStart> {

@@ -102,7 +102,7 @@ export class EthereumSender {
         : { maxFeePerGas: price, maxPriorityFeePerGas: tip }
     if (privateKey === undefined) {
       const numbers = Object.entries({ value, nonce, gas, ...fees }).map(([name, number]) => [name, quantity(number)])
-      return await this.#submit('eth_sendTransaction', { from, to, ...Object.fromEntries(numbers) })
+      return await this.submit('eth_sendTransaction', { from, to, ...Object.fromEntries(numbers) })
     }
     const fields = { chainId, to, value, data, nonce, gasLimit: gas }
     const unsigned =
@@ -110,11 +110,12 @@ export class EthereumSender {
         ? Transaction.prepare({ ...fields, ...fees }, false)
         : Transaction.prepare({ type: 'legacy', ...fields, ...fees }, false)
     const signed = unsigned.signBy(privateKey, false).toBytes()
-    const result = await this.#submit('eth_sendRawTransaction', `0x${signed.toHex()}`)
+    const result = await this.submit('eth_sendRawTransaction', `0x${signed.toHex()}`)
     return { ...result, id: result.id ?? `0x${keccak_256(signed).toHex()}` }
   }
 
-  async #submit(method: string, transaction: unknown): Promise<SendResult> {
+  /** Makes the call that sends a transaction, and tells what its answer means. */
+  async submit(method: string, transaction: unknown): Promise<SendResult> {
     try {
       const id = await this.#rpc.ask(ethereumHash, method, transaction)
       if (method === 'eth_sendRawTransaction') this.#takesTips ??= true

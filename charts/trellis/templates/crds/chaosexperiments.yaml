@@ -1096,16 +1096,16 @@ spec:
                             message: "applies only to the changes `join` and `weight`: remove it"
                             fieldPath: .weight
                       transactions:
-                        description: Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). It disturbs no node, and may overlap with any other fault.
+                        description: Sends generated transactions of all types that the chain has to the selected nodes, beside the transfers of the workload, or sends a written list of them again (docs/guides/transactions.md). Its `shape` makes bursts, full blocks, a full mempool or silence. It disturbs no node, and may overlap with any other fault.
                         type: object
                         properties:
                           rate:
-                            description: "Generated transactions per second, besides queries and simulations. Not with `drafts`. Default: `10`. From 0.01 to 200."
+                            description: "Generated transactions per second, besides queries and simulations. With 0, only the `shape` is left. Not with `drafts`. Default: `10`. From 0 to 200."
                             type: number
-                            minimum: 0.01
+                            minimum: 0
                             maximum: 200
                           shape:
-                            description: "`bursts` sends the transactions of five seconds together. `full-blocks` adds heavy ones, so that blocks have no room for all. `full-mempool` adds them until a mempool is full. `silence` sends nothing, and also stops the transfers of the workload. Not with `drafts`. Default: `steady`."
+                            description: "`bursts` sends everything at five times its rate, for a fifth of the time. `full-blocks` and `full-mempool` add filler. `silence` sends nothing, and also stops the transfers of the workload. Default: `steady`."
                             type: string
                             enum:
                               - steady
@@ -1160,9 +1160,12 @@ spec:
                           - rule: "!has(self.rate) || !has(self.drafts)"
                             message: "cannot be combined with drafts, which have their own times: remove it"
                             fieldPath: .rate
-                          - rule: "!has(self.shape) || !has(self.drafts)"
-                            message: "cannot be combined with drafts, which have their own times: remove it"
+                          - rule: "!has(self.shape) || self.shape != 'silence' || !(has(self.rate) || has(self.drafts))"
+                            message: "is silence, which sends nothing: remove rate and drafts"
                             fieldPath: .shape
+                          - rule: "!has(self.rate) || self.rate > 0.0 || (has(self.shape) && self.shape != 'steady')"
+                            message: "is 0, so the fault does nothing: raise it, or write a shape"
+                            fieldPath: .rate
                     required:
                       - name
                     x-kubernetes-validations:

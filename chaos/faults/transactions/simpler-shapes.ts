@@ -1,0 +1,20 @@
+// What shrinking does with a shape. A shape depends on no chance, so it stays beside the drafts until a run does without it.
+
+import type { CompiledFault } from '../../model/link-rules.ts'
+import type { LoadShape } from '../../model/shapes.ts'
+import type { WrittenAction } from '../choices.ts'
+import type { SimplerFault } from '../fault-type.ts'
+import { shapeOf, type TransactionsAction, writtenDrafts } from './action.ts'
+
+export const withShape = (fields: WrittenAction, shape: LoadShape): WrittenAction =>
+  shape === 'steady' ? fields : { transactions: { ...(fields.transactions as object), shape } }
+
+/** Yields the fault with the milder shapes. A silence has none, because a steady load is its opposite. */
+export function* simplerShapes(compiled: CompiledFault<TransactionsAction>): Generator<SimplerFault> {
+  const shape = shapeOf(compiled)
+  if (shape === 'steady' || shape === 'silence') return
+  const { action } = compiled.fault
+  const steady = { transactions: 'drafts' in action ? { drafts: writtenDrafts(action.drafts) } : { rate: action.rate } }
+  if ('drafts' in action || action.rate > 0) yield ['a steady load', steady]
+  if (shape === 'full-mempool') yield ['only full blocks', withShape(steady, 'full-blocks')]
+}

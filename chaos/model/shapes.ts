@@ -1,0 +1,34 @@
+// The shapes of load, and what each means for the rate of all that a run sends (ADR 165). Pure.
+
+import type { FillRequest } from '../../api/generator.ts'
+
+export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
+export type LoadShape = (typeof loadShapes)[number]
+
+/** A burst takes the first of so many equal parts of its period, and has so many times the usual rate. */
+export const BURST_FACTOR = 5
+const LEAST_BURST_MS = 1_000
+
+/** Returns the time from one burst to the next. A burst lasts for a block, so that some blocks get none of it. */
+export const burstPeriodMs = (blockIntervalMs: number): number =>
+  BURST_FACTOR * Math.max(LEAST_BURST_MS, blockIntervalMs)
+
+/** Returns what a shape fills; undefined if it needs no filler. */
+export function fillTargetOf(shape: LoadShape | undefined): FillRequest['target'] | undefined {
+  if (shape === 'full-blocks') return 'blocks'
+  return shape === 'full-mempool' ? 'mempool' : undefined
+}
+
+export interface ShapeInForce {
+  readonly shape: LoadShape
+  readonly since: number
+}
+
+/** Returns the number by which the shapes multiply every rate at this time. Of several `bursts`, the first sets the beat. */
+export function rateFactor(shapes: readonly ShapeInForce[], now: number, blockIntervalMs: number): number {
+  if (shapes.some(({ shape }) => shape === 'silence')) return 0
+  const bursts = shapes.find(({ shape }) => shape === 'bursts')
+  if (!bursts) return 1
+  const periodMs = burstPeriodMs(blockIntervalMs)
+  return (now - bursts.since) % periodMs < periodMs / BURST_FACTOR ? BURST_FACTOR : 0
+}

@@ -1,0 +1,59 @@
+// The filler of an EVM chain. The treasury of the generator sends it, because no draft uses that account (ADR 165).
+
+import { Transaction } from 'micro-eth-signer'
+import { type Filler, HEAVY_PER_BLOCK } from '../../generator/filling.ts'
+import type { EthereumAccount } from '../preset/accounts.ts'
+import { ethereumNumber } from '../rpc.ts'
+import type { BatchingRpc } from '../wallet/batches.ts'
+import { watchOverflow } from '../wallet/overflow.ts'
+import { EthereumSender } from '../wallet/sender.ts'
+import { withinBlock } from './allowance.ts'
+import { readChainState } from './chain-state.ts'
+
+/** A creation with the instruction INVALID uses all its gas, and takes no time. */
+const BURNER = '0xfe'
+/** A creation needs at most so many times the gas of a payment before its first instruction. */
+const CREATION_FACTOR = 3n
+/**
+ * Each full block raises the base fee by an eighth. The filler stops paying at this multiple of the first price, which is
+ * far below the one at which the transfers pause. From then on, full blocks take turns with blocks that have no filler.
+ */
+const MAX_RISE = 16n
+
+export async function ethereumFiller(rpc: BatchingRpc, from: EthereumAccount, metricsUrl?: string): Promise<Filler> {
+  const sender = new EthereumSender(rpc)
+  const hasOverflowed = watchOverflow(rpc, metricsUrl)
+  const state = await readChainState(rpc, [])
+  const { chainId, price, tip } = await sender.offer(false)
+  const light = { to: from.address, gasLimit: await sender.gasFor(from, { to: from.address }) }
+  const share = BigInt(withinBlock(state.blockGas / HEAVY_PER_BLOCK, state))
+  const leastGas = CREATION_FACTOR * light.gasLimit
+  const heavy = { to: '0x', data: BURNER, gasLimit: share > leastGas ? share : leastGas }
+  const fees =
+    tip === undefined
+      ? { type: 'legacy' as const, gasPrice: price }
+      : { type: 'eip1559' as const, maxFeePerGas: MAX_RISE * (state.baseFee + tip), maxPriorityFeePerGas: tip }
+  return {
+    async read() {
+      const [height, next, nextInPool] = await Promise.all([
+        rpc.ask(ethereumNumber, 'eth_blockNumber'),
+        sender.nonceOf(from),
+        sender.nonceOf(from, 'pending'),
+      ])
+      // Some clients do not count their mempool.
+      return { height, next: Number(next), ...(nextInPool > next && { nextInPool: Number(nextInPool) }) }
+    },
+    async sign(nonce, isHeavy) {
+      const fields = { chainId, nonce: BigInt(nonce), value: 0n, ...(isHeavy ? heavy : light) }
+      const unsigned =
+        fees.type === 'legacy'
+          ? Transaction.prepare({ ...fields, ...fees }, false)
+          : Transaction.prepare({ ...fields, ...fees }, false)
+      return unsigned.signBy(from.privateKey ?? '', false).toHex()
+    },
+    async submit(raw) {
+      const results = await Promise.all(raw.map(signed => sender.submit('eth_sendRawTransaction', signed)))
+      return results.map(result => (hasOverflowed(result) ? { ...result, isPoolFull: true } : result))
+    },
+  }
+}

@@ -1,0 +1,132 @@
+// Keeps a node supplied with filler: transactions that do nothing but take room (ADR 165).
+//
+// Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
+// ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
+
+import { setImmediate } from 'node:timers/promises'
+import type { FillReport, FillRequest } from '../../api/generator.ts'
+import type { SendResult } from '../../api/operations.ts'
+
+/** So many blocks of heavy transactions wait. That is also about how long the chain needs to drain. */
+const BACKLOG_BLOCKS = { blocks: 3, mempool: 15 }
+/** A family makes its heavy transactions so large that about so many fill a block, where it can. */
+export const HEAVY_PER_BLOCK = 8
+/** So many wait until a block has shown how many it takes. */
+const FIRST_BACKLOG = 5 * HEAVY_PER_BLOCK
+const MAX_WAITING_HEAVY = 512
+/** A mempool without a limit counts as full with so many. By default CometBFT's takes 5,000, and geth's 5,120. */
+const MAX_WAITING = 6_000
+/** After so many blocks without any of the filler, the node may have lost it, and gets all of it again. */
+const STALL_BLOCKS = 3
+const BATCH = 64
+const SIGNED_IN_A_ROW = 16
+/** A call begins no batch after this time, so that the filler ends soon after its fault. */
+const CALL_MS = 400
+const IS_KNOWN = /already|\bknown/i
+
+/** Where the sequence stands at a node. A position is a nonce, a sequence number or a place in a chain of payments. */
+export interface FillerState {
+  readonly height: number
+  /** The first position that the chain has not executed. */
+  readonly next: number
+  /** The first position that the mempool lacks, where the node tells that. */
+  readonly nextInPool?: number
+}
+
+/** How a family of chains makes and sends filler. */
+export interface Filler {
+  read(): Promise<FillerState>
+  sign(position: number, isHeavy: boolean): Promise<string>
+  /** Returns one result for each. */
+  submit(raw: readonly string[]): Promise<readonly Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'>[]>
+}
+
+interface WaitingFiller {
+  readonly raw: string
+  readonly isHeavy: boolean
+  /** The height at which the node has taken it. */
+  takenAt?: number | undefined
+}
+
+export class Filling {
+  readonly #filler: Filler
+  /** From the position `next` on. */
+  #waiting: WaitingFiller[] = []
+  #state: FillerState | undefined
+  /** The height at which the filler last advanced, or was offered again. */
+  #movedAt = 0
+  /** The most heavy transactions that a block has taken. */
+  #heavyPerBlock = 0
+
+  constructor(filler: Filler) {
+    this.#filler = filler
+  }
+
+  async fill({ target, most }: FillRequest): Promise<FillReport> {
+    const state = await this.#filler.read()
+    const endsAt = performance.now() + CALL_MS
+    const report: FillReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
+    do {
+      const untaken = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH)
+      const batch = untaken.length > 0 ? untaken : await this.#signMore(state, target, most - report.signed)
+      if (untaken.length === 0) report.signed += batch.length
+      if (batch.length === 0) break
+      Object.assign(report, await this.#offer(batch, state.height))
+    } while (!report.isPoolFull && report.refusal === undefined && performance.now() < endsAt)
+    const waiting = this.#waiting.filter(({ takenAt }) => takenAt !== undefined).length
+    return { ...report, waiting, ...(waiting >= MAX_WAITING && { isAtBound: true }) }
+  }
+
+  /** Forgets what the chain has executed, and notes what the node must get again. */
+  #advanceTo(state: FillerState): Pick<FillReport, 'executed' | 'hasLeftSome'> {
+    const before = this.#state ?? state
+    this.#state = state
+    // After a reorg the sequence goes on from where the new branch has it.
+    if (state.next < before.next) this.#waiting = []
+    const executed = this.#waiting.splice(0, state.next - before.next)
+    const heavy = executed.filter(({ isHeavy }) => isHeavy).length
+    const blocks = Math.max(1, state.height - before.height)
+    this.#heavyPerBlock = Math.max(this.#heavyPerBlock, Math.ceil(heavy / blocks))
+
+    const isStalled = executed.length === 0 && state.height >= this.#movedAt + STALL_BLOCKS
+    if (executed.length > 0 || isStalled) this.#movedAt = state.height
+    const kept = isStalled ? 0 : Math.max(0, (state.nextInPool ?? Infinity) - state.next)
+    for (const lost of this.#waiting.slice(kept)) lost.takenAt = undefined
+    // One that came during the last block may not have reached the producer in time.
+    const hasLeftSome = executed.length > 0 && (this.#waiting[0]?.takenAt ?? Infinity) < state.height - 1
+    return { executed: executed.length, ...(hasLeftSome && { hasLeftSome }) }
+  }
+
+  /** Adds what is missing from the backlog, and returns that. */
+  async #signMore({ next }: FillerState, target: FillRequest['target'], most: number): Promise<WaitingFiller[]> {
+    const wantedHeavy = Math.min(MAX_WAITING_HEAVY, BACKLOG_BLOCKS[target] * this.#heavyPerBlock || FIRST_BACKLOG)
+    const heavy = wantedHeavy - this.#waiting.filter(({ isHeavy }) => isHeavy).length
+    const light = target === 'mempool' && this.#heavyPerBlock > 0 ? MAX_WAITING - this.#waiting.length : 0
+    const isHeavy = heavy > 0
+    const count = Math.min(most, isHeavy ? Math.min(heavy, SIGNED_IN_A_ROW) : Math.min(light, BATCH))
+    const added: WaitingFiller[] = []
+    while (added.length < count) {
+      // The same process observes the node.
+      if (added.length % SIGNED_IN_A_ROW === 0) await setImmediate()
+      added.push({ raw: await this.#filler.sign(next + this.#waiting.length + added.length, isHeavy), isHeavy })
+    }
+    this.#waiting.push(...added)
+    return added
+  }
+
+  async #offer(batch: readonly WaitingFiller[], height: number): Promise<Pick<FillReport, 'isPoolFull' | 'refusal'>> {
+    const results = await this.#filler.submit(batch.map(({ raw }) => raw))
+    const fullPool = results.some(({ isPoolFull }) => isPoolFull) && { isPoolFull: true }
+    for (const [index, filler] of batch.entries()) {
+      const { outcome, reason = 'no reason was given' } = results[index] ?? {}
+      if (outcome === 'ok' || IS_KNOWN.test(reason)) filler.takenAt = height
+      else if (fullPool) return fullPool
+      else {
+        // It is signed anew, because the refusal may have named another fee.
+        if (outcome === 'failed') this.#waiting.length = this.#waiting.indexOf(filler)
+        return { refusal: reason }
+      }
+    }
+    return { ...fullPool }
+  }
+}
