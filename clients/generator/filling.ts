@@ -3,7 +3,6 @@
 // Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
 // ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
 
-import { setImmediate } from 'node:timers/promises'
 import type { FillReport, FillRequest } from '../../api/generator.ts'
 import type { SendResult } from '../../api/operations.ts'
 
@@ -18,8 +17,8 @@ const MAX_WAITING_HEAVY = 512
 const MAX_WAITING = 6_000
 /** After so many blocks without any of the filler, the node may have lost it, and gets all of it again. */
 const STALL_BLOCKS = 3
-const BATCH = 64
-const SIGNED_IN_A_ROW = 16
+/** The same process observes the node, and signing a batch holds that up for some 30 ms. */
+const BATCH = { light: 64, heavy: 16 }
 /** A call begins no batch after this time, so that the filler ends soon after its fault. */
 const CALL_MS = 400
 const IS_KNOWN = /already|\bknown/i
@@ -67,7 +66,7 @@ export class Filling {
     const endsAt = performance.now() + CALL_MS
     const report: FillReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
     do {
-      const untaken = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH)
+      const untaken = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH.light)
       const batch = untaken.length > 0 ? untaken : await this.#signMore(state, target, most - report.signed)
       if (untaken.length === 0) report.signed += batch.length
       if (batch.length === 0) break
@@ -103,13 +102,10 @@ export class Filling {
     const heavy = wantedHeavy - this.#waiting.filter(({ isHeavy }) => isHeavy).length
     const light = target === 'mempool' && this.#heavyPerBlock > 0 ? MAX_WAITING - this.#waiting.length : 0
     const isHeavy = heavy > 0
-    const count = Math.min(most, isHeavy ? Math.min(heavy, SIGNED_IN_A_ROW) : Math.min(light, BATCH))
+    const count = Math.min(most, isHeavy ? Math.min(heavy, BATCH.heavy) : Math.min(light, BATCH.light))
     const added: WaitingFiller[] = []
-    while (added.length < count) {
-      // The same process observes the node.
-      if (added.length % SIGNED_IN_A_ROW === 0) await setImmediate()
+    while (added.length < count)
       added.push({ raw: await this.#filler.sign(next + this.#waiting.length + added.length, isHeavy), isHeavy })
-    }
     this.#waiting.push(...added)
     return added
   }
