@@ -43,7 +43,7 @@ async function explore(
     check,
     hasTimeFor: () => count < timeLimitAt,
     hasTimeToDraw: () => count < timeLimitAt,
-    run: async (candidate, isDrawn = false) => {
+    run: async (candidate, { isDrawn = false } = {}) => {
       if (++count >= stopAt) throw new Error('interrupted')
       order.push(isDrawn)
       const [id, doubt] = [bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count)].flat() as [

@@ -17,7 +17,7 @@ import { type Confirmed, countRun, distinctFinds, type SearchState, type Unconfi
 import { errorWords, failsLike, isRelated, isSameSymptom, proofOf } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { hasLongList } from './transactions/lists.ts'
-import { failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
 const MAX_DISTURBED = 3
@@ -33,14 +33,12 @@ const RESERVED_RUNS = 2
 
 const MAX_PASSED_TESTNETS = 8
 
+type DrawnCandidate = CheckedCandidate &
+  Pick<UnconfirmedFailure, 'values'> & { readonly isReduced?: boolean; readonly theme?: ThemeName }
+
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
-  draw(
-    number: number,
-  ):
-    | (CheckedCandidate &
-        Pick<UnconfirmedFailure, 'values'> & { readonly isReduced?: boolean; readonly theme?: ThemeName })
-    | undefined
+  draw(number: number): DrawnCandidate | undefined
   /** The search ends after so many drawn experiments, or with so many finds. */
   readonly runs: number
   readonly finds: number
@@ -73,6 +71,8 @@ export async function search(
   const hasEnoughFinds = (): boolean => distinctFinds(state).length >= plan.finds
   const resumed = [...state.unfinished]
   const running = { drawn: 0, further: 0, steps: 0 }
+  /** Cancels the drawn runs in progress. They begin again later. */
+  let drawing = new AbortController()
   const errors: unknown[] = []
   let change = Promise.withResolvers<void>()
   const wake = (): void => {
@@ -100,8 +100,9 @@ export async function search(
     const isDue = state.furtherMs <= furtherShare * (state.drawnMs + state.furtherMs)
     return isDue ? Math.ceil(furtherShare * executor.jobs()) : 0
   }
-  const runFurther = async (candidate: Candidate, repeated?: Confirmed): Promise<TrialRun> => {
-    const run = await executor.run(candidate)
+  const runFurther = async (candidate: Candidate, terms?: RunTerms, repeated?: Confirmed): Promise<TrialRun> => {
+    const run = await executor.run(candidate, terms)
+    if (terms?.cancel?.aborted && !run.record) return run
     state.furtherRuns++
     state.furtherMs += run.tookMs
     if (!hasEnoughFinds()) addNewProof(state, withBegunStages(run), { values: {}, repeated }, executor, listener)
@@ -112,21 +113,30 @@ export async function search(
     ...executor,
     jobs: () => Math.max(1, furtherJobs()),
     hasPassedOn: testnet => hasPassedOn(state, testnet),
-    run: async candidate => {
+    run: async (candidate, terms) => {
       for (let count = 1; ; count++) {
-        while (running.further >= furtherJobs()) await change.promise
-        const run = await counted('further', runFurther(candidate, find))
-        if (count === MAX_DISTURBED || executor.isDeterministic || !wasDisturbed(run.verdict)) return run
+        while (running.further >= furtherJobs() && !terms?.cancel?.aborted) await change.promise
+        const run = await counted('further', runFurther(candidate, terms, find))
+        const isLast = count === MAX_DISTURBED || executor.isDeterministic || terms?.cancel?.aborted
+        if (isLast || !wasDisturbed(run.verdict)) return run
       }
     },
   })
   const draw = async (number: number): Promise<void> => {
     state.unfinished = [...new Set([...state.unfinished, number])]
-    await tryDrawn(state, number, plan, executor, listener)
+    const { signal } = drawing
+    const drawn = plan.draw(number)
+    const run = drawn && (await executor.run(drawn.candidate, { isDrawn: true, cancel: signal }))
+    if (signal.aborted && !run?.record) return void resumed.push(number)
+    if (drawn && run) noteDrawn(state, { ...drawn, number }, run, executor, listener)
     state.unfinished = state.unfinished.filter(other => other !== number)
     listener.onChange()
   }
   while (errors.length === 0) {
+    if (state.finds.some(isUrgent)) {
+      drawing.abort()
+      drawing = new AbortController()
+    }
     const find = nextFind(state, executor.hasTimeFor(RESERVED_RUNS))
     const step = running.steps === 0 ? nextStep(state, find, furtherFor(find), listener) : undefined
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
@@ -147,16 +157,15 @@ const isUrgent = ({ candidate, parent, isRepeatable, isShrunk }: Confirmed): boo
 const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
   passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
 
-async function tryDrawn(
+/** Adds the result of a drawn run to the state. */
+function noteDrawn(
   state: SearchState,
-  number: number,
-  plan: SearchPlan,
+  drawn: DrawnCandidate & { readonly number: number },
+  result: TrialRun,
   executor: SearchExecutor,
   listener: SearchListener,
-): Promise<void> {
-  const drawn = plan.draw(number)
-  if (!drawn) return
-  const run = asRecorded(executor, withBegunStages(await executor.run(drawn.candidate, true)))
+): void {
+  const run = asRecorded(executor, withBegunStages(result))
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++
@@ -168,13 +177,24 @@ async function tryDrawn(
     state.passedOn = [...state.passedOn, candidate.testnet].slice(-MAX_PASSED_TESTNETS)
   const [finding] = failuresOf(verdict)
   if (finding === undefined) return
-  const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, failure, executor)) return addNewProof(state, run, drawn, executor, listener)
-  if (isCertain(run, finding)) return addFind(state, failure, { run, fails: 1, of: 1 }, executor, listener)
-  if (failsWithoutFaults(state, failure)) return
-  if (state.toConfirm.filter(other => other.finding === finding).length >= MAX_UNSHRUNK) return
-  state.toConfirm.push(failure)
-  listener.onFailure(failure, run)
+  const failure = {
+    name: `unconfirmed/${finding}-${drawn.number + 1}`,
+    candidate,
+    values: drawn.values,
+    finding,
+    verdict,
+  }
+  if (isKnown(state, failure, executor)) addNewProof(state, run, drawn, executor, listener)
+  else if (isCertain(run, finding)) addFind(state, failure, { run, fails: 1, of: 1 }, executor, listener)
+  else if (isWorthConfirming(state, failure)) {
+    state.toConfirm.push(failure)
+    listener.onFailure(failure, run)
+  }
+}
+
+function isWorthConfirming(state: SearchState, failure: UnconfirmedFailure): boolean {
+  const waiting = state.toConfirm.filter(({ finding }) => finding === failure.finding)
+  return !failsWithoutFaults(state, failure) && waiting.length < MAX_UNSHRUNK
 }
 
 /** Whether the failure is the find again. Unless they quote an error, the last stage of the failure must have all kinds of faults that the find needs. */

@@ -14,6 +14,8 @@ export const REPETITIONS = 10
 const MAX_REFUSED_STEPS = 500
 /** Any change shifts all later chance in a simulated run, so a step gets its own seed and two others. */
 const SEEDS = 3
+/** The tries of a list wait in a queue, so that the next begins as soon as one has passed. */
+const QUEUED_PER_JOB = 3
 
 /** Tries as many simplifications as the executor runs at a time, and takes the first that fails twice. Returns its run. */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
@@ -36,8 +38,18 @@ async function trySteps(
   find: Confirmed,
   steps: readonly Simplification[],
 ): Promise<TrialRun | undefined> {
-  const runs = await Promise.all(steps.map(step => attempt(executor, find, step)))
-  find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
+  // A run that passes takes longest, and a list has many steps. So there the first failure ends the other tries.
+  const others = new AbortController()
+  const refused = new Set<Simplification>()
+  const runs = await Promise.all(
+    steps.map(async step => {
+      const run = await attempt(executor, find, step, others.signal)
+      if (run && find.clues) others.abort()
+      if (!run && !others.signal.aborted) refused.add(step)
+      return run
+    }),
+  )
+  find.refusedSteps.push(...steps.flatMap(step => (refused.has(step) ? step.step : [])))
   const index = runs.findIndex(Boolean)
   const run = runs[index]
   if (!run) return undefined
@@ -77,7 +89,7 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   yield* listsWithPauses(checked)
 }
 
-/** Returns the first steps that can run and were not refused, as many as the executor runs at a time. */
+/** Returns the first steps that can run and were not refused, as many as the executor shall get at a time. */
 function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simplification>): Simplification[] {
   const steps = new Map<string, Simplification>()
   for (const simpler of all) {
@@ -85,7 +97,7 @@ function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simp
     if (typeof checked === 'string') continue
     const text = JSON.stringify(checked.candidate)
     if (text !== JSON.stringify(find.candidate)) steps.getOrInsert(text, { ...simpler, candidate: checked.candidate })
-    if (steps.size === executor.jobs()) break
+    if (steps.size === executor.jobs() * (find.clues ? QUEUED_PER_JOB : 1)) break
   }
   return [...steps.values()]
 }
@@ -95,12 +107,14 @@ async function attempt(
   executor: SearchExecutor,
   find: Confirmed,
   { candidate, isOfTime, tries: least = 1 }: Simplification,
+  cancel: AbortSignal,
 ) {
   // A shorter time that fails only with luck would make the find worse.
   const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : Math.max(least, find.fails < find.of ? 2 : 1)
-  for (let count = 0; count < tries; count++) {
+  for (let count = 0; count < tries && !cancel.aborted; count++) {
     const run = await executor.run(
       count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
+      { cancel },
     )
     if (failsLike(run, find)) return run
   }

@@ -24,6 +24,13 @@ export interface TrialRun {
   readonly readLogs?: () => Promise<readonly LogLine[]>
 }
 
+export interface RunTerms {
+  /** A drawn run may leave out stages to end in time. */
+  readonly isDrawn?: boolean
+  /** Ends the run early. It is then inconclusive, and has no record. */
+  readonly cancel?: AbortSignal | undefined
+}
+
 export interface SearchExecutor {
   /** Returns how many runs go on at a time now. Further calls of `run` wait. */
   jobs(): number
@@ -32,8 +39,8 @@ export interface SearchExecutor {
   /** Whether a run follows from its seed alone. */
   readonly isDeterministic: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. A drawn run may leave out stages to end in time. */
-  run(candidate: Candidate, isDrawn?: boolean): Promise<TrialRun>
+  /** Rejects only when the search must end. */
+  run(candidate: Candidate, terms?: RunTerms): Promise<TrialRun>
   /** Whether a drawn run has passed on this very testnet. It then stands for a control run. */
   hasPassedOn?(testnet: Candidate['testnet']): boolean
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */

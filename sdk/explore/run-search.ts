@@ -13,7 +13,7 @@ import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { draftsIn } from '../../chaos/explore/transactions/lists.ts'
-import { type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
+import { type RunTerms, type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
 import { isSent } from '../../chaos/model/drafts.ts'
 import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
@@ -32,7 +32,7 @@ import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
 import { progressText } from './progress-text.ts'
 import type { CommonSettings } from './settings.ts'
-import { realTrials, simulatedTrials, type TrialState } from './trials.ts'
+import { cancelledRun, realTrials, simulatedTrials, type TrialState } from './trials.ts'
 
 const CLUSTER_JOBS = 2
 /** A runner in a cluster does not know when the search ends, so its run is planned for this share of the time that is left. */
@@ -129,18 +129,25 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Candidate, isDrawn = false): Promise<TrialRun> => {
+  const run = (candidate: Candidate, { isDrawn, cancel }: RunTerms = {}): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
+      if (cancel?.aborted) return cancelledRun(candidate)
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const startedAt = performance.now()
       const end = concurrency.begin(performance.now(), runningNodes(planned.documents.testnet))
       const terms = { endsBy: Date.now() + leftMs(), onState: (now: TrialState) => void drawn.set(planned, now) }
-      const untimed = await trials.run(planned, signal, isDrawn ? terms : {}).finally(() => drawn.delete(planned))
-      const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
-      end(performance.now(), wasOverloaded(result.verdict))
+      const untimed = await trials
+        .run(planned, cancel ? AbortSignal.any([signal, cancel]) : signal, isDrawn ? terms : {})
+        .catch(error => {
+          if (signal.aborted || !cancel?.aborted) throw error
+        })
+        .finally(() => drawn.delete(planned))
+      end(performance.now(), untimed !== undefined && wasOverloaded(untimed.verdict))
       limit.concurrency = jobs()
+      if (!untimed) return cancelledRun(candidate)
+      const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       folder.adoptData(result)
       noteRun(result)
       return result

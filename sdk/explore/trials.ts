@@ -71,6 +71,12 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
   }
 }
 
+/** Returns what stands for a run that the search no longer needed. */
+export const cancelledRun = (candidate: Candidate): TrialRun => ({
+  ...lostRun(candidate, new Error('it was cancelled'), 'userspace'),
+  tookMs: 0,
+})
+
 const withBackstop = (testnet: WrittenTestnet): WrittenTestnet =>
   joinTestnets(testnetsIn(testnet).map(each => ({ ...each, spec: { ttl: BACKSTOP_TTL, ...each.spec } })))
 

@@ -22,6 +22,8 @@ export interface DraftClues {
   /** Those that the verdict suspects. */
   readonly suspects: readonly number[]
   readonly succeeded: readonly number[]
+  /** The nodes that have failed. */
+  readonly nodes: readonly string[]
 }
 
 /** Returns undefined for a run whose experiment lists no drafts. */
@@ -30,6 +32,7 @@ export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | 
   const drafts = [record, ...(record?.others ?? [])].flatMap(chain => (chain ? followDrafts(chain) : []))
   return {
     suspects: failedFindings(verdict).find(finding => finding.drafts)?.drafts ?? [],
+    nodes: failedFindings(verdict)[0]?.nodes ?? [],
     succeeded: drafts.flatMap(({ draft, result }) => (result === 'succeeded' ? draft.label : [])),
   }
 }
@@ -57,7 +60,12 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     return { ...written, ...(share < 1 && { duration: secondsText(seconds * 1_000) }), ...fields }
   })
   if (faults.every((fault, index) => fault === candidate.experiment.spec.faults[index])) return run
-  const listed = withFaults(candidate, faults)
+  // The failure may have ended the stage before some of its faults.
+  const begun = [record, ...(record.others ?? [])].flatMap(({ windows }) => windows.map(({ fault }) => fault))
+  const listed = withFaults(
+    candidate,
+    faults.filter(({ name }) => begun.includes(name)),
+  )
   const checked = executor.check(withOnlyDrafts(listed, labelsThatFit({ ...run, candidate: listed })))
   return typeof checked === 'string' ? run : { ...run, candidate: checked.candidate }
 }

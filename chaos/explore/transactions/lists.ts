@@ -19,7 +19,8 @@ export const draftsIn = ({ experiment }: Candidate): WrittenDraft[] => experimen
 
 export const hasLongList = (candidate: Candidate): boolean => draftsIn(candidate).length > SHORT_LIST
 
-const isList = ({ transactions }: WrittenFault): boolean => transactions !== undefined && 'drafts' in transactions
+export const isList = ({ transactions }: WrittenFault): boolean =>
+  transactions !== undefined && 'drafts' in transactions
 
 /** Returns the fault's `shape` as a field; undefined for a steady load. */
 function shapeField({ transactions }: WrittenFault): { readonly shape: LoadShape } | undefined {
@@ -105,17 +106,22 @@ function startingAt<Item extends { readonly at?: string | undefined }>(item: Ite
   return (ms > 0 ? { ...item, at: tenthsText(ms) } : rest) as Item
 }
 
-/** Returns the candidate without any other fault, and with its lists joined into one. */
-export function withoutOtherFaults(candidate: Candidate): Candidate {
-  const lists = candidate.experiment.spec.faults.filter(isList)
+/** Returns the candidate with one stage, in which its lists are joined into a steady one. Of the other faults only those with these names stay. */
+export function inOneStage(candidate: Candidate, names: readonly string[] = []): Candidate {
   const drafts: WrittenDraft[] = []
-  let lengthMs = 0
-  for (const list of lists) {
-    drafts.push(...draftsOf(list).map(draft => startingAt(draft, lengthMs + msOf(draft.at))))
-    lengthMs += msOf(list.duration)
+  const others: WrittenFault[] = []
+  let stageAtMs = 0
+  for (const stage of stagesIn(candidate)) {
+    for (const { stage: _, ...fault } of stage) {
+      const startMs = stageAtMs + msOf(fault.at)
+      drafts.push(...draftsOf(fault).map(draft => startingAt(draft, startMs + msOf(draft.at))))
+      if (names.includes(fault.name)) others.push(startingAt(fault, startMs))
+    }
+    stageAtMs += Math.max(...stage.map(({ at, duration }) => msOf(at) + msOf(duration)))
   }
-  const joined = lists.slice(0, 1).map(({ name }) => withList({ name, duration: tenthsText(lengthMs) }, drafts))
-  return withFaults(candidate, joined)
+  const first = candidate.experiment.spec.faults.filter(isList).slice(0, 1)
+  const joined = first.map(({ name }) => withList({ name, duration: tenthsText(stageAtMs) }, drafts))
+  return withFaults(candidate, [...joined, ...others])
 }
 
 /** Returns the candidate with a pause before each of these drafts, so that no two of them are in one block. */
@@ -152,8 +158,8 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
   const busy = stage
     .flatMap(fault => {
       const from = msOf(fault.at)
-      // A shape needs its whole time.
-      if (!isList(fault) || shapeField(fault)) return { from, to: from + msOf(fault.duration) }
+      // A shape needs its whole time. The drafts before a fault must be in their blocks when it begins.
+      if (!isList(fault) || shapeField(fault)) return { from: from - pauseMs, to: from + msOf(fault.duration) }
       return draftsOf(fault).map(({ at }) => ({ from: from + msOf(at), to: from + msOf(at) }))
     })
     .sort((a, b) => a.from - b.from)

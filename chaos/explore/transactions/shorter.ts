@@ -3,15 +3,18 @@
 
 import { isProducer } from '../../../api/roles.ts'
 import { isSent } from '../../model/drafts.ts'
-import { type Candidate, type CheckedCandidate, withFaults } from '../candidate.ts'
+import { endsProcess } from '../../model/traits.ts'
+import { writtenName } from '../../model/values.ts'
+import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
 import {
   draftsIn,
+  inOneStage,
+  isList,
   type Labels,
   References,
   withOnlyDrafts,
-  withoutOtherFaults,
   withPausesBefore,
   withShortPauses,
 } from './lists.ts'
@@ -37,8 +40,11 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
   const { candidate } = checked
   const references = new References(draftsIn(candidate))
   if (references.labels.size === 0 || !clues) return
-  const alone = withoutOtherFaults(candidate)
-  const hasOtherFaults = candidate.experiment.spec.faults.some(({ transactions }) => !transactions)
+  const few = withoutLateNodes(candidate, clues.nodes)
+  const wholes = {
+    'without faults': inOneStage(few),
+    'with the likely faults': inOneStage(few, likelyFaults(checked, clues)),
+  }
   function* keeping(
     what: string,
     chosen: Iterable<number>,
@@ -48,8 +54,8 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
     if (kept.size === 0 || kept.size > GUESSED_SHARE * references.labels.size) return
     const formOf = (whole: Candidate): Candidate =>
       withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * checked.testnet.blockIntervalMs)
-    if (hasOtherFaults) yield { step: `only ${what}, without faults`, candidate: formOf(alone), tries }
-    yield { step: `only ${what}`, candidate: formOf(candidate), tries }
+    for (const [how, whole] of Object.entries(wholes))
+      yield { step: `only ${what}, ${how}`, candidate: formOf(whole), tries }
   }
   const suspects = new Set(clues.suspects).intersection(references.labels)
   const succeeded = new Set(clues.succeeded).intersection(references.labels)
@@ -63,17 +69,34 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
   yield* keeping('the successes', succeeded)
 }
 
+/** Returns the names of the jumps of the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
+function likelyFaults({ faults }: CheckedCandidate, { nodes }: DraftClues): string[] {
+  const ending = faults.filter(
+    ({ traits, targets }) => endsProcess(traits) && targets.some(node => nodes.includes(node)),
+  )
+  const last = ending.toSorted((a, b) => a.fault.atMs - b.fault.atMs).slice(-1)
+  return [...faults.filter(({ traits }) => traits.advancesTime), ...last].map(({ fault }) => writtenName(fault))
+}
+
+/** A run waits for each node that joins late. Those that have failed stay. */
+function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly string[]): Candidate {
+  const groups = testnet.spec.groups.filter(
+    ({ name, joins }) => !joins || failed.some(node => node.startsWith(`${name}-`)),
+  )
+  return { testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }
+}
+
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
 export function* shorterLists(checked: CheckedCandidate, mayHaveOneNode: boolean): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
   if (drafts.length === 0) return
   const references = new References(drafts)
-  const others = candidate.experiment.spec.faults.filter(({ transactions }) => !transactions)
+  const others = candidate.experiment.spec.faults.filter(fault => !isList(fault))
   if (others.length > 0) {
     yield {
       step: 'only the transactions',
-      candidate: shortened(checked, withoutOtherFaults(candidate), references.labels),
+      candidate: shortened(checked, inOneStage(candidate), references.labels),
     }
     yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, new Set()) }
   } else if (mayHaveOneNode) yield { step: 'one node', candidate: onOneNode(candidate) }
@@ -96,11 +119,10 @@ export function* listsWithPauses(checked: CheckedCandidate): Generator<Simplific
 }
 
 /** Many such runs fit on a machine. */
-function onOneNode(candidate: Candidate): Candidate {
-  const { testnet, experiment } = candidate
+function onOneNode({ testnet, experiment }: Candidate): Candidate {
   const first = testnet.spec.groups.filter(isProducer).slice(0, 1)
   const groups = first.map(({ overrides: _, ...group }) => ({ ...group, count: 1 }))
-  return withFaults({ testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }, experiment.spec.faults)
+  return { testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }
 }
 
 /**

@@ -1,8 +1,11 @@
 // Shrinking of generated transactions, on bugs that are functions of the drafts.
 // @module-tag gate
+import { once } from 'node:events'
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../../api/verdict.ts'
 import { planCandidate } from '../../../sdk/explore/check.ts'
+import { cancelledRun } from '../../../sdk/explore/trials.ts'
 import { type DraftRow, drafted, generating } from '../../../test/fixtures/chaos/drafts.ts'
 import { runWith } from '../../../test/fixtures/chaos/record-changes.ts'
 import { readSearchOf } from '../../../test/fixtures/search.ts'
@@ -12,7 +15,7 @@ import { search } from '../search.ts'
 import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded } from './as-recorded.ts'
-import { draftsIn, draftsOf, withoutOtherFaults, withShortPauses } from './lists.ts'
+import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
 
 const START = 20_000
 const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
@@ -97,7 +100,9 @@ test.each([
     check,
     hasTimeFor: () => true,
     hasTimeToDraw: () => true,
-    run: async candidate => {
+    run: async (candidate, { cancel } = {}) => {
+      await setImmediate()
+      if (cancel?.aborted) return cancelledRun(candidate)
       if (checkedOf({ check }, candidate).faults.some(generates)) return failedRun(rows, failedAt)
       const labels = labelsOf(candidate)
       // Each run before the list has its final form counts.
@@ -150,14 +155,14 @@ const timesOf = ({ experiment }: Candidate): string[] =>
 
 test('short pauses keep the order of drafts and faults, and the time after the very last draft', () => {
   expect(timesOf(withShortPauses(twoStages, 2_000))).toEqual([
-    'first 0s+7.5s: 0s,0.5s,5.5s',
-    'restart 2.5s+1s: ',
+    'first 0s+9.5s: 0s,0.5s,7.5s',
+    'restart 4.5s+1s: ',
     'second 0s+12s: 0s,2s',
   ])
 })
 
 test('without the other faults, the lists of all stages become one', () => {
-  expect(timesOf(withoutOtherFaults(twoStages))).toEqual(['first 0s+60s: 5s,5.5s,25s,40s,50s'])
+  expect(timesOf(inOneStage(twoStages))).toEqual(['first 0s+60s: 5s,5.5s,25s,40s,50s'])
 })
 
 /** Searches with a bug that needs these drafts and faults. Returns what is left, and the runs until that was reached. */
@@ -199,4 +204,43 @@ test.each([
 
 test('the first try after a failure has only the suspects of its verdict and what they refer to', async () => {
   expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toEqual({ left: '1,3,4 ', runs: 1 })
+})
+
+test('a find with a long list cancels the other drawn runs, which begin again once it is short', async () => {
+  const rows = Array.from({ length: 40 }, (): DraftRow => ({ at: START, result: 'succeeded' }))
+  const events: string[] = []
+  const other = readSearchOf(bitcoin).candidateWith([{ name: 'pause', duration: '5s', pause: {} }])
+  const executor: SearchExecutor = {
+    jobs: () => 2,
+    isDeterministic: false,
+    check,
+    hasTimeFor: () => true,
+    hasTimeToDraw: () => true,
+    run: async (candidate, { isDrawn, cancel } = {}) => {
+      if (candidate === original) return failedRun(rows, START)
+      if (!isDrawn) {
+        const fails = draftsIn(candidate).some(({ label }) => label === 3)
+        return { candidate, tookMs: 1_000, verdict: verdictOf(fails ? START : undefined) }
+      }
+      const [find] = state.finds
+      events.push(
+        `begins beside ${find ? (draftsIn(find.candidate).length <= 8 ? 'a short list' : 'a long list') : 'no find'}`,
+      )
+      if (events.length > 1 || !cancel) return { candidate, tookMs: 1_000, verdict: verdictOf(undefined) }
+      await once(cancel, 'abort')
+      events.push('cancelled')
+      return cancelledRun(candidate)
+    },
+  }
+  const state = newSearch('seed')
+  const ignore = (): void => {}
+  const draw = (number: number) => ({ ...checkedOf({ check }, number === 0 ? other : original), values: {} })
+  await search(state, { draw, runs: 2, finds: 2 }, executor, {
+    onChange: ignore,
+    onFailure: ignore,
+    onFind: ignore,
+    onDuplicate: ignore,
+  })
+  expect(events).toEqual(['begins beside no find', 'cancelled', 'begins beside a short list'])
+  expect(state.runs).toEqual({ passed: 1, failed: 1, inconclusive: 0 })
 })
