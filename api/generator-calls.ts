@@ -69,7 +69,7 @@ const stepSchema = z.discriminatedUnion('kind', [
 
 const count = z.int().min(0)
 
-export const fillReportSchema = z.object({
+export const fillerReportSchema = z.object({
   signed: count,
   executed: count,
   waiting: count,
@@ -104,5 +104,5 @@ export const generatorCalls = {
     argument: z.object({ refused: z.array(z.object({ label, reason })).max(MAX_CALL_DRAFTS) }),
     result: z.array(outcomeSchema).max(10 * MAX_CALL_DRAFTS),
   },
-  fill: { argument: z.object({ target: z.enum(['blocks', 'mempool']), most: count }), result: fillReportSchema },
+  fill: { argument: z.object({ target: z.enum(['blocks', 'mempool']), most: count }), result: fillerReportSchema },
 } satisfies Record<keyof TransactionGenerator, { argument: z.ZodType; result: z.ZodType }>

@@ -110,14 +110,14 @@ export interface OutcomeRequest {
   readonly refused: readonly { readonly label: number; readonly reason: string }[]
 }
 
-export interface FillRequest {
+export interface FillerRequest {
   readonly target: 'blocks' | 'mempool'
   /** The most new transactions that it may sign. */
   readonly most: number
 }
 
 /** What has happened to the filler since the last call. */
-export interface FillReport {
+export interface FillerReport {
   signed: number
   executed: number
   /** How many the node has taken that are in no block yet. */
@@ -152,5 +152,5 @@ export interface TransactionGenerator {
    * Sends its own node as much filler as the target lacks: transactions that only take room. They are no drafts, because
    * they are many and all alike.
    */
-  fill(request: FillRequest): Promise<FillReport>
+  fill(request: FillerRequest): Promise<FillerReport>
 }

@@ -15,7 +15,7 @@ const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>
     .filter(file => file.endsWith('.yaml'))
     .map(file => `${sub}${file}`),
 )
-const ofLibrary = ['clients/cometbft.yaml', 'clients/releases.yaml', 'cosmos/releases.yaml']
+const ofLibrary = ['clients/cometbft.yaml', 'clients/geth.yaml', 'clients/releases.yaml', 'cosmos/releases.yaml']
 const documents = new Map(
   [...files, ...ofLibrary].map(file => [file, parseResources(readFileSync(new URL(file, folder), 'utf8'), file)]),
 )

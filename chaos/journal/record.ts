@@ -6,7 +6,12 @@ import { attackReportSchema } from '../../api/attack.ts'
 import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
 import { countedCallsSchema } from '../../api/failpoints.ts'
-import { draftResultSchema, draftSchema, fillReportSchema, transactionTypesSchema } from '../../api/generator-calls.ts'
+import {
+  draftResultSchema,
+  draftSchema,
+  fillerReportSchema,
+  transactionTypesSchema,
+} from '../../api/generator-calls.ts'
 import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
@@ -372,7 +377,7 @@ const nodeRecordSchema = z.object({
     .optional(),
   /** What became of the filler that was sent for full blocks or a full mempool. */
   fillings: z
-    .array(fillReportSchema.extend({ fault: text, at: millis }))
+    .array(fillerReportSchema.extend({ fault: text, at: millis }))
     .max(MAX_RECORDED_FILLINGS)
     .optional(),
   /** What the workloads did, in the order in which the operations ended. */

@@ -1,6 +1,6 @@
 // The shapes of load, and what each means for the rate of all that a run sends (ADR 165). Pure.
 
-import type { FillRequest } from '../../api/generator.ts'
+import type { FillerRequest } from '../../api/generator.ts'
 
 export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
 export type LoadShape = (typeof loadShapes)[number]
@@ -14,7 +14,7 @@ export const burstPeriodMs = (blockIntervalMs: number): number =>
   BURST_FACTOR * Math.max(LEAST_BURST_MS, blockIntervalMs)
 
 /** Returns what a shape fills; undefined if it needs no filler. */
-export function fillTargetOf(shape: LoadShape | undefined): FillRequest['target'] | undefined {
+export function fillTargetOf(shape: LoadShape | undefined): FillerRequest['target'] | undefined {
   if (shape === 'full-blocks') return 'blocks'
   return shape === 'full-mempool' ? 'mempool' : undefined
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FillReport, FillRequest } from '../../api/generator.ts'
-import { type Filler, Filling } from './filling.ts'
+import type { FillerReport, FillerRequest } from '../../api/generator.ts'
+import { type Filler, FillerBacklog } from './filling.ts'
 
 /** Returns a chain that executes its mempool in order. A block has room for so many heavy transactions, and for all light ones between them. */
 function chainWith({ heavyPerBlock = 8, poolSize = Infinity } = {}) {
@@ -19,15 +19,15 @@ function chainWith({ heavyPerBlock = 8, poolSize = Infinity } = {}) {
         return { outcome: 'ok' }
       }),
   }
-  const filling = new Filling(filler)
+  const filling = new FillerBacklog(filler)
   function makeBlock(): void {
     const heavy = chain.pool.flatMap((raw, place) => (raw.endsWith('heavy') ? place : []))
     chain.executed.push(...chain.pool.splice(0, heavy[heavyPerBlock] ?? Infinity))
     chain.height++
   }
   /** Fills as far as it goes before each block. */
-  async function run(target: FillRequest['target'], blocks: number): Promise<FillReport[]> {
-    const reports: FillReport[] = []
+  async function run(target: FillerRequest['target'], blocks: number): Promise<FillerReport[]> {
+    const reports: FillerReport[] = []
     for (let made = 0; made < blocks; made++) {
       do reports.push(await filling.fill({ target, most: 1_000 }))
       while (reports.at(-1)?.signed && !reports.at(-1)?.refusal)
@@ -43,7 +43,7 @@ function chainWith({ heavyPerBlock = 8, poolSize = Infinity } = {}) {
   return { chain, filling, run, blocksToDrain }
 }
 
-const countFull = (reports: readonly FillReport[]): number => reports.filter(({ hasLeftSome }) => hasLeftSome).length
+const countFull = (reports: readonly FillerReport[]): number => reports.filter(({ hasLeftSome }) => hasLeftSome).length
 
 test.each([2, 8, 100])('fills blocks with room for %i, and leaves a backlog of a few', async heavyPerBlock => {
   const { run, blocksToDrain } = chainWith({ heavyPerBlock })

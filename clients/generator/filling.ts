@@ -3,7 +3,7 @@
 // Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
 // ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
 
-import type { FillReport, FillRequest } from '../../api/generator.ts'
+import type { FillerReport, FillerRequest } from '../../api/generator.ts'
 import type { SendResult } from '../../api/operations.ts'
 
 /** So many blocks of heavy transactions wait. That is also about how long the chain needs to drain. */
@@ -47,7 +47,7 @@ interface WaitingFiller {
   takenAt?: number | undefined
 }
 
-export class Filling {
+export class FillerBacklog {
   readonly #filler: Filler
   /** From the position `next` on. */
   #waiting: WaitingFiller[] = []
@@ -61,10 +61,10 @@ export class Filling {
     this.#filler = filler
   }
 
-  async fill({ target, most }: FillRequest): Promise<FillReport> {
+  async fill({ target, most }: FillerRequest): Promise<FillerReport> {
     const state = await this.#filler.read()
     const endsAt = performance.now() + CALL_MS
-    const report: FillReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
+    const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
     do {
       const untaken = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH.light)
       const batch = untaken.length > 0 ? untaken : await this.#signMore(state, target, most - report.signed)
@@ -77,7 +77,7 @@ export class Filling {
   }
 
   /** Forgets what the chain has executed, and notes what the node must get again. */
-  #advanceTo(state: FillerState): Pick<FillReport, 'executed' | 'hasLeftSome'> {
+  #advanceTo(state: FillerState): Pick<FillerReport, 'executed' | 'hasLeftSome'> {
     const before = this.#state ?? state
     this.#state = state
     // After a reorg the sequence goes on from where the new branch has it.
@@ -97,7 +97,7 @@ export class Filling {
   }
 
   /** Adds what is missing from the backlog, and returns that. */
-  async #signMore({ next }: FillerState, target: FillRequest['target'], most: number): Promise<WaitingFiller[]> {
+  async #signMore({ next }: FillerState, target: FillerRequest['target'], most: number): Promise<WaitingFiller[]> {
     const wantedHeavy = Math.min(MAX_WAITING_HEAVY, BACKLOG_BLOCKS[target] * this.#heavyPerBlock || FIRST_BACKLOG)
     const heavy = wantedHeavy - this.#waiting.filter(({ isHeavy }) => isHeavy).length
     const light = target === 'mempool' && this.#heavyPerBlock > 0 ? MAX_WAITING - this.#waiting.length : 0
@@ -110,7 +110,7 @@ export class Filling {
     return added
   }
 
-  async #offer(batch: readonly WaitingFiller[], height: number): Promise<Pick<FillReport, 'isPoolFull' | 'refusal'>> {
+  async #offer(batch: readonly WaitingFiller[], height: number): Promise<Pick<FillerReport, 'isPoolFull' | 'refusal'>> {
     const results = await this.#filler.submit(batch.map(({ raw }) => raw))
     const fullPool = results.some(({ isPoolFull }) => isPoolFull) && { isPoolFull: true }
     for (const [index, filler] of batch.entries()) {

@@ -6,14 +6,14 @@ import type {
   Draft,
   DraftOutcome,
   DraftStep,
-  FillRequest,
+  FillerRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
   ProposalRequest,
   TransactionGenerator,
 } from '../../../api/generator.ts'
-import { Filling } from '../../generator/filling.ts'
+import { FillerBacklog } from '../../generator/filling.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft } from '../../generator/ledger.ts'
 import type { BitcoinDialect } from '../dialect.ts'
 import { CoinAccount, PAYMENT_PATIENCE_BLOCKS, type Payment, type PaymentState, totalValue } from './account.ts'
@@ -48,7 +48,7 @@ export class BitcoinGenerator implements TransactionGenerator {
   #reserve: CoinReserve | undefined
   /** The accounts with drafts that are not signed yet. */
   #awaited = new Set<Draft['from']>()
-  #filling: Filling | undefined
+  #filling: FillerBacklog | undefined
 
   constructor(rpc: BitcoinDialect, hasStartingBlocks: boolean) {
     this.#rpc = rpc
@@ -102,8 +102,8 @@ export class BitcoinGenerator implements TransactionGenerator {
     return [...refused, ...settled]
   }
 
-  async fill(request: FillRequest) {
-    this.#filling ??= new Filling(await bitcoinFiller(this.#rpc))
+  async fill(request: FillerRequest) {
+    this.#filling ??= new FillerBacklog(await bitcoinFiller(this.#rpc))
     return await this.#filling.fill(request)
   }
 

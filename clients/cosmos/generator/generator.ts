@@ -1,7 +1,7 @@
 // The generator of transactions of a Cosmos SDK chain (ADR 162). This file prepares it; session.ts does the work.
 import type {
   Draft,
-  FillRequest,
+  FillerRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
@@ -9,7 +9,7 @@ import type {
   TransactionGenerator,
 } from '../../../api/generator.ts'
 import type { CometbftCalls } from '../../cometbft/calls.ts'
-import { Filling } from '../../generator/filling.ts'
+import { FillerBacklog } from '../../generator/filling.ts'
 import { type CosmosAccount, cosmosSigner } from '../transfer.ts'
 import { OwnAccounts } from './accounts.ts'
 import { Application, ApplicationError } from './application.ts'
@@ -32,7 +32,7 @@ export class CosmosGenerator implements TransactionGenerator {
   #application: Application | undefined
   #learned: SessionParts | undefined
   #session: GeneratorSession | undefined
-  #filling: Filling | undefined
+  #filling: FillerBacklog | undefined
 
   constructor(parts: CosmosGeneratorParts) {
     this.#parts = parts
@@ -61,9 +61,9 @@ export class CosmosGenerator implements TransactionGenerator {
     return await this.#prepared().outcomes(request)
   }
 
-  async fill(request: FillRequest) {
+  async fill(request: FillerRequest) {
     if (!this.#learned) throw new Error('the generator is not prepared')
-    this.#filling ??= new Filling(await cosmosFiller(this.#learned.application, this.#learned.accounts))
+    this.#filling ??= new FillerBacklog(await cosmosFiller(this.#learned.application, this.#learned.accounts))
     return await this.#filling.fill(request)
   }
 

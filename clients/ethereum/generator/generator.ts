@@ -3,7 +3,7 @@
 
 import type {
   Draft,
-  FillRequest,
+  FillerRequest,
   GeneratorPreparation,
   GeneratorRequest,
   OutcomeRequest,
@@ -11,7 +11,7 @@ import type {
   TransactionGenerator,
 } from '../../../api/generator.ts'
 import type { WalletPreparation } from '../../../api/wallet.ts'
-import { Filling } from '../../generator/filling.ts'
+import { FillerBacklog } from '../../generator/filling.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
 import type { EthereumAccount, EthereumAccounts } from '../preset/accounts.ts'
@@ -44,7 +44,7 @@ export class EthereumGenerator implements TransactionGenerator {
   #start: GeneratorStart | undefined
   #funded: WalletPreparation | undefined
   #session: EthereumSession | undefined
-  #filling: Filling | undefined
+  #filling: FillerBacklog | undefined
 
   constructor({ client }: Pick<ObservedNode, 'client'>) {
     this.#client = client
@@ -98,10 +98,10 @@ export class EthereumGenerator implements TransactionGenerator {
     return await this.#ready().outcomes(request)
   }
 
-  async fill(request: FillRequest) {
+  async fill(request: FillerRequest) {
     if (!this.#start) throw new Error('the generator has not been prepared')
     const { treasury } = this.#start.accounts.funded
-    this.#filling ??= new Filling(await ethereumFiller(this.#rpc, treasury, this.#client.metricsUrl))
+    this.#filling ??= new FillerBacklog(await ethereumFiller(this.#rpc, treasury, this.#client.metricsUrl))
     return await this.#filling.fill(request)
   }
 
