@@ -63,7 +63,13 @@ const changing = [...joining, 'validator-leaves', 'weight-changes', 'unbonding-e
 const elsewhere = ['stay-apart', 'three-regions-loss', 'twins', ...sideBySide, ...coordinated, ...atEpochs]
 const onClients = [...elsewhere, 'bootstrap-gone', 'disk-damage', 'groups']
 const needSpare = ['back-without-data', 'clock-ahead', 'clock-behind', 'disk-errors', 'disk-full', 'gone-for-good']
-const needGenerator = ['all-transactions', 'replay-transactions', 'reorg-of-full-blocks', 'sync-with-full-mempool']
+const needGenerator = [
+  'all-transactions',
+  'only-transactions',
+  'replay-transactions',
+  'reorg-of-full-blocks',
+  'sync-with-full-mempool',
+]
 const stopAll = ['kill-all', 'kills-while-apart', 'power-loss', 'restart-all', 'rolling-kills']
 
 test.each<[Chain, string[]]>([
