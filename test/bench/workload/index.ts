@@ -1,6 +1,7 @@
 // What the checks of the workload find, and what they cost. `--only` selects among the parts below. The live runs of
 // sound clients are in `verdicts --only quiet`.
 import { gethCoverageRows } from '../geth-coverage.ts'
+import { messageTypeRows } from '../message-types.ts'
 import { type Bench, inParts } from '../row.ts'
 import { lostIndex, rareBugBench, serializableReads } from './bugs.ts'
 import { cpuOfTransaction } from './cpu.ts'
@@ -18,7 +19,7 @@ const bugParts = [
   inParts({ cometbft: lostIndex }),
 ]
 const speedParts = inParts({ cpu: cpuOfTransaction, million: millionOperations })
-const coverageParts = inParts({ coverage: gethCoverageRows })
+const coverageParts = inParts({ 'message-types': messageTypeRows, coverage: gethCoverageRows })
 
 export const workloadBench: Bench = async options => {
   const running = bugParts.map(part => part(options))
