@@ -17,6 +17,11 @@ test.each<[string, string | undefined]>([
   expect(coin && coin.amount + coin.denom).toBe(fee)
 })
 
+test('the sum that is required for more gas is scaled to that of a transfer', () => {
+  const reason = 'insufficient fees; got:  required: 20001stake: insufficient fee'
+  expect(requiredFee(reason, ['stake'], 2_000_000)).toEqual({ amount: '2001', denom: 'stake' })
+})
+
 test('a fee is exact for a price with more digits than a double keeps', () => {
   expect(feeAtPrice('1000000000.000000000000000001aevm')).toEqual({ amount: '200000000000001', denom: 'aevm' })
   expect(feeAtPrice('')).toBeUndefined()

@@ -12,24 +12,29 @@ const REQUIRED = /(?:required: ?|fee for this tx is: |fee \(\S* < )(\d\S*?)[:,;.
 /** A node does not execute a transfer before it is in a block, so only the fee can exceed the funds. */
 const ABOUT_FEE = /\bfees?\b|insufficient funds/
 
-/** Returns the product, rounded up; undefined if the text is no coin. */
-function multiplied(coin: string, factor: number): Coin | undefined {
+/** Returns the coin times `factor` and divided by `divisor`, rounded up; undefined if the text is no coin. */
+function multiplied(coin: string, factor: number, divisor = 1): Coin | undefined {
   const [, amount, denom] = COIN.exec(coin) ?? []
   if (!amount || !denom) return undefined
   const [whole, decimals = ''] = amount.split('.')
-  const unit = 10n ** BigInt(decimals.length)
+  const unit = 10n ** BigInt(decimals.length) * BigInt(divisor)
   return { amount: String((BigInt(whole + decimals) * BigInt(factor) + unit - 1n) / unit), denom }
 }
 
 /** Returns the fee at a price such as `0.025uatom`. */
 export const feeAtPrice = (price: string): Coin | undefined => multiplied(price, TRANSFER_GAS_LIMIT)
 
-/** Returns the fee that a refusal names, as a sum or as a price. Prefers a denomination of which the accounts have funds. */
-export function requiredFee(reason: string, funded: readonly string[]): Coin | undefined {
+/**
+ * Returns the fee of a transfer from the refusal of a transaction with this gas, which names a sum or a price. Prefers a
+ * denomination of which the accounts have funds.
+ */
+export function requiredFee(reason: string, funded: readonly string[], gas = TRANSFER_GAS_LIMIT): Coin | undefined {
   if (!ABOUT_FEE.test(reason)) return undefined
-  const factor = /gas prices? too low/.test(reason) ? TRANSFER_GAS_LIMIT * BASE_FEE_FACTOR : 1
+  const isPrice = /gas prices? too low/.test(reason)
+  const forTransfer = (coin: string) =>
+    isPrice ? multiplied(coin, TRANSFER_GAS_LIMIT * BASE_FEE_FACTOR) : multiplied(coin, TRANSFER_GAS_LIMIT, gas)
   const [, listed = ''] = REQUIRED.exec(reason) ?? []
-  const coins = listed.split(',').flatMap(coin => multiplied(coin, factor) ?? [])
+  const coins = listed.split(',').flatMap(coin => forTransfer(coin) ?? [])
   return coins.find(({ denom }) => funded.includes(denom)) ?? coins[0]
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { GeneratorOptions } from '../../api/generator.ts'
-import { givenValues, selectTypes } from './options.ts'
+import { explainUnmatched, givenValues, selectTypes } from './options.ts'
 
 const known = [
   { name: 'bank.v1.MsgSend' },
@@ -25,4 +25,24 @@ test('the values for the field of one type win over those for any', () => {
   expect(givenValues(options, 'bank.v1.MsgSend', 'denom')).toEqual(['own'])
   expect(givenValues(options, 'bank.v1.MsgBurn', 'denom')).toEqual(['any'])
   expect(givenValues(options, 'bank.v1.MsgSend', 'fee_denom')).toBeUndefined()
+})
+
+test.each<[GeneratorOptions, string | undefined]>([
+  [{ include: ['upgrade.*'], exclude: ['MsgSend'], values: { 'MsgSend.amount.denom': [], denom: [] } }, undefined],
+  [
+    { exclude: ['MsgSend', 'MsgMultisend'] },
+    '`MsgMultisend` in `spec.load.generator.exclude` matches no type of this chain: did you mean `MsgMultiSend`?',
+  ],
+  [
+    { include: ['wasm.*'] },
+    '`wasm.*` in `spec.load.generator.include` matches no type of this chain: correct or remove it',
+  ],
+  [
+    { values: { 'MsgSend.toAddress': [] } },
+    '`MsgSend.toAddress` in `spec.load.generator.values` matches no field of this chain: did you mean `MsgSend.to_address`?',
+  ],
+])('of %j it says: %s', (options, expected) => {
+  const types = known.map(({ name }) => name)
+  const fields = ['to_address', 'amount', 'amount.denom'].map(field => `bank.v1.MsgSend.${field}`)
+  expect(explainUnmatched(options, types, fields)).toBe(expected)
 })

@@ -1,4 +1,5 @@
 // Applies what a file says about the generated transactions.
+import { didYouMean } from '../../api/explain.ts'
 import type { DraftValue, GeneratorOptions, TransactionType } from '../../api/generator.ts'
 import { matchesWildcards } from '../../foundation/wildcard.ts'
 
@@ -11,13 +12,16 @@ export interface KnownType extends TransactionType {
 /** Returns whether the pattern matches the whole name, or its end after a dot: `MsgSend` matches `bank.v1.MsgSend`. */
 const matchesName = (pattern: string, name: string): boolean => matchesWildcards([pattern, `*.${pattern}`], name)
 
+export const isExcluded = ({ exclude = [] }: GeneratorOptions, name: string): boolean =>
+  exclude.some(pattern => matchesName(pattern, name))
+
 /** Returns the types with the reason for each that is left out. `exclude` wins over `include`. */
 export function selectTypes(known: readonly KnownType[], options: GeneratorOptions): TransactionType[] {
-  const { include = [], exclude = [] } = options
+  const { include = [] } = options
   return known.map(({ name, whyLeftOut, canBeIncluded }) => {
-    const isListedIn = (patterns: readonly string[]): boolean => patterns.some(pattern => matchesName(pattern, name))
-    if (isListedIn(exclude)) return { name, whyLeftOut: 'the file excludes it' }
-    if (whyLeftOut === undefined || (canBeIncluded && isListedIn(include))) return { name }
+    if (isExcluded(options, name)) return { name, whyLeftOut: 'the file excludes it' }
+    const isIncluded = canBeIncluded && include.some(pattern => matchesName(pattern, name))
+    if (whyLeftOut === undefined || isIncluded) return { name }
     return { name, whyLeftOut }
   })
 }
@@ -26,4 +30,29 @@ export function selectTypes(known: readonly KnownType[], options: GeneratorOptio
 export function givenValues(options: GeneratorOptions, type: string, field: string): readonly DraftValue[] | undefined {
   const matching = Object.entries(options.values ?? {}).filter(([key]) => matchesName(key, `${type}.${field}`))
   return matching.toSorted(([a], [b]) => b.length - a.length)[0]?.[1]
+}
+
+/**
+ * Returns what is wrong with the first pattern that matches none of these types, or of these fields, each of which is
+ * written as `TYPE.field`. A misspelled `exclude` would otherwise send what its author wanted to prevent.
+ */
+export function explainUnmatched(
+  { include = [], exclude = [], values = {} }: GeneratorOptions,
+  types: readonly string[],
+  fields: readonly string[],
+): string | undefined {
+  const settings = [
+    { setting: 'include', patterns: include, names: types, kind: 'type' },
+    { setting: 'exclude', patterns: exclude, names: types, kind: 'type' },
+    { setting: 'values', patterns: Object.keys(values), names: fields, kind: 'field' },
+  ]
+  for (const { setting, patterns, names, kind } of settings) {
+    const unmatched = patterns.find(pattern => !names.some(name => matchesName(pattern, name)))
+    if (unmatched === undefined) continue
+    const parts = unmatched.split('.').length
+    const endings = names.map(name => name.split('.').slice(-parts).join('.'))
+    const advice = didYouMean(unmatched, endings) ?? 'correct or remove it'
+    return `\`${unmatched}\` in \`spec.load.generator.${setting}\` matches no ${kind} of this chain: ${advice}`
+  }
+  return undefined
 }

@@ -7,6 +7,7 @@ import { exampled } from './cosmos.ts'
 import { type CosmosNode, drivenGenerator, startCosmosNode } from './cosmos-node.ts'
 
 const program = await exampled()
+const SEND = 'cosmos.bank.v1beta1.MsgSend'
 const ROUNDS = { interval: 300, timeout: 600_000 }
 
 describe.skipIf(!program)('the generator of a Cosmos SDK chain', { timeout: 900_000 }, () => {
@@ -74,6 +75,48 @@ describe.skipIf(!program)('the generator of a Cosmos SDK chain', { timeout: 900_
         { kind: 'impossible', reason: expect.stringContaining('whose balance the workload follows') },
         { kind: 'impossible', reason: expect.stringContaining('voting power') },
       ])
+  })
+
+  const payment = (label: number): Draft => {
+    const amount = [{ denom: 'stake', amount: 1 }]
+    const message = { '@type': SEND, from_address: '{account.1}', to_address: '{account.2}', amount }
+    return { label, type: SEND, from: 1, content: { messages: [message] } }
+  }
+
+  /** Returns a generator that knows the fee, because a refusal has named it. */
+  async function payingGenerator() {
+    const driven = await drivenGenerator(node)
+    await driven.advance([payment(0)])
+    await expect.poll(() => driven.advance().then(() => driven.log.get(0)?.outcome), ROUNDS).toBeDefined()
+    return driven
+  }
+
+  test('signs the drafts of one account at once, unless a node would refuse one of them', async () => {
+    const { advance, log } = await payingGenerator()
+    await advance([payment(1), payment(2), { ...payment(3), content: { ...payment(3).content, gas: 1 } }, payment(4)])
+    const entries = () => [1, 2, 3, 4].map(label => log.get(label))
+    expect(entries().map(each => each?.step?.kind)).toEqual(['signed', 'signed', 'signed', 'waiting'])
+    await expect
+      .poll(() => advance().then(() => entries().map(each => each?.outcome?.result)), ROUNDS)
+      .toEqual(['succeeded', 'succeeded', 'refused', 'succeeded'])
+  })
+
+  test('uses the sequence of a lost transaction again as soon as a refusal shows the loss', async () => {
+    const { advance, log, generator } = await payingGenerator()
+    await generator.carryOut([payment(1)])
+    const dropped: unknown[] = []
+    const payAgain = async () => {
+      dropped.push(...(await advance([payment(log.size + 1)])).filter(({ result }) => result === 'dropped'))
+      return [...log.values()].slice(1).map(({ outcome }) => outcome?.result)
+    }
+    await expect.poll(payAgain, ROUNDS).toContain('succeeded')
+    expect(dropped).toEqual([{ label: 1, result: 'dropped', reason: 'its node has lost it' }])
+  })
+
+  test('names a pattern that matches nothing', async () => {
+    await expect(drivenGenerator(node, { values: { 'MsgSend.amount.denum': ['stake'] } })).rejects.toThrow(
+      'matches no field of this chain: did you mean `MsgSend.amount.denom`?',
+    )
   })
 
   test('takes a message of governance through a proposal that the operator votes for', async () => {

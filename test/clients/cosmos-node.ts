@@ -86,8 +86,8 @@ export async function drivenGenerator({ calls, accounts, vote }: CosmosNode, opt
   const log = new Map<number, { draft: Draft; step?: DraftStep | undefined; outcome?: DraftOutcome }>()
   let waiting: Draft[] = []
 
-  /** Carries out the drafts that wait and these, and collects the outcomes so far. */
-  async function advance(drafts: readonly Draft[] = []): Promise<void> {
+  /** Carries out the drafts that wait and these, and returns the new outcomes. */
+  async function advance(drafts: readonly Draft[] = []): Promise<DraftOutcome[]> {
     for (const draft of drafts) log.set(draft.label, { draft })
     const all = [...waiting, ...drafts]
     const steps = await generator.carryOut(all)
@@ -99,12 +99,14 @@ export async function drivenGenerator({ calls, accounts, vote }: CosmosNode, opt
       const [sent] = step?.kind === 'signed' ? ((await wallet.submit?.([step.raw])) ?? []) : []
       if (sent?.outcome === 'failed') refused.push({ label: draft.label, reason: sent.reason ?? '' })
     }
-    for (const outcome of await generator.outcomes({ refused }))
-      Object.assign(log.get(outcome.label) ?? {}, { outcome })
+    const outcomes = await generator.outcomes({ refused })
+    for (const outcome of outcomes) Object.assign(log.get(outcome.label) ?? {}, { outcome })
+    return outcomes
   }
 
   return {
     types,
+    generator,
     wallet,
     log,
     advance,

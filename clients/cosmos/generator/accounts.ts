@@ -133,9 +133,9 @@ export class OwnAccounts {
     return signer.sign({ ...envelope, chainId: this.#chainId, accountNumber, sequence: BigInt(sequence), fee })
   }
 
-  /** Takes over the fee that a refusal names. Returns whether it did. */
-  noteRefusal(reason: string): boolean {
-    const required = requiredFee(reason, [this.view.denom])
+  /** Takes over the fee that the refusal of a transaction with this gas names. Returns whether it did. */
+  noteRefusal(reason: string, gas: number): boolean {
+    const required = requiredFee(reason, [this.view.denom], gas)
     this.#fee = required ?? this.#fee
     return required !== undefined
   }
@@ -204,7 +204,9 @@ export class OwnAccounts {
     if (sent?.outcome === 'failed') {
       const { reason = '' } = sent
       const mayPass =
-        sent.isPoolFull || /sequence mismatch|signature verification/.test(reason) || this.noteRefusal(reason)
+        sent.isPoolFull ||
+        /sequence mismatch|signature verification/.test(reason) ||
+        this.noteRefusal(reason, FUNDING_GAS)
       return mayPass ? { state: 'waiting' } : { state: 'failed', reason: withFeeAdvice(reason) }
     }
     this.#fundedAtHeights.push(height)

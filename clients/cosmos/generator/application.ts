@@ -68,6 +68,11 @@ export class Application {
     return simulationSchema.safeParse(tryParseJson(answer)).data?.result ?? { events: [] }
   }
 
+  /** Returns the words with which the application would refuse the transaction, without adding it to the mempool. */
+  async check(transaction: Uint8Array): Promise<string> {
+    return (await askCometbft(this.calls.target, 'check_tx', { tx: transaction.toBase64() })).log
+  }
+
   async reflection(): Promise<Reflection> {
     const names = valuesAt(await this.ask(`${INTERFACES}.ListAllInterfaces`), 'interface_names').map(String)
     const implementations = new Map<string, string[]>()

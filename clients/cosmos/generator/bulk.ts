@@ -27,6 +27,8 @@ export async function cosmosFiller(application: Application, accounts: OwnAccoun
   const padded = Buffer.concat([plain, padding])
   // A node would take a transaction that an earlier run has sent in vain for a duplicate.
   const memo = `filler ${randomUUID().slice(0, 8)}`
+  /** The gas of the payments that were signed last. A refusal names the fee for it. */
+  let gas = TRANSFER_GAS_LIMIT
   return {
     async read() {
       const { sequence } = await accounts.stateOf(signer)
@@ -35,13 +37,14 @@ export async function cosmosFiller(application: Application, accounts: OwnAccoun
     },
     async sign(sequence, isHeavy) {
       const messages = [{ typeUrl: MsgSend.typeUrl, value: isHeavy ? padded : plain }]
-      const envelope = { messages, gas: isHeavy ? heavy.gas : TRANSFER_GAS_LIMIT, memo }
+      gas = isHeavy ? heavy.gas : TRANSFER_GAS_LIMIT
+      const envelope = { messages, gas, memo }
       return (await accounts.sign(signer, { accountNumber, sequence }, envelope)).toBase64()
     },
     async submit(raw) {
       const signed = raw.map(each => Uint8Array.fromBase64(each))
       const results = await broadcast(application.calls, signed)
-      for (const { reason } of results) if (reason !== undefined) accounts.noteRefusal(reason)
+      for (const { reason } of results) if (reason !== undefined) accounts.noteRefusal(reason, gas)
       return results
     },
   }

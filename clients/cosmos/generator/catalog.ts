@@ -1,7 +1,7 @@
 // The messages and queries of a chain, and which of them are left out. Pure.
 import type { GeneratorOptions, TransactionType } from '../../../api/generator.ts'
-import { type KnownType, selectTypes } from '../../generator/options.ts'
-import { type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
+import { explainUnmatched, isExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
+import { ANY, type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
 import { atTopOf, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'
 
 export const MESSAGE_INTERFACE = 'cosmos.base.v1beta1.Msg'
@@ -23,6 +23,8 @@ const STOPS_CHAIN = new RegExp(
 const JAILS = /\.MsgSubmit(Evidence|ConsumerMisbehaviour|ConsumerDoubleVoting)$/
 /** The depth down to which the fields of a message are searched for the keys of objects. */
 const KEY_DEPTH = 2
+/** The fields of a generated message are nested at most so deeply. */
+export const MAX_FIELD_DEPTH = 6
 
 /** A message or a query. */
 export interface ChainCall {
@@ -52,11 +54,14 @@ export interface Catalog extends Reflection {
   readonly types: readonly TransactionType[]
   /** Those that are not left out. */
   readonly messages: ReadonlyMap<string, ChainMessage>
+  /** Those that are not excluded. */
   readonly queries: ReadonlyMap<string, ChainCall>
 }
 
 /** Returns whether the type belongs to a module that many chains have, and that its own authors therefore test. */
 export const isStandard = (name: string): boolean => /^(cosmos|ibc|cosmwasm)\./.test(name)
+
+const isQuery = (method: string): boolean => /\.\w*Query\w*\.\w+$/.test(method)
 
 const moduleOf = (name: string): string => name.replace(/(\.v\d\w*)?\.[A-Z].*$/, '')
 
@@ -117,8 +122,32 @@ export function catalogOf(reflection: Reflection, options: GeneratorOptions, can
     return [[name, { ...message, needsProposal: message.needsProposal && canPropose }] as const]
   })
   const modules = new Set(all.values().map(({ module }) => module))
-  const queries = calls.filter(({ name, module }) => /\.\w*Query\w*\.\w+$/.test(name) && modules.has(module))
-  return { ...reflection, types, messages: new Map(messages), queries: new Map(queries.map(each => [each.name, each])) }
+  const queries = calls
+    .filter(call => isQuery(call.name) && modules.has(call.module) && !isExcluded(options, call.name))
+    .map(call => [call.name, call] as const)
+  return { ...reflection, types, messages: new Map(messages), queries: new Map(queries) }
+}
+
+/** Returns what is wrong with the first pattern of the file that matches no message, query or field of the chain. */
+export function explainWrongOptions(catalog: Catalog, options: GeneratorOptions): string | undefined {
+  const { schema, types } = catalog
+  const queries = [...schema.methods.values()].filter(({ name }) => isQuery(name))
+  const calls = [...types.map(({ name }) => ({ name, input: name })), ...queries]
+  const names = calls.map(({ name }) => name)
+  const fields = options.values ? calls.flatMap(({ name, input }) => fieldPathsOf(catalog, [input], name)) : []
+  return explainUnmatched(options, names, fields)
+}
+
+/** Returns the paths of the fields of the last type, which is nested in the others. It stops at a message within a message. */
+function fieldPathsOf(catalog: Catalog, nesting: readonly string[], prefix: string): string[] {
+  const fields = catalog.schema.shapes.get(nesting.at(-1) ?? '')?.fields ?? []
+  return fields.flatMap(field => {
+    const path = `${prefix}.${field.name}`
+    if (!isNested(field) || nesting.length >= MAX_FIELD_DEPTH) return [path]
+    const types = field.typeName === ANY ? typesOfAny(catalog, field) : [field.typeName ?? '']
+    const inner = types.filter(type => !nesting.includes(type) && !catalog.messages.has(type))
+    return [path, ...inner.flatMap(type => fieldPathsOf(catalog, [...nesting, type], path))]
+  })
 }
 
 /** Returns the types that an `Any` may have. Without an annotation, the field is taken to be named after its interface. */

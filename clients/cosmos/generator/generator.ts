@@ -14,7 +14,8 @@ import { type CosmosAccount, cosmosSigner } from '../transfer.ts'
 import { OwnAccounts } from './accounts.ts'
 import { Application, ApplicationError } from './application.ts'
 import { cosmosFiller } from './bulk.ts'
-import { catalogOf } from './catalog.ts'
+import { catalogOf, explainWrongOptions } from './catalog.ts'
+import { addressFinder } from './followed.ts'
 import type { OperatorVote } from './proposals.ts'
 import { GeneratorSession, type SessionParts } from './session.ts'
 
@@ -43,10 +44,13 @@ export class CosmosGenerator implements TransactionGenerator {
     if (typeof learned === 'string') return { state: 'unable', reason: learned }
     this.#learned = learned
     const head = await learned.application.head()
+    const { types } = learned.catalog
+    // A second funding would change the funder's balance in the middle of a run.
+    if (this.#session) return { state: 'ready', types }
     const funding = await learned.accounts.fund(head.height, request.budget)
     if (funding.state !== 'ready') return funding
-    this.#session ??= new GeneratorSession(learned, head)
-    return { ...funding, types: learned.catalog.types }
+    this.#session = new GeneratorSession(learned, head)
+    return { ...funding, types }
   }
 
   async propose(request: ProposalRequest) {
@@ -88,7 +92,9 @@ export class CosmosGenerator implements TransactionGenerator {
     const accounts = await OwnAccounts.open(application, signer, account.privateKey, gasPrice)
     const canPropose = options.governance === true && voters.length > 0 && accounts.view.modules.has('gov')
     const catalog = catalogOf(await application.reflection(), options, canPropose)
-    const followed = given.map(({ address }) => address)
-    return { application, accounts, catalog, options, followed, voters: canPropose ? voters : [] }
+    const wrongOptions = explainWrongOptions(catalog, options)
+    if (wrongOptions) return wrongOptions
+    const findFollowed = addressFinder(given.map(({ address }) => address))
+    return { application, accounts, catalog, options, findFollowed, voters: canPropose ? voters : [] }
   }
 }

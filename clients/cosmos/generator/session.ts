@@ -5,6 +5,7 @@ import type {
   Draft,
   DraftOutcome,
   DraftStep,
+  DraftValue,
   GeneratorOptions,
   OutcomeRequest,
   ProposalRequest,
@@ -24,13 +25,14 @@ import { slotValuesOf } from './slots.ts'
 import { whyUnsafeStake } from './stake.ts'
 import type { ChainClock } from './subjects.ts'
 
-/** Later drafts of its account are refused while one is lost, so the wait is short. */
 const DROPPED_AFTER_BLOCKS = 20
+/** A transaction that its account's node does not know after so many blocks is lost, as it is when a restart empties a mempool. */
+const LOST_AFTER_BLOCKS = 3
 const MAX_BLOCKS_PER_CALL = 20
 const REFRESH_BLOCKS = 5
 const MAX_REASON_CHARS = 300
-/** With each so many transactions in a call, an account may send one more, so that a high rate is reached. */
-const SENDS_PER_TURN = 20
+/** No account has sent so many transactions. */
+const WRONG_SEQUENCE = 1_000_000_000
 
 const contentSchema = z.strictObject({
   messages: z.array(z.custom<Typed>(value => isTyped(value as MessageFields), 'needs "@type"')).min(1),
@@ -45,8 +47,8 @@ export interface SessionParts {
   readonly accounts: OwnAccounts
   readonly catalog: Catalog
   readonly options: GeneratorOptions
-  /** The addresses whose balances the transfers of the workload follow. */
-  readonly followed: readonly string[]
+  /** Returns an address in the value whose balance the transfers of the workload follow. */
+  readonly findFollowed: (value: DraftValue) => string | undefined
   readonly voters: readonly OperatorVote[]
 }
 
@@ -57,7 +59,14 @@ const withoutTrace = (error: string): string =>
 const reasonOf = (error: string): string =>
   withoutTrace(error).replace(/^failed to execute message; message index: \d+: /, '')
 
-const isSend = ({ action = 'send' }: Draft): boolean => action === 'send'
+const gasOf = ({ gas, messages, governance }: TransactionContent): number =>
+  gas ?? MESSAGE_GAS * (messages.length + (governance ? 1 : 0))
+
+/** Returns the sequence that a node wanted instead; undefined for any other error. */
+function expectedSequenceIn(error: string): number | undefined {
+  const [, expected] = /sequence mismatch, expected (\d+)/.exec(error) ?? []
+  return expected === undefined ? undefined : Number(expected)
+}
 
 /** Returns the types of the messages, and of those that authz executes for them. */
 const executedTypes = (messages: readonly Typed[]): string[] =>
@@ -102,45 +111,45 @@ export class GeneratorSession {
     if (head instanceof Error) return drafts.map(() => ({ kind: 'waiting', reason: head.message }))
     if (this.#ledger.pending.length === 0) this.#readHeight = head.height
     const moment = { lists: accounts.view.lists, height: head.height, nowMs: head.timeMs }
-    const states = new Map<number | undefined, SigningState>()
-    // If a node refuses a transaction, it refuses the next ones of that account too. So they wait for the next call.
-    const mostPerAccount = Math.ceil(drafts.filter(isSend).length / SENDS_PER_TURN)
-    const sent = new Map<number | undefined, number>()
+    const states = new Map<Draft['from'], SigningState>()
+    /** The last transaction of each account that this call has signed. */
+    const unsent = new Map<Draft['from'], Draft>()
     return await this.#ledger.carryOut(drafts, moment, async draft => {
-      if (draft.action === 'query') return await this.#query(draft)
-      const earlier = sent.get(draft.from) ?? 0
-      if (isSend(draft) && earlier >= mostPerAccount)
+      const { action = 'send', from } = draft
+      if (action === 'query') return await this.#query(draft)
+      const state = states.get(from) ?? (await accounts.stateOf(accounts.signerAt(from)))
+      states.set(from, state)
+      // If a node refuses a transaction, the next one of that account has the wrong sequence.
+      const previous = action === 'send' ? unsent.get(from) : undefined
+      if (previous && !(await this.#isAcceptable(previous, state)))
         return { kind: 'waiting', reason: 'a node has yet to take the last transaction of its account' }
-      if (isSend(draft)) sent.set(draft.from, earlier + 1)
-      const state = states.get(draft.from) ?? (await accounts.stateOf(accounts.signerAt(draft.from)))
-      states.set(draft.from, state)
-      return await this.#transact(draft, {
-        ...state,
-        sequence: this.#ledger.nextSequence(draft.from ?? 0, state.sequence),
-      })
+      const sequence = this.#ledger.nextSequence(from ?? 0, state.sequence)
+      const attempt = await this.#transact(draft, { ...state, sequence })
+      if (attempt.kind === 'signed') unsent.set(from, draft)
+      return attempt
     })
   }
 
   async outcomes(request: OutcomeRequest): Promise<DraftOutcome[]> {
+    const { application, accounts } = this.#parts
     const pending = new Map(this.#ledger.pending.map(each => [each.draft.label, each]))
     const missed = (outcome: DraftOutcome): DraftOutcome => {
       const { label, result, reason = '' } = outcome
-      const filled = pending.get(label)?.detail.messages ?? []
-      if (result === 'refused') this.#parts.accounts.noteRefusal(reason)
-      this.#planner.learn(label, {
-        error: withoutTrace(reason).replace(/^the application answered code \d+: /, ''),
-        filled,
-        shown: [],
-      })
+      const content = pending.get(label)?.detail
+      if (result === 'refused' && content) accounts.noteRefusal(reason, gasOf(content))
+      const error = withoutTrace(reason).replace(/^the application answered code \d+: /, '')
+      this.#planner.learn(label, { error, filled: content?.messages ?? [], shown: [] })
       return { ...outcome, reason: reasonOf(reason) }
     }
     const outcomes = this.#ledger.settleRefused(request).map(missed)
     try {
-      this.#head = await this.#parts.application.head()
+      this.#head = await application.head()
       const { height } = this.#head
       const last = Math.min(height, this.#readHeight + MAX_BLOCKS_PER_CALL)
       for (; this.#readHeight < last; this.#readHeight++)
         outcomes.push(...(await this.#readBlock(this.#readHeight + 1)))
+      for (const { label, reason } of request.refused)
+        outcomes.push(...this.#dropLost(pending.get(label)?.draft.from, reason).map(missed))
       outcomes.push(...this.#ledger.dropOverdue(this.#readHeight, DROPPED_AFTER_BLOCKS).map(missed))
       if (height >= this.#refreshedHeight + REFRESH_BLOCKS) outcomes.push(...(await this.#refresh(height)))
     } catch {
@@ -149,10 +158,30 @@ export class GeneratorSession {
     return outcomes
   }
 
+  /** Gives up the transactions of an account that a node lacks, as its refusal of a later one shows. That frees their sequences. */
+  #dropLost(account: Draft['from'], refusal: string): DraftOutcome[] {
+    const expected = expectedSequenceIn(refusal)
+    if (expected === undefined) return []
+    return this.#ledger.pending
+      .filter(({ draft, sequence = 0 }) => draft.from === account && sequence >= expected)
+      .filter(({ signedAtHeight }) => this.#readHeight - signedAtHeight >= LOST_AFTER_BLOCKS)
+      .map(({ draft: { label } }) => this.#ledger.settle({ label, result: 'dropped', reason: 'its node has lost it' }))
+  }
+
+  /**
+   * Returns whether a node would take the transaction. It is checked with a wrong sequence, to which the SDK objects after
+   * the messages and the fee. So the check executes nothing and leaves no trace.
+   */
+  async #isAcceptable(draft: Draft, state: SigningState): Promise<boolean> {
+    const sign = await this.#signerOf(draft, this.#checked(draft))
+    const refusal = await this.#parts.application.check(await sign({ ...state, sequence: WRONG_SEQUENCE }))
+    return expectedSequenceIn(refusal) !== undefined
+  }
+
   async #query({ label, type, content }: Draft): Promise<DraftAttempt<TransactionContent>> {
     const { application, catalog } = this.#parts
     const call = catalog.queries.get(type)
-    if (!call) throw new ImpossibleDraft(`this chain has no query ${type}`)
+    if (!call) throw new ImpossibleDraft(`this chain has no query ${type}, or the file excludes it`)
     return await this.#ask(label, [content], async () => {
       const answer = await application.ask(type, content)
       this.#planner.noteAnswer(call, answer)
@@ -161,46 +190,48 @@ export class GeneratorSession {
   }
 
   async #transact(draft: Draft, state: SigningState): Promise<DraftAttempt<TransactionContent>> {
-    const { application, accounts } = this.#parts
-    const signer = accounts.signerAt(draft.from)
+    const { application } = this.#parts
     const content = this.#checked(draft)
-    const sent = content.governance
-      ? [await this.#proposals.proposalOf(content.messages, signer.address)]
-      : content.messages
-    const envelope = {
-      messages: sent.map(message => application.codec.pack(message)),
-      gas: content.gas ?? MESSAGE_GAS * (content.messages.length + (content.governance ? 1 : 0)),
-      feeGranter: content.fee_granter,
-      memo: `${this.#mark}-${draft.label}`,
+    const sign = await this.#signerOf(draft, content)
+    const bytes = await sign(state)
+    if (draft.action !== 'simulate') {
+      const id = cometbftTransactionId(bytes)
+      return { kind: 'signed', id, raw: bytes.toBase64(), sequence: state.sequence, detail: content }
     }
-    const bytes = await accounts.sign(signer, state, envelope)
-    if (draft.action !== 'simulate')
-      return {
-        kind: 'signed',
-        id: cometbftTransactionId(bytes),
-        raw: bytes.toBase64(),
-        sequence: state.sequence,
-        detail: content,
-      }
     // A simulation needs the sequence after those transactions that have reached this node's mempool.
     const withRightSequence = async (error: Error) => {
-      const [, expected] = /sequence mismatch, expected (\d+)/.exec(error.message) ?? []
-      if (!expected) throw error
-      return await application.simulate(await accounts.sign(signer, { ...state, sequence: Number(expected) }, envelope))
+      const sequence = expectedSequenceIn(error.message)
+      if (sequence === undefined) throw error
+      return await application.simulate(await sign({ ...state, sequence }))
     }
     return await this.#ask(draft.label, content.messages, async () =>
       shownValuesOf(application.codec, await application.simulate(bytes).catch(withRightSequence)),
     )
   }
 
+  /** Returns a function that signs the draft with any sequence. @throws ImpossibleDraft */
+  async #signerOf({ label, from }: Draft, content: TransactionContent) {
+    const { application, accounts } = this.#parts
+    const signer = accounts.signerAt(from)
+    const messages = content.governance
+      ? [await this.#proposals.proposalOf(content.messages, signer.address)]
+      : content.messages
+    const envelope = {
+      messages: messages.map(message => application.codec.pack(message)),
+      gas: gasOf(content),
+      feeGranter: content.fee_granter,
+      memo: `${this.#mark}-${label}`,
+    }
+    return (state: SigningState) => accounts.sign(signer, state, envelope)
+  }
+
   /** Returns the content of a transaction that leaves the quorum and the workload alone. @throws ImpossibleDraft */
   #checked({ content, action }: Draft): TransactionContent {
-    const { accounts, followed, voters } = this.#parts
+    const { accounts, findFollowed, voters } = this.#parts
     const { data, error } = contentSchema.safeParse(content)
     if (error) throw new ImpossibleDraft(`its content is wrong: ${z.prettifyError(error).replace(/\s+/g, ' ')}`)
     if (action === 'simulate') return data
-    const text = JSON.stringify(data)
-    const named = followed.find(address => text.includes(address))
+    const named = findFollowed(data.messages)
     if (named) throw new ImpossibleDraft(`it names ${named}, whose balance the workload follows`)
     if (data.governance && voters.length === 0)
       throw new ImpossibleDraft(

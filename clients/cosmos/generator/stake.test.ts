@@ -24,6 +24,8 @@ test.each([
   ['a large undelegation', staking('MsgUndelegate', '9000'), true],
   ['an undelegation that would lower a power', staking('MsgUndelegate', '1', 'b'), false],
   ['a delegation that could add up to a higher power', staking('MsgDelegate', '1', 'c'), false],
+  ['a deposit that a module may delegate', { '@type': 'team.MsgLock', to: [{ validator: 'a', amount: '501' }] }, false],
+  ['a reward', { ...staking('', '9000'), '@type': 'cosmos.distribution.v1beta1.MsgDepositValidatorRewardsPool' }, true],
   ['a stake in a pool without validators', { '@type': 'team.MsgStake', amount: '9000000' }, true],
 ])('judges %s', (_, message, isSafe) => {
   expect(whyUnsafeStake([message], limits) === undefined).toBe(isSafe)

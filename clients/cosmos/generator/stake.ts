@@ -2,7 +2,7 @@
 // node, then never enter the set, and the real ones keep their shares of the quorum. Pure.
 import type { DraftValue } from '../../../api/generator.ts'
 import { USUAL_STAKE } from '../preset/accounts.ts'
-import { isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'
+import { asItems, isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'
 
 /** The accounts stop staking at this part of a unit of power. As much again is left for what is signed before they notice. */
 const TOTAL_DIVISOR = 20n
@@ -33,12 +33,20 @@ export function stakeLimits(validators: readonly ValidatorStake[], staked: bigin
   return { perMessage: unit / MESSAGE_DIVISOR, isFull: staked >= most, untouchable }
 }
 
-/** This includes the messages of other modules that stake on behalf of an account. */
+/** Returns whether a field names a validator. Those of a nested message with a type of its own do not count. */
+const namesValidator = (fields: MessageFields): boolean =>
+  Object.entries(fields).some(
+    ([name, value]) =>
+      /(^|_)val(idator|oper)?s?(_address|_addr|_src|_dst|$)/.test(name) ||
+      asItems(value).some(item => isFields(item) && !isTyped(item) && namesValidator(item)),
+  )
+
+/** A module of the team's own may stake on behalf of an account in any message that names a validator. */
 const movesStake = (message: MessageFields): boolean =>
   isTyped(message) &&
   /\.Msg/.test(message['@type']) &&
-  /stak|delegat/i.test(message['@type']) &&
-  Object.keys(message).some(name => /^val/.test(name))
+  !/^\/?cosmos\.(distribution|slashing)\./.test(message['@type']) &&
+  namesValidator(message)
 
 const addsStake = (message: MessageFields): boolean =>
   movesStake(message) && !/\.MsgUndelegate$/.test(String(message['@type']))

@@ -1,0 +1,21 @@
+// Keeps generated messages away from the accounts whose balances the transfers of the workload follow. Pure.
+import { bech32 } from '@scure/base'
+import type { DraftValue } from '../../../api/generator.ts'
+
+const CHECKSUM_CHARS = 6
+
+/** Returns what an address has in common with its forms under other prefixes, and its bytes in hex. */
+function spellingsOf(address: string): string[] {
+  const data = address.slice(address.lastIndexOf('1') + 1, -CHECKSUM_CHARS)
+  const decoded = bech32.decodeUnsafe(address)
+  return decoded ? [data, bech32.fromWords(decoded.words).toHex()] : [address]
+}
+
+/** Returns a function that finds the first of these addresses in a value. A query may have shown it as bytes, or as an EVM does. */
+export function addressFinder(addresses: readonly string[]): (value: DraftValue) => string | undefined {
+  const known = addresses.map(address => ({ address, spellings: spellingsOf(address) }))
+  return value => {
+    const text = JSON.stringify(value).toLowerCase()
+    return known.find(({ spellings }) => spellings.some(spelling => text.includes(spelling)))?.address
+  }
+}
