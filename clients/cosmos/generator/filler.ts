@@ -2,15 +2,26 @@
 import type { DraftValue, GeneratorOptions } from '../../../api/generator.ts'
 import type { Chance } from '../../../foundation/chance.ts'
 import { givenValues } from '../../generator/options.ts'
-import { type Catalog, type ChainCall, typesOfAny } from './catalog.ts'
+import { type Catalog, type ChainCall, MAX_FIELD_DEPTH, typesOfAny } from './catalog.ts'
 import { asItems, isFields, isTyped, type MessageFields, textAt } from './codec.ts'
 import { anyAccount, type ChainOverview, inventionsFor, limitedTo, source, type ValueSource } from './inventions.ts'
-import type { Attempt, Filling, Knowledge } from './knowledge.ts'
+import { ANYBODY, type Attempt, type Correction, type Filling, type Knowledge, SIGNER } from './knowledge.ts'
 import { ANY, type ProtoField, type ProtoShape } from './schema.ts'
-import { affinity, atTopOf, isCoin, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'
-import type { ChainClock, Subject } from './subjects.ts'
+import {
+  affinity,
+  atTopOf,
+  isCoin,
+  isMoment,
+  isNested,
+  isSerial,
+  namesSpan,
+  type Surroundings,
+  slotOf,
+  type ValueSlot,
+  within,
+} from './slots.ts'
+import type { ChainClock, KnownValue, Subject } from './subjects.ts'
 
-const MAX_DEPTH = 6
 const MAX_FILLINGS = 300
 /** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
 const KEPT_SHARE = { ofExample: 0.8, ofParameters: 0.85 }
@@ -32,6 +43,8 @@ export interface FillRequest {
   readonly signer?: number | undefined
   /** A message of this type, of which most fields are kept. */
   readonly example?: MessageFields | undefined
+  /** With it, all other fields of the example are kept. */
+  readonly correction?: Correction | undefined
 }
 
 /** Where the filler is within the message. */
@@ -46,12 +59,15 @@ interface Position extends Surroundings {
 /** The value of the same field in an example, where it may be absent. */
 type Model = { readonly value: DraftValue | undefined } | undefined
 
-/** Returns a number next to this one, or a multiple. */
+/** Returns a number next to this one, a part of it, or its double. */
 function near(text: string, chance: Chance): string | undefined {
   if (!/^\d+$/.test(text)) return undefined
   const value = BigInt(text)
-  return String(chance.pick([value + 1n, value + 1n, value * 2n, value * 2n, value / 2n, value > 0n ? value - 1n : 1n]))
+  const below = [value - 1n, value / 2n, value / 10n, (value * 9n) / 10n].filter(each => each > 0n)
+  return String(chance.pick([value + 1n, value + 1n, value * 2n, ...below]))
 }
+
+const refersToDraft = (value: DraftValue | undefined): boolean => typeof value === 'string' && /\{\d/.test(value)
 
 /** The SDK demands that a list of coins is sorted and has no denomination twice. */
 const asCoins = (coins: readonly DraftValue[]): DraftValue[] =>
@@ -66,6 +82,12 @@ const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
   denom: /^[a-z]/,
   text: /./,
 }
+
+/** An id in a field that wants a plain number would make the draft depend on its object for nothing. */
+const fitOf = (slot: ValueSlot, seen: ValueSlot): number =>
+  isSerial(seen) && slot.form === 'amount' ? 0 : affinity(slot, seen)
+
+const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
 
 export const fillCall = (parts: FillerParts, chance: Chance, request: FillRequest): Attempt =>
   new Filler(parts, chance, request).fill()
@@ -98,19 +120,21 @@ class Filler {
   #chooseSigner(): number {
     const { call, subject } = this.#request
     const ownField = this.#parts.catalog.messages.get(call.name)?.signers[0]
+    const chance = this.#chance
     const named = [...(subject?.facts ?? [])].flatMap(([name, facts]) => {
       const own = facts.flatMap(({ text }) => /^\{(?:account|operator)\.(\d+)\}$/.exec(text)?.[1] ?? [])
-      return own.length > 0 ? source(`its ${name}`, name === ownField ? 1 : 0.4, () => this.#chance.pick(own)) : []
+      const pick = () => (chance.is(0.75) ? own.at(-1) : chance.pick(own))
+      return own.length > 0 ? source(`its ${name}`, name === ownField ? 2 : 0.3, pick) : []
     })
-    const ofSubject = ({ owner }: Subject) => [source('its owner', 0.8, () => owner), ...limitedTo(1.6, named)]
+    const ofSubject = ({ owner }: Subject) => [source('its maker', 0.6, () => owner), ...limitedTo(2.6, named)]
     const sources = [
-      source('anybody', 0.8, () => anyAccount(this.#chance)),
+      source(ANYBODY, 0.8, () => anyAccount(chance)),
       // The subjects of other modules would let a few accounts sign most transactions.
       ...(subject
         ? limitedTo(subject.module === call.module ? Number.POSITIVE_INFINITY : 0.8, ofSubject(subject))
         : []),
     ]
-    return Number(this.#decide('the signer', sources))
+    return Number(this.#decide(SIGNER, sources))
   }
 
   #decide(
@@ -182,7 +206,7 @@ class Filler {
     if (position.isParameter && PINNED.test(field.name)) return model?.value
     // Only the proposals that the file asks for have messages, because a chain without a quorum might pass any other.
     if (shape.name.startsWith('cosmos.gov.') && field.name === 'messages') return undefined
-    if (position.depth >= MAX_DEPTH || this.#fillings.length >= MAX_FILLINGS) return undefined
+    if (position.depth >= MAX_FIELD_DEPTH || this.#fillings.length >= MAX_FILLINGS) return undefined
     if (!field.isRepeated) return this.#item(shape, field, position, model)
     const models = asItems(model?.value)
     const length = model && this.#keeps(position) ? models.length : this.#chooseLength(field, path)
@@ -195,6 +219,7 @@ class Filler {
   }
 
   #keeps({ isParameter }: Position): boolean {
+    if (this.#request.correction) return true
     return this.#chance.is(isParameter ? KEPT_SHARE.ofParameters : KEPT_SHARE.ofExample)
   }
 
@@ -214,11 +239,25 @@ class Filler {
     if (isNested(field)) return this.#nested(field, position, model)
     const slot = slotOf(shape, field, position)
     const path = position.prefix + field.name
-    // The keys of an example belong to another subject.
-    const isKept = model && (position.isParameter || !slot.isKey) && this.#keeps(position)
+    const { call, correction } = this.#request
+    const corrected = correction?.amounts.get(`${call.name} ${path}`)
+    if (corrected) return this.#decide(path, this.#corrections(corrected), { slot })
+    // The keys of an example belong to another subject, and so does whatever a draft has shown.
+    const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
+    const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
+    const isKept = model && !isForeign && this.#keeps(position)
     const value = isKept ? model.value : this.#decide(path, this.#sources(field, slot, position), { slot })
     if (slot.form === 'denom' && typeof value === 'string') this.#denom = value
     return value
+  }
+
+  /** An error names a limit, such as all that is left, and the amounts at and near a limit are those that modules get wrong. */
+  #corrections(limits: readonly string[]): ValueSource[] {
+    const chance = this.#chance
+    return [
+      source('the limit', 1, () => chance.pick(limits)),
+      source('near the limit', 1, () => near(chance.pick(limits), chance)),
+    ]
   }
 
   #nested(field: ProtoField, position: Position, model: Model): DraftValue | undefined {
@@ -261,12 +300,17 @@ class Filler {
     const occasion = { chance, view, slot, field, siblings, enumNames, signer: this.#signer, denom: this.#denom }
     // The names of one enum mean nothing in another.
     if (slot.form === 'enum' || slot.form === 'flag') return inventionsFor(occasion)
-    const question = `${this.#request.call.name} ${prefix}${field.name}`
-    const hints = knowledge.hints.values(question).filter(hint => HINT_FORMS[slot.form]?.test(hint))
+    const { name, module } = this.#request.call
+    const known = this.#knownSources(slot)
+    if (knowledge.hasIdsFor(module, slot)) return [...known, ...inventionsFor(occasion).filter(isNoId)]
+    const question = `${name} ${prefix}${field.name}`
+    // The height or time that an error has named is another one on a new chain.
+    const takesHints = !isMoment(slot) || namesSpan(slot.name)
+    const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
     const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
     return [
       ...inventionsFor(occasion),
-      ...this.#knownSources(slot),
+      ...known,
       source('a hint', hints.length > 0 ? 1 : 0, () => chance.pick(hints)),
       source('near a hint', hints.length > 0 && slot.form === 'amount' ? 0.3 : 0, () =>
         near(chance.pick(hints), chance),
@@ -282,25 +326,34 @@ class Filler {
     const chance = this.#chance
     const ofSubject = [...(subject?.facts ?? [])].flatMap(([name, facts]) => {
       const newest = facts.at(-1)
-      const fit = newest ? affinity(slot, newest) : 0
+      const fit = newest ? fitOf(slot, newest) : 0
       if (!newest || fit === 0) return []
-      const pick = () => (chance.is(0.6) ? newest : chance.pick(facts))
+      const pick = () => this.#pickFact(facts, newest)
       // Two keys of one message, such as a source and a destination, seldom name the same object.
       const isUsed = slot.isKey && this.#fillings.some(({ text }) => text === newest.text)
-      const weight = slot.isKey ? (isUsed ? 1 : 12) * fit ** 1.5 : fit * (slot.form === 'amount' ? 1.5 : 0.7)
-      const isCounted = /^\d+$/.test(newest.actual) && /amount|integer/.test(slot.form)
+      const weight = slot.isKey ? (isUsed ? 1 : 20) * fit ** 2.5 : fit * (slot.form === 'amount' ? 2 : 0.7)
+      const isNumber = /^\d+$/.test(newest.actual) && /amount|integer/.test(slot.form)
+      const isCounted = isNumber && !isSerial(slot) && !isSerial(newest) && !isMoment(newest)
       return [
         source(`its ${name}`, weight, () => pick().text),
-        source(`near its ${name}`, isCounted ? fit * (slot.form === 'amount' ? 1.5 : 0.15) : 0, () =>
+        source(`near its ${name}`, isCounted ? fit * (slot.form === 'amount' ? 2 : 0.15) : 0, () =>
           near(pick().actual, chance),
         ),
       ]
     })
     const ofModule = [...knowledge.slotsOf(call.module)].flatMap(([name, seen]) => {
-      const fit = affinity(slot, seen)
+      const fit = fitOf(slot, seen)
       const pick = () => knowledge.pickValue(call.module, name, chance)
-      return fit > 0 ? source(`any ${name}`, slot.isKey ? fit ** 1.5 : fit * 0.25, pick) : []
+      return fit > 0 ? source(`any ${name}`, slot.isKey ? fit ** 2.5 : fit * 0.25, pick) : []
     })
-    return [...limitedTo(slot.isKey ? 14 : 3, ofSubject), ...limitedTo(slot.isKey ? 1.5 : 0.6, ofModule)]
+    return [...limitedTo(slot.isKey ? 24 : 5, ofSubject), ...limitedTo(slot.isKey ? 1.5 : 0.6, ofModule)]
+  }
+
+  /** Prefers the newest value of the same signer, who may now take out what it has put in. */
+  #pickFact(facts: readonly KnownValue[], newest: KnownValue): KnownValue {
+    const chance = this.#chance
+    const own = facts.findLast(({ signer }) => signer === this.#signer)
+    if (own && chance.is(0.7)) return own
+    return chance.is(0.6) ? newest : chance.pick(facts)
   }
 }

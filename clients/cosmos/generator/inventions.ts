@@ -5,7 +5,7 @@ import type { DraftValue } from '../../../api/generator.ts'
 import type { Chance } from '../../../foundation/chance.ts'
 import type { WeightedOption } from './odds.ts'
 import type { ProtoField } from './schema.ts'
-import { namesSpan, type ValueForm, type ValueSlot } from './slots.ts'
+import { namesHeight, namesMoment, namesSpan, type ValueForm, type ValueSlot } from './slots.ts'
 
 /** The accounts that sign generated messages are 1 to this. Account 0 only keeps them funded. */
 export const SIGNING_ACCOUNTS = 10
@@ -60,9 +60,9 @@ export function limitedTo(most: number, sources: readonly ValueSource[]): ValueS
 
 /** The spans from now, in seconds or blocks. Most end within a run, and many leave time for a few more transactions. */
 const spans = (chance: Chance, kind: string, write: (span: number) => string): ValueSource[] => [
-  source(`brief ${kind}`, 0.3, () => write(chance.whole(1, 4))),
-  source(`short ${kind}`, 0.6, () => write(chance.pick([5, 6, 8, 10, 10, 15, 20, 30]))),
-  source(`long ${kind}`, 0.15, () => write(chance.pick([60, 100, 300, 3_600]))),
+  source(`brief ${kind}`, 0.2, () => write(chance.whole(1, 4))),
+  source(`short ${kind}`, 0.6, () => write(chance.pick([5, 6, 8, 10, 10, 12, 15, 20]))),
+  source(`long ${kind}`, 0.3, () => write(chance.pick([60, 100, 300, 3_600]))),
 ]
 
 const accounts = ({ chance, view, signer }: Occasion): ValueSource[] => [
@@ -144,8 +144,8 @@ function amounts(occasion: Occasion): ValueSource[] {
 /** A number may be a span, a height or a time. Its name says which is likely, and the chain's answers say the rest. */
 function integers(occasion: Occasion): ValueSource[] {
   const { chance, slot } = occasion
-  const isHeight = /height|block$/.test(slot.name)
-  const isMoment = /time(?!out)|deadline|expir|until|_at$|^(end|start)|unlock|matur/.test(slot.name)
+  const isHeight = namesHeight(slot.name)
+  const isMoment = namesMoment(slot.name)
   const isSpan = namesSpan(slot.name)
   const isAboutTime = isHeight || isMoment || isSpan
   const timeWeight = isHeight ? 0.01 : isMoment ? 0.6 : isSpan ? 0.05 : 0

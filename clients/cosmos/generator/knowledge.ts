@@ -8,6 +8,9 @@ import type { ChainOverview } from './inventions.ts'
 import { Odds, type OddsDecision } from './odds.ts'
 import type { ProtoSchema } from './schema.ts'
 import {
+  affinity,
+  isMoment,
+  isSerial,
   namesAgree,
   qualifiedName,
   type SlotValue,
@@ -19,11 +22,16 @@ import {
 import { type ChainClock, type Deed, type KnownValue, type Subject, Subjects } from './subjects.ts'
 
 const MAX_NAMES_PER_MODULE = 96
-const MAX_ALIASES = 10_000
 /** A longer value is no id, name or amount. */
 const MAX_VALUE_CHARS = 256
 const MAX_HINTS_PER_ERROR = 8
+const ABOUT_SIGNER = /unauthori[sz]ed|permission|not (the |an? )?(owner|creator|admin|member)|only the /
 const LINKING_WORD = /^(\W*|or|and|an?|the|either|is|are|of|one|in|to|at|least|most|than|between|following|empty)$/
+
+/** The place of the filling that says who signs. */
+export const SIGNER = 'the signer'
+/** The source of a signer that has nothing to do with the subject. */
+export const ANYBODY = 'anybody'
 
 /** How a field was filled. */
 export interface Filling extends OddsDecision {
@@ -53,6 +61,14 @@ interface Effect {
   readonly undone?: Deed['undone']
 }
 
+/** What an error suggests for a second try of the same message. */
+export interface Correction {
+  /** The account that the error names, if the signer was wrong. */
+  readonly signer?: number | undefined
+  /** The numbers that it names, by the questions of the amounts that may have been wrong. */
+  readonly amounts: ReadonlyMap<string, readonly string[]>
+}
+
 /** Returns the numbers, denominations and listed words of an error, which often say what would have been right. */
 function hintsIn(error: string): string[] {
   const numbers = error.matchAll(/(?<![\w.])(\d+(?:\.\d+)?)([a-z][\w/]{2,})?/g).flatMap(([, ...parts]) => parts)
@@ -66,7 +82,8 @@ function hintsIn(error: string): string[] {
 }
 
 /** Returns whether an error names the field or its value. */
-function isBlamed({ slot, list, text = '' }: Filling, error: string): boolean {
+function isBlamed({ question, slot, list, text = '' }: Filling, error: string): boolean {
+  if (question.endsWith(SIGNER)) return ABOUT_SIGNER.test(error)
   const name = slot?.name ?? list
   if (name === undefined) return false
   if (slot && (text.length > 2 ? error.includes(text) : hintsIn(error).includes(text))) return true
@@ -89,8 +106,10 @@ export class Knowledge {
   readonly #values = new ValuePool()
   /** The names under which each module has shown values. */
   readonly #slots = new Map<string, RecentMap<string, ValueSlot>>()
-  /** The placeholders of ids, by their module and value, so that an id which a query repeats is still right on a new chain. */
-  readonly #aliases = new RecentMap<string, string>(MAX_ALIASES)
+  /** The same for the ids that transactions have shown. */
+  readonly #shownIds = new Map<string, RecentMap<string, ValueSlot>>()
+  /** The names that the generator has made up for the objects of each module. */
+  readonly #chosenKeys = new ValuePool()
   readonly #placeholders: ReadonlyMap<string, string>
   /** The parameters of the modules, by their type. */
   readonly #parameters = new Map<string, MessageFields>()
@@ -117,39 +136,59 @@ export class Knowledge {
   }
 
   /** Returns the values of an attempt as facts. Before it is carried out, their placeholders stand for themselves. */
-  givenBy({ call, fields }: Attempt, filled = fields): KnownValue[] {
+  givenBy({ call, fields, signer }: Attempt, filled = fields): KnownValue[] {
     const actual = new Map(slotValuesOf(this.#schema, call.input.name, filled).map(({ path, text }) => [path, text]))
     return slotValuesOf(this.#schema, call.input.name, fields)
-      .map(each => ({ ...each, actual: actual.get(each.path) ?? each.text }))
+      .map(each => ({ ...each, signer, actual: actual.get(each.path) ?? each.text }))
       .filter(({ text }) => text.length <= MAX_VALUE_CHARS)
   }
 
-  noteSuccess(attempt: Attempt, effect: Effect): void {
+  /** Returns whether a transaction has shown an id that suits the slot. A guessed one would then name another object in each run. */
+  hasIdsFor(module: string, slot: ValueSlot): boolean {
+    const shown = this.#shownIds.get(module) ?? []
+    return slot.form === 'integer' && [...shown].some(([, seen]) => affinity(slot, seen) >= 0.5)
+  }
+
+  /** Returns whether the message has worked for any account nearly as well as for those that its subject names. */
+  mayAnybodySend({ name }: ChainCall): boolean {
+    return this.odds.factorOf({ question: `${name} ${SIGNER}`, name: ANYBODY }) > 0.6
+  }
+
+  /** Returns the subject that the attempt has made, or else the one that it was about. */
+  noteSuccess(attempt: Attempt, effect: Effect): Subject | undefined {
     const { call, signer, at, subject, fields, fillings } = attempt
     const { undone } = effect
     for (const filling of fillings) this.odds.note(filling, 'succeeded')
     const given = this.givenBy(attempt, effect.filled)
     const isEcho = (value: SlotValue) => given.some(fact => fact.actual === value.text && namesAgree(fact, value))
-    const shown = effect.shown.flatMap(value => (isEcho(value) ? [] : this.#factOf(call, value, effect)))
+    const shown = effect.shown.flatMap(value => (isEcho(value) ? [] : (this.#factOf(attempt, value, effect) ?? [])))
     if (undone !== 'asked') this.examples.add(call.name, fields)
-    if (undone === undefined)
-      this.#keepValues(
-        call.module,
-        given.filter(({ isKey }) => isKey),
-      )
-    if (undone === undefined || undone === 'asked') this.#keepValues(call.module, shown)
-    this.subjects.noteDeed({ call, signer, at, subject, given, shown, undone })
+    if (undone === undefined) this.#keepKeys(call.module, given, shown)
+    // A height or a time of one object would make a draft about another one depend on it.
+    const shared = shown.filter(fact => fact.isKey || !isMoment(fact))
+    if (undone === undefined || undone === 'asked') this.#keepValues(call.module, shared)
+    return this.subjects.noteDeed({ call, signer, at, subject, given, shown, undone })
   }
 
-  noteFailure(attempt: Attempt, error: string): void {
-    const { fillings } = attempt
+  /** Returns what the error suggests, if anything. */
+  noteFailure(attempt: Attempt, error: string): Correction | undefined {
+    const { fillings, signer } = attempt
     const blamed = fillings.filter(filling => isBlamed(filling, error))
     for (const filling of fillings) this.odds.note(filling, blamed.includes(filling) ? 'blamed' : 'failed')
+    const amounts = (some: readonly Filling[]) => some.filter(({ slot }) => slot?.form === 'amount')
     // An error such as "the bid is below 50" names no field.
-    const suspects = blamed.length > 0 ? blamed : fillings.filter(({ slot }) => slot?.form === 'amount')
+    const suspects = blamed.length > 0 ? blamed : amounts(fillings)
     const hints = hintsIn(error).filter(hint => !fillings.some(({ text }) => text === hint))
     for (const { question } of suspects) for (const hint of hints) this.hints.add(question, hint)
     this.subjects.noteFailure({ ...attempt, subject: attempt.subject, given: this.givenBy(attempt) }, error)
+
+    const wanted = this.#view.lists.account.findIndex((each, index) => index !== signer && error.includes(each))
+    if (wanted > 0 && ABOUT_SIGNER.test(error)) return { signer: wanted, amounts: new Map() }
+    // The number after a word such as "pool" is an id, and the errors of the bank are about the signer's balance.
+    const numbers = /not found|spendable/.test(error) ? [] : hints.filter(hint => /^\d+$/.test(hint))
+    const wrong = amounts(suspects)
+    if (numbers.length === 0 || wrong.length === 0) return undefined
+    return { amounts: new Map(wrong.map(({ question }) => [question, numbers])) }
   }
 
   /** Keeps the messages within the answer to a query of parameters. A proposal changes few of their fields. */
@@ -161,21 +200,46 @@ export class Knowledge {
     }
   }
 
-  #factOf({ module }: ChainCall, value: SlotValue, { label, undone }: Effect): KnownValue[] {
+  /** Returns how later drafts write a value that was shown; undefined if they should not use it. */
+  #factOf({ call, signer }: Attempt, value: SlotValue, { label, undone }: Effect): KnownValue | undefined {
     const { text: actual, form, isKey, path } = value
+    const literal = { ...value, actual, signer }
     // An answer has a zero for each number that is not set.
-    if (actual === '0' && !isKey) return []
+    if ((actual === '0' && !isKey) || actual.length > MAX_VALUE_CHARS) return undefined
     const placeholder = this.#placeholders.get(actual)
-    if (placeholder) return placeholder === '{account.0}' ? [] : [{ ...value, actual, text: placeholder }]
+    if (placeholder) return placeholder === '{account.0}' ? undefined : { ...literal, text: placeholder }
     // A query may list anybody's address, and only those of the generator may be paid.
-    const isForeign = undone === 'asked' && actual.includes(`${this.#view.prefix}1`) && form !== 'denom'
-    if (isForeign || actual.length > MAX_VALUE_CHARS) return []
-    const alias = `${module} ${actual}`
-    if (undone) return [{ ...value, actual, text: (undone === 'asked' && isKey && this.#aliases.get(alias)) || actual }]
-    // An amount is written out, so that shrinking can drop the transaction that showed it.
-    const text = form === 'amount' || (form === 'denom' && !isKey) ? actual : `{${label}.${path}}`
-    if (isKey) this.#aliases.set(alias, text)
-    return [{ ...value, actual, text }]
+    if (undone === 'asked' && actual.includes(`${this.#view.prefix}1`) && form !== 'denom') return undefined
+    // A literal lets shrinking drop the draft that showed it.
+    if (!this.#mayShift(call.module, value)) return literal
+    const reference = { ...literal, text: `{${label}.${path}}` }
+    if (undone !== 'asked') return reference
+    const maker = isKey ? this.subjects.identifiedBy(call.module, literal) : undefined
+    const made = maker?.ownKeys.find(key => key.actual === actual)
+    if (made) return { ...literal, text: made.text }
+    if (this.hasIdsFor(call.module, value)) return undefined
+    // No message is known to make such objects, so the genesis or the end of a block has. Their places in a list may shift too.
+    const isListed = /\.\d+(\.|$)/.test(path)
+    if (isListed) return isMoment(value) ? undefined : literal
+    return isSerial(value) || isMoment(value) ? reference : literal
+  }
+
+  /** Returns whether the value may be another one on a new chain that gets only some of the drafts. */
+  #mayShift(module: string, value: SlotValue): boolean {
+    const { form, isKey, text } = value
+    if (this.#chosenKeys.values(module).includes(text)) return false
+    // The denomination of a pool's shares has the number of that pool.
+    if (form === 'denom') return /\d/.test(text) && !this.#view.holdings[0]?.some(({ denom }) => denom === text)
+    return isKey || isMoment(value) || form === 'account' || form === 'bytes'
+  }
+
+  /** Keeps the keys that a message in a block was given, and the kinds of ids that it showed. */
+  #keepKeys(module: string, given: readonly KnownValue[], shown: readonly KnownValue[]): void {
+    const keys = given.filter(({ isKey }) => isKey)
+    this.#keepValues(module, keys)
+    for (const key of keys) if (key.text === key.actual && !isSerial(key)) this.#chosenKeys.add(module, key.text)
+    const ids = this.#shownIds.getOrInsertComputed(module, () => new RecentMap(MAX_NAMES_PER_MODULE))
+    for (const fact of shown.filter(isSerial)) ids.set(qualifiedName(fact), fact)
   }
 
   #keepValues(module: string, facts: readonly KnownValue[]): void {

@@ -3,8 +3,10 @@ import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/chance.ts'
 
 const MAX_TALLIES = 50_000
-/** An error that names a field counts against its choice as much as half a success that did not come. */
-const BLAME = 0.5
+/** An error that names a field counts against its choice as much as a success that did not come. */
+const BLAME = 1
+/** What is assumed of a choice counts as so many successes. A run has only some dozens of tries for each message. */
+const PRIOR = 0.7
 
 /** One of several things that can be chosen, with its weight before anything was learned. */
 export interface WeightedOption {
@@ -45,7 +47,7 @@ export class Odds {
     const all = this.#tallies.get(question)
     const own = this.#tallies.get(`${question} ${name}`)
     if (!all || !own) return 1
-    return (own.successes + 1) / ((own.tries * all.successes) / all.tries + own.blames * BLAME + 1)
+    return (own.successes + PRIOR) / ((own.tries * all.successes) / all.tries + own.blames * BLAME + PRIOR)
   }
 
   triesOf({ question, name }: OddsDecision): number {

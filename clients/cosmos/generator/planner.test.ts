@@ -269,3 +269,13 @@ test('keeps to the values and the exclusions of the file', () => {
   expect(new Set(valuesAt(messages, 'reserve.amount'))).toEqual(new Set([123]))
   expect(valuesAt(messages, '@type').filter(type => String(type).includes('.MsgP'))).toEqual([])
 })
+
+test('never guesses an id once a transaction has shown one, so that each draft still names its object when others are left out', () => {
+  const { drafts } = explore('d', 40)
+  const firstUse = drafts.findIndex(({ content }) => /\{\d+\.id\}/.test(JSON.stringify(content)))
+  // Those that were planned before may still be in the queue.
+  const later = drafts.slice(firstUse + 100).map(({ content }) => content)
+  const ids = ['id', 'messages.id', 'messages.auction_id', 'messages.auction'].flatMap(path => valuesAt(later, path))
+  expect(ids.length).toBeGreaterThan(100)
+  expect(ids.filter(id => /^[1-9]\d{0,3}$/.test(String(id)))).toEqual([])
+})

@@ -22,21 +22,33 @@ import {
 } from './scripts.ts'
 import type { SlotValue } from './slots.ts'
 import { withSmallStake } from './stake.ts'
-import { type ChainClock, subjectMadeBy, suits } from './subjects.ts'
+import { type ChainClock, type Subject, spanIn, subjectMadeBy, suits } from './subjects.ts'
 
 /** The gas of a message, until one of its type has run out. */
 export const MESSAGE_GAS = 400_000
 const MAX_GAS = 16 * MESSAGE_GAS
 const MAX_OPEN_PLANS = 5_000
 const MAX_QUEUED_PLANS = 200
+/** What is added to a longer queue would come too late. The next steps of subjects may fill half of it. */
+const LONG_QUEUE = 40
+/** So often a new sequence begins although the queue has steps, so that a module in which all succeeds cannot crowd out the others. */
+const FRESH_SHARE = 0.15
 /** The share of the drafts that go to the chain's own modules, if it has any. */
-const OWN_SHARE = 0.75
+const OWN_SHARE = 0.85
 /** So often two types are drawn, and the one with fewer successes wins. Otherwise most objects would only be created. */
 const SECOND_DRAW_SHARE = 0.8
 /** The share of the successes that are repeated at once, while their subject still takes such messages. */
-const REPEATED_SHARE = 0.12
+const REPEATED_SHARE = 0.1
+/** The share of the messages whose subject gets a next step at once, before it expires or other messages change it. */
+const FOLLOWED_SHARE = { ofSuccesses: 0.9, ofFailures: 0.1 }
+/** The share of those steps before which the subject is queried or a message about it is simulated. */
+const OBSERVED_SHARE = 0.5
+/** The share of the failures that are sent again as their error suggests. */
+const CORRECTED_SHARE = 0.6
+/** So often a message is tried although no object is known for its id. */
+const BLIND_SHARE = 0.15
 /** For each transaction there are so many of these besides. */
-const BESIDES = { simulations: 0.5, queries: 0.4 }
+const BESIDES = { simulations: 0.4, queries: 0.3 }
 /** The queries without arguments come first, and so many with each proposal. */
 const FIRST_QUERIES_AT_ONCE = 8
 const SCRIPTS = [validatorLife, localChannel, imaginaryCounterparty, clientSettings, accountLife]
@@ -72,6 +84,8 @@ interface Plan {
   readonly attempts: readonly Attempt[]
   /** Whether a last message is added that fails, so that the others are rolled back. */
   readonly isRolledBack?: boolean
+  /** Whether it repeats a message that has failed. It is not corrected again. */
+  readonly isCorrection?: boolean
   /** The fields of the draft beside its messages. */
   readonly settings?: MessageFields
   readonly script?: { readonly steps: MessageScript; readonly account: number; readonly triesLeft: number }
@@ -83,6 +97,8 @@ interface PlannerParts extends Omit<FillerParts, 'knowledge'> {
 }
 
 const typed = ({ call, fields }: Attempt): Typed => ({ '@type': call.name, ...fields })
+
+const isSend = ({ action }: Plan): boolean => action === undefined
 
 const alone = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
 
@@ -110,6 +126,8 @@ export class MessagePlanner {
   readonly #open = new Map<number, Plan>()
   readonly #gas = new Map<string, number>()
   readonly #successes = new Map<string, number>()
+  /** The messages whose last success has made an object without a parent. They are seldom a next step for another one. */
+  readonly #creators = new Set<string>()
   #refunds: Typed[] = []
   #chance = new Chance('')
   #now: ChainClock = { height: 0, timeMs: 0 }
@@ -139,9 +157,11 @@ export class MessagePlanner {
     for (let sent = 0; sent < count; sent++) {
       if (chance.is(BESIDES.queries)) plans.push(...this.#planQuery())
       if (chance.is(BESIDES.simulations)) plans.push(...this.#planSimulation())
-      if (this.#queue.length === 0) this.#planTransactions(mayPropose && this.#firstQueries.length === 0)
-      const next = this.#queue.splice(0, 1)
-      if (next[0]?.settings?.governance) mayPropose = false
+      const isFresh = !this.#queue.some(isSend) || (this.#queue.length < LONG_QUEUE && chance.is(FRESH_SHARE))
+      if (isFresh) this.#planTransactions(mayPropose && this.#firstQueries.length === 0)
+      // The queries and simulations before the next transaction do not count.
+      const next = this.#queue.splice(0, 1 + this.#queue.findIndex(isSend))
+      if (next.at(-1)?.settings?.governance) mayPropose = false
       plans.push(...next)
     }
     return plans.map((plan, index) => {
@@ -179,20 +199,63 @@ export class MessagePlanner {
 
   #learnFromSuccess(plan: Plan, label: number, { filled, shown }: DraftReport): void {
     const { knowledge } = this.#parts
+    const chance = this.#chance
     const undone = plan.action && ({ simulate: 'simulated', query: 'asked' } as const)[plan.action]
-    for (const [index, attempt] of plan.attempts.entries()) {
-      knowledge.noteSuccess(attempt, { label, undone, filled: filled[index] ?? {}, shown: shown[index] ?? [] })
-      if (undone) continue
-      const { name } = attempt.call
+    const subjects = plan.attempts.map((attempt, index) =>
+      knowledge.noteSuccess(attempt, { label, undone, filled: filled[index] ?? {}, shown: shown[index] ?? [] }),
+    )
+    const [first] = plan.attempts
+    const subject = subjects.at(-1)
+    if (undone === 'simulated') this.#planAfterSimulation(plan, subject)
+    if (undone || !first) return
+    for (const [index, { call }] of plan.attempts.entries()) {
+      const { name } = call
       this.#types.noteSuccess(name)
+      if (subjects[index]?.hasParent === false && subjects[index].steps.length === 1) this.#creators.add(name)
+      else this.#creators.delete(name)
       this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
     }
-    const [first] = plan.attempts
-    const isRepeatable = !undone && !plan.script && !plan.settings && first?.subject !== undefined
-    if (isRepeatable && this.#chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
-    const isNews = plan.attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
-    if (undone === 'simulated' && (isNews || this.#chance.is(0.15)))
-      this.#enqueue({ from: plan.from, attempts: plan.attempts })
+    if (plan.script || plan.settings) return
+    if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
+    if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
+  }
+
+  /** Sends some of what a simulation has shown to work. The id that it showed lets a transaction use an object that it makes. */
+  #planAfterSimulation({ from, attempts }: Plan, subject: Subject | undefined): void {
+    const isNews = attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
+    if (!isNews && !this.#chance.is(0.2)) return
+    const user = !isNews && subject && !subject.isReal ? this.#chooseStep(subject, this.#messages()) : undefined
+    const uses = user ? [this.#attempt(user, { subject, signer: from })] : []
+    this.#enqueue({ from, attempts: [...attempts, ...uses] })
+  }
+
+  /** Plans a message about the subject, and perhaps a query or a simulation that may leave a trace of it before. */
+  #planNextStep(subject: Subject): void {
+    const chance = this.#chance
+    const isSkipped = isStandard(`${subject.module}.`) && chance.is(OWN_SHARE)
+    if (isSkipped || this.#queue.length >= LONG_QUEUE / 2) return
+    const type = this.#chooseStep(subject, this.#messages())
+    if (!type) return
+    const action = chance.is(0.5) ? 'query' : 'simulate'
+    const observers = action === 'query' ? [...this.#queries.values()] : this.#messages()
+    const observer = chance.is(OBSERVED_SHARE) ? this.#chooseStep(subject, observers) : undefined
+    if (observer) this.#enqueue({ ...alone(this.#attempt(observer, { subject })), action })
+    this.#planAround(this.#attempt(type, { subject }))
+  }
+
+  /** Chooses a call that names the subject. It prefers the messages that have seldom succeeded. */
+  #chooseStep(subject: Subject, calls: readonly ChainCall[]): ChainCall | undefined {
+    const { subjects } = this.#parts.knowledge
+    const suiting = calls.filter(call => call.module === subject.module && suits(call, subject))
+    return pickWeighted(this.#chance, suiting, call => {
+      const rarity = 1 / (5 + (this.#successes.get(call.name) ?? 0))
+      return subjects.promiseOf(call, subject, this.#now) * rarity * (this.#creators.has(call.name) ? 0.1 : 1)
+    })
+  }
+
+  /** Returns the messages that an account may send. */
+  #messages(): ChainMessage[] {
+    return [...this.#parts.catalog.messages.values()].filter(({ needsProposal }) => !needsProposal)
   }
 
   #learnFromError(plan: Plan, label: number, { error, filled }: DraftReport & { error: string }): void {
@@ -205,12 +268,24 @@ export class MessagePlanner {
     }
     // A message that is refused before its execution is not named.
     const index = Number(FAILED_MESSAGE.exec(error)?.[1] ?? (attempts.length === 1 ? 0 : -1))
-    for (const [position, attempt] of attempts.entries()) {
-      if (position < index)
-        knowledge.noteSuccess(attempt, { label, undone: 'rolled back', filled: filled[position] ?? {}, shown: [] })
-      if (position === index) knowledge.noteFailure(attempt, error.replace(/^.*?message index: \d+: /, ''))
-      if (/unknown query path/.test(error)) this.#queries.delete(attempt.call.name)
-    }
+    const rolledBack = attempts
+      .slice(0, Math.max(0, index))
+      .map((attempt, position) =>
+        knowledge.noteSuccess(attempt, { label, undone: 'rolled back', filled: filled[position] ?? {}, shown: [] }),
+      )
+    const touched = rolledBack.at(-1)
+    if (touched?.isReal && !plan.action) this.#planNextStep(touched)
+    const failed = attempts[index]
+    if (!failed) return
+    if (/unknown query path/.test(error)) this.#queries.delete(failed.call.name)
+    const correction = knowledge.noteFailure(failed, error.replace(/^.*?message index: \d+: /, ''))
+    // A message may have changed what a node keeps in memory before it failed.
+    if (failed.subject && !plan.action && this.#chance.is(FOLLOWED_SHARE.ofFailures)) this.#planNextStep(failed.subject)
+    const isCorrectable = plan.action !== 'query' && !plan.isCorrection && !plan.script && !plan.settings
+    if (!correction || !isCorrectable || !this.#chance.is(CORRECTED_SHARE)) return
+    const { call, subject, fields: example } = failed
+    const signer = correction.signer ?? failed.signer
+    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), isCorrection: true })
   }
 
   /** Keeps the answer to a query of parameters, from which proposals start. */
@@ -249,10 +324,13 @@ export class MessagePlanner {
 
   #chooseType(isPossible: (message: ChainMessage) => boolean): ChainMessage | undefined {
     const { messages } = this.#parts.catalog
+    const { subjects } = this.#parts.knowledge
+    const mayBeBlind = this.#chance.is(BLIND_SHARE)
     const next = (isWanted: (name: string) => boolean) =>
       this.#types.next(this.#chance, name => {
         const message = messages.get(name)
-        return message !== undefined && isWanted(name) && isPossible(message)
+        if (!message || !isWanted(name) || !isPossible(message)) return false
+        return mayBeBlind || this.#types.hasSucceeded(name) || !subjects.lacksObjectFor(message)
       })
     const wantsOwn = this.#chance.is(OWN_SHARE)
     const draw = (): string => next(name => isStandard(name) !== wantsOwn) ?? next(() => true) ?? ''
@@ -308,16 +386,18 @@ export class MessagePlanner {
     const has = (type: string) => Number(this.#parts.catalog.messages.has(type))
     const works = Number(this.#types.hasSucceeded(first.call.name))
     const other = otherAccount(chance, from)
+    // Objects that end in one block show in which order a module goes through them.
+    const hasTerm = spanIn(this.#parts.knowledge.givenBy(first)) !== undefined
     const together = (followers: number): Plan => ({
       from,
       attempts: [first, ...this.#followers(first, followers, from)],
     })
     const arrangements: [weight: number, plan: () => void][] = [
-      [50, () => this.#enqueue(alone(first))],
-      [10 * works, () => this.#enqueue(alone(first), ...this.#repetitions(first).map(alone))],
-      [10 * works, () => this.#enqueue(alone(first), ...this.#followers(first, chance.whole(1, 3)).map(alone))],
+      [60, () => this.#enqueue(alone(first))],
+      [(hasTerm ? 30 : 10) * works, () => this.#enqueue(alone(first), ...this.#repetitions(first).map(alone))],
+      [7 * works, () => this.#enqueue(alone(first), ...this.#followers(first, chance.whole(1, 2)).map(alone))],
       [7 * works, () => this.#enqueue(together(chance.whole(1, 2)))],
-      [12 * works, () => this.#enqueue({ ...together(chance.is(0.2) ? 1 : 0), isRolledBack: true })],
+      [10 * works, () => this.#enqueue({ ...together(chance.is(0.2) ? 1 : 0), isRolledBack: true })],
       [2 * works, () => this.#enqueue({ ...alone(first), settings: { gas: chance.whole(40_000, 120_000) } })],
       [
         3 * works * has('cosmos.authz.v1beta1.MsgExec'),
@@ -334,13 +414,11 @@ export class MessagePlanner {
   /** Returns similar messages, most of them by other accounts: several bids on one auction, or auctions that end together. */
   #repetitions({ call, subject, fields, signer }: Attempt): Attempt[] {
     const chance = this.#chance
+    const isOpen = this.#parts.knowledge.mayAnybodySend(call)
     return Array.from({ length: chance.pick([1, 2, 2, 3, 4]) }, () => {
       if (chance.is(0.3)) return this.#attempt(call, { example: fields })
-      return this.#attempt(call, {
-        example: fields,
-        subject,
-        signer: chance.is(0.25) ? signer : otherAccount(chance, signer),
-      })
+      const other = chance.is(isOpen ? 0.8 : 0.1) ? otherAccount(chance, signer) : undefined
+      return this.#attempt(call, { example: fields, subject, signer: other })
     })
   }
 
@@ -349,9 +427,8 @@ export class MessagePlanner {
     const given = this.#parts.knowledge.givenBy(first)
     const subject = subjectMadeBy({ ...first, subject: undefined, given, shown: [] }, first.subject)
     return Array.from({ length: count }).flatMap(() => {
-      const type = this.#chooseType(({ module, needsProposal }) => module === first.call.module && !needsProposal)
+      const type = this.#chooseStep(subject, this.#messages())
       if (!type) return []
-      if (!suits(type, subject)) return this.#attempt(type, { signer })
       // What they teach belongs to the subject that is kept.
       return { ...this.#attempt(type, { subject, signer }), subject: first.subject }
     })

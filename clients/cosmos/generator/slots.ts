@@ -73,6 +73,20 @@ const lastWord = (name: string): string => wordsOfName(name).at(-1) ?? ''
 export const namesSpan = (name: string): boolean =>
   /duration|period|blocks|seconds|ttl|timeout|delay|lock|interval|window|after|life|term/.test(name)
 
+/** Returns whether a number of this name is likely to be a height. */
+export const namesHeight = (name: string): boolean => /height|block$/.test(name)
+
+/** Returns whether a number of this name is likely to be a time, or else a height. */
+export const namesMoment = (name: string): boolean =>
+  /time(?!out)|deadline|expir|until|_at$|^(end|start)|unlock|matur/.test(name)
+
+/** Returns whether the slot has a height or a time, which is another one in each run. */
+export const isMoment = ({ form, name }: ValueSlot): boolean =>
+  form === 'time' || (form === 'integer' && (namesHeight(name) || namesMoment(name)))
+
+/** Returns whether the slot has the number of an object, which shifts when fewer objects are made before it. */
+export const isSerial = ({ form, isKey }: ValueSlot): boolean => isKey && form === 'integer'
+
 export const isCoin = (typeName = ''): boolean => /^cosmos\.base\.v1beta1\.(Dec)?Coin$/.test(typeName)
 
 /** Returns whether a field has other fields within it. A draft writes times and durations as texts. */
@@ -174,9 +188,9 @@ export function slotValuesOf(schema: ProtoSchema, typeName: string, message: Dra
 
 const isNumeric = ({ form }: ValueSlot): boolean => form === 'amount' || form === 'integer'
 
-/** Returns a name that tells the `id` of an order from that of a bid. */
+/** Returns a name that tells the `id` of an order from that of a bid. A `new_owner` is the `owner` from then on. */
 export const qualifiedName = ({ name, context }: ValueSlot): string =>
-  KEY_WORDS.has(name) ? [...context, name].join('_') : name
+  KEY_WORDS.has(name) ? [...context, name].join('_') : name.replace(/^new_/, '')
 
 /** Returns whether one name says no more than the other, as `id` and `order_id` do. */
 export function namesAgree(a: ValueSlot, b: ValueSlot): boolean {
@@ -196,13 +210,21 @@ export function affinity(wanted: ValueSlot, seen: ValueSlot): number {
   const covered = (own: readonly string[], ...others: (readonly string[])[]): number =>
     own.filter(word => others.some(other => other.includes(word))).length / Math.max(1, own.length)
   const isNamedByKind =
-    wanted.isKey && KEY_WORDS.has(seenWords.at(-1) ?? '') && covered(words, seenWords, seen.context) === 1
+    (wanted.isKey || (wanted.form === 'integer' && isSerial(seen))) &&
+    KEY_WORDS.has(seenWords.at(-1) ?? '') &&
+    covered(words, seenWords, seen.context) === 1
   const sharesWord = words.some(word => seenWords.includes(word))
   const byName = sharesWord ? covered(words, seenWords, seen.context) * covered(seenWords, words, wanted.context) : 0
   const isAlike = wanted.form === seen.form && (wanted.isKey ? seen.isKey : wanted.form !== 'integer')
   const byForm = isAlike ? (FORM_AFFINITY[wanted.form] ?? 0) : 0
-  return Math.max(byName ** 1.5, isNamedByKind ? 0.7 : 0, byForm)
+  const isOtherKind =
+    KEY_WORDS.has(wanted.name) && isSerial(wanted) && wanted.name === seen.name && !shareNoun(wanted, seen)
+  return isOtherKind ? 0.5 : Math.max(byName ** 1.5, isNamedByKind ? 0.7 : 0, byForm)
 }
+
+/** The last word around a value is most often the kind of its object, as in `MsgCancelOrder`. */
+const shareNoun = ({ context }: ValueSlot, { context: other }: ValueSlot): boolean =>
+  other.includes(context.at(-1) ?? '') || context.includes(other.at(-1) ?? '')
 
 /** What values of one form have in common whatever their names are. A bid has to do with a reserve price. */
 const FORM_AFFINITY: Partial<Record<ValueForm, number>> = {

@@ -4,12 +4,12 @@ import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/chance.ts'
 import type { ChainCall } from './catalog.ts'
 import { Odds, type OddsDecision, pickWeighted } from './odds.ts'
-import { affinity, namesSpan, qualifiedName, type ValueSlot } from './slots.ts'
+import { affinity, isSerial, namesSpan, qualifiedName, type ValueSlot } from './slots.ts'
 
 /** Enough that some are older than a restart of a node, or than their own expiry. */
 const MAX_PER_MODULE = 150
 const MAX_NAMES = 48
-const MAX_VALUES_PER_NAME = 4
+const MAX_VALUES_PER_NAME = 6
 /** The steps before a message that make it a new sequence. With the first and the message, that is five. */
 const REMEMBERED_STEPS = 3
 /** The newest subjects of each other module compete too, as a validator of staking does for a message of distribution. */
@@ -17,6 +17,12 @@ const OF_OTHER_MODULES = 3
 /** A subject is half as likely after so many others have changed. */
 const RECENT_SUBJECTS = 15
 const MAX_ERROR_CHARS = 60
+/** Two keys with at least this affinity are taken to name objects of one kind. */
+const SAME_KIND = 0.45
+/** The part of its weight that a subject keeps if only a simulation or a rolled back message has made it. */
+const UNREAL_WEIGHT = 0.1
+/** The same if the call asks for its parent, and for each id that the call asks for and the subject lacks. */
+const INDIRECT_WEIGHT = 0.15
 
 export interface ChainClock {
   readonly height: number
@@ -28,12 +34,19 @@ export interface KnownValue extends ValueSlot {
   /** How a draft writes it, such as `{12.order_id}`. */
   readonly text: string
   readonly actual: string
+  /** The account that signed the message which gave or showed it. */
+  readonly signer: number
 }
 
 export interface Subject {
   readonly module: string
   /** The account that made it. */
   readonly owner: number
+  /** Whether it was made in a block. */
+  readonly isReal: boolean
+  readonly hasParent: boolean
+  /** The keys that tell it from its parent. */
+  readonly ownKeys: readonly KnownValue[]
   /** The newest values of each name. */
   readonly facts: Map<string, readonly KnownValue[]>
   /** The names of the keys that identify it and its parents. Their values never change. */
@@ -44,6 +57,8 @@ export interface Subject {
   state: string
   /** The kind of error of the last call, if it failed. After "the auction has ended" few calls are worth a try. */
   error: string
+  /** How often each call has failed on it since that call last went through. */
+  readonly failures: Map<string, number>
   /** When it was made or last given a deadline, and in how many blocks or seconds that was. */
   term: ChainClock & { readonly span?: number | undefined }
   /** How well it suits each call. It is computed when it is needed. */
@@ -64,8 +79,16 @@ export interface Deed {
 
 const factsOf = (subject: Subject | undefined): KnownValue[] => [...(subject?.facts.values() ?? [])].flat()
 
+const hasKey = (facts: readonly KnownValue[], key: KnownValue, leastAffinity: number): boolean =>
+  facts.some(fact => fact.isKey && fact.actual === key.actual && affinity(key, fact) >= leastAffinity)
+
+/** Small ids of different kinds are often equal. So the names must agree well, unless the key was copied from the subject. */
+const knows = (subject: Subject | undefined, key: KnownValue): boolean =>
+  hasKey(factsOf(subject), key, isSerial(key) ? SAME_KIND : 0.1) ||
+  (key.text !== key.actual && factsOf(subject).some(({ text }) => text === key.text))
+
 /** Returns the longest span that a message has named, in blocks or seconds. */
-function spanIn(given: readonly KnownValue[]): number | undefined {
+export function spanIn(given: readonly KnownValue[]): number | undefined {
   const spans = given.flatMap(({ form, name, text }) => {
     const isSpan = form === 'duration' || (form === 'integer' && namesSpan(name))
     return (isSpan ? /^(?:\{\w+\+)?(\d+)/ : /^\{(?:height|now)\+(\d+)/).exec(text)?.[1] ?? []
@@ -84,7 +107,9 @@ function addFacts({ facts, relevance }: Subject, added: readonly KnownValue[]): 
   relevance.clear()
   for (const fact of added) {
     const name = qualifiedName(fact)
-    const others = (facts.get(name) ?? []).filter(({ actual }) => actual !== fact.actual)
+    const others = (facts.get(name) ?? []).filter(
+      ({ actual, signer }) => actual !== fact.actual || (fact.form === 'amount' && signer !== fact.signer),
+    )
     if (facts.has(name) || facts.size < MAX_NAMES) facts.set(name, [...others, fact].slice(-MAX_VALUES_PER_NAME))
   }
 }
@@ -97,11 +122,15 @@ export function subjectMadeBy({ call, signer, at, given, shown, undone }: Deed, 
   const subject: Subject = {
     module: call.module,
     owner: signer,
+    hasParent: parent !== undefined,
+    isReal: undone === undefined,
+    ownKeys: own.filter(fact => fact.isKey && !knows(parent, fact)),
     facts: new Map<string, readonly KnownValue[]>(),
     identity: new Set([...own.filter(({ isKey }) => isKey).map(qualifiedName), ...(parent?.identity ?? [])]),
     steps: parent?.steps ?? [step],
     state: step,
     error: '',
+    failures: new Map(),
     term: span === undefined && parent ? parent.term : { ...at, span },
     relevance: new Map(),
   }
@@ -116,18 +145,32 @@ function relevanceOf({ keys, module }: ChainCall, subject: Subject): number {
   const nearness = subject.module === module ? 1 : 0.15
   if (keys.length === 0) return nearness ** 2
   const known = factsOf(subject).filter(({ isKey }) => isKey)
-  return nearness * Math.max(0, ...keys.flatMap(key => known.map(fact => affinity(key, fact)))) ** 1.5
+  const fitOf = (key: ValueSlot, facts: readonly KnownValue[]) => Math.max(0, ...facts.map(fact => affinity(key, fact)))
+  const fits = keys.map(key => Math.max(fitOf(key, subject.ownKeys) ** 2.5, INDIRECT_WEIGHT * fitOf(key, known) ** 2.5))
+  const lacking = keys.filter(key => isSerial(key) && fitOf(key, known) < SAME_KIND)
+  return nearness * Math.max(...fits) * (lacking.length > 0 && keys.length > 1 ? INDIRECT_WEIGHT : 1)
 }
 
-/** Returns whether the subject has one of the keys that the call asks for, if it asks for any. */
-export const suits = (call: ChainCall, subject: Subject): boolean => relevanceOf(call, subject) > 0.1
+const relevanceTo = (call: ChainCall, subject: Subject): number =>
+  subject.relevance.getOrInsertComputed(call, () => relevanceOf(call, subject))
 
-/** Returns what may decide whether the call succeeds on this subject. */
-const circumstancesOf = ({ name }: ChainCall, subject: Subject, now: ChainClock): OddsDecision[] => [
-  { question: `${name} after`, name: subject.state },
-  { question: `${name} despite`, name: subject.error },
-  { question: `${name} in phase`, name: phaseOf(subject, now) },
-]
+/** Returns whether the subject has one of the keys that the call asks for, if it asks for any. */
+export const suits = (call: ChainCall, subject: Subject): boolean => relevanceTo(call, subject) > 0.1
+
+/** Returns what may decide whether the call succeeds on this subject. What holds for the whole module is learned sooner. */
+function circumstancesOf({ name, module }: ChainCall, subject: Subject, now: ChainClock): OddsDecision[] {
+  const phase = phaseOf(subject, now)
+  const parties = [...subject.facts].flatMap(([party, [first]]) => (first?.form === 'account' ? party : []))
+  const choices = factsOf(subject).filter(({ form }) => form === 'enum' || form === 'flag')
+  return [
+    { question: `${name} on`, name: choices.map(({ text }) => text).join() },
+    { question: `${name} after`, name: subject.state },
+    { question: `${name} with`, name: parties.toSorted().join() },
+    { question: `${name} in phase`, name: phase },
+    { question: `${module} despite`, name: subject.error },
+    { question: `${module} after`, name: `${subject.state} ${subject.term.span === undefined ? '' : phase}` },
+  ]
+}
 
 const sequenceOf = ({ name }: ChainCall, { steps }: Subject): OddsDecision => ({ question: name, name: steps.join() })
 
@@ -137,7 +180,7 @@ export class Subjects {
   readonly #circumstances = new Odds()
   readonly #sequences = new Odds()
 
-  /** Prefers a subject that is recent, in circumstances in which the call has worked, and with a past that the call has not met. */
+  /** Prefers a subject that is recent, and on which the call is promising. */
   choose(chance: Chance, call: ChainCall, now: ChainClock): Subject | undefined {
     const candidates = [...this.#byModule].flatMap(([module, all]) =>
       [...all]
@@ -145,13 +188,29 @@ export class Subjects {
         .slice(0, module === call.module ? undefined : OF_OTHER_MODULES)
         .map((subject, rank) => ({ subject, rank })),
     )
-    return pickWeighted(chance, candidates, ({ subject, rank }) => {
-      const relevance = subject.relevance.getOrInsertComputed(call, () => relevanceOf(call, subject))
-      if (relevance === 0) return 0
-      const novelty = 0.15 + 1 / Math.sqrt(1 + this.#sequences.triesOf(sequenceOf(call, subject)))
-      const factors = circumstancesOf(call, subject, now).map(each => this.#circumstances.factorOf(each))
-      return factors.reduce((product, factor) => product * factor, (relevance * novelty) / (1 + rank / RECENT_SUBJECTS))
-    })?.subject
+    const weightOf = ({ subject, rank }: (typeof candidates)[number]) =>
+      this.promiseOf(call, subject, now) / (1 + rank / RECENT_SUBJECTS)
+    return pickWeighted(chance, candidates, weightOf)?.subject
+  }
+
+  /** Returns a weight that is high in circumstances in which the call has worked, and after a past that it has not met. */
+  promiseOf(call: ChainCall, subject: Subject, now: ChainClock): number {
+    const relevance = relevanceTo(call, subject) * (subject.isReal ? 1 : UNREAL_WEIGHT)
+    if (relevance === 0) return 0
+    const novelty = 0.15 + 1 / Math.sqrt(1 + this.#sequences.triesOf(sequenceOf(call, subject)))
+    const factors = circumstancesOf(call, subject, now).map(each => this.#circumstances.factorOf(each))
+    const patience = 1 / (1 + (subject.failures.get(call.name) ?? 0))
+    return factors.reduce((product, factor) => product * factor, relevance * novelty * patience)
+  }
+
+  /** Returns whether the call asks for the id of an object, and no message has made one that suits it. */
+  lacksObjectFor(call: ChainCall): boolean {
+    return call.keys.some(isSerial) && !this.#realOnesOf(call.module).some(subject => suits(call, subject))
+  }
+
+  /** Returns the newest real subject that this key identifies. */
+  identifiedBy(module: string, key: KnownValue): Subject | undefined {
+    return this.#realOnesOf(module).findLast(({ ownKeys }) => hasKey(ownKeys, key, SAME_KIND))
   }
 
   /** A call that has named another object tells nothing about its subject. */
@@ -161,40 +220,65 @@ export class Subjects {
     if (!subject || (call.keys.length > 0 && !isNamed)) return
     this.#noteResult(call, subject, at, 'failed')
     // The words with digits or in quotes are its values.
-    subject.error = error.replace(/\S*[\d"']\S*/g, '').slice(0, MAX_ERROR_CHARS)
+    const words = error.split(' ').filter(word => !/[\d"']/.test(word) && !keys.some(({ text }) => word.includes(text)))
+    subject.error = words.join(' ').slice(0, MAX_ERROR_CHARS)
   }
 
-  /** Adds the deed to the past of its subject if it was about that, and keeps a new subject if it has named a new object. */
-  noteDeed(deed: Deed): void {
-    const { call, signer, at, subject, given, shown, undone } = deed
-    const known = factsOf(subject)
-    const isKnown = (key: KnownValue) =>
-      known.some(fact => fact.isKey && fact.actual === key.actual && affinity(key, fact) > 0.1)
-    const keys = given.filter(({ isKey }) => isKey)
-    const isNew = [...keys, ...shown].some(fact => fact.isKey && !isKnown(fact))
-    // A message without keys is about what its signer has in the module.
-    const isOfSigner =
-      !isNew && subject?.module === call.module && known.some(({ text }) => text === `{account.${signer}}`)
-    const isAbout = keys.length > 0 ? keys.some(isKnown) : isOfSigner
-    if (subject && (isAbout || call.keys.length === 0)) this.#noteResult(call, subject, at, 'succeeded')
-    if (subject && isAbout) {
-      subject.steps = [...subject.steps, undone ? `${undone} ${call.name}` : call.name].slice(-REMEMBERED_STEPS)
-      if (!undone) subject.state = call.name
-      if (undone !== 'asked') subject.error = ''
-      const span = undone || isNew ? undefined : spanIn(given)
-      if (span !== undefined) subject.term = { ...at, span }
-      const isAdded = (fact: KnownValue) =>
-        !subject.identity.has(qualifiedName(fact)) && !(fact.isKey && (undone || isKnown(fact)))
-      addFacts(subject, [...given, ...shown].filter(isAdded))
-      this.#keep(subject)
+  /**
+   * Adds the deed to the past of the subject that it was about, and keeps a new subject if it has named a new object.
+   * Returns the new subject, or else the one that it was about.
+   */
+  noteDeed(deed: Deed): Subject | undefined {
+    const { call, at, given, shown, undone } = deed
+    const subject = this.#subjectOf(deed)
+    const isNew = [...given, ...shown].some(fact => fact.isKey && !knows(subject, fact))
+    if (deed.subject && (deed.subject === subject || call.keys.length === 0))
+      this.#noteResult(call, deed.subject, at, 'succeeded')
+    if (subject) this.#addStep(subject, deed, isNew)
+    if (undone === 'asked' || (!isNew && (subject || undone))) return subject
+    const made = subjectMadeBy(deed, subject)
+    this.#keep(made)
+    return made
+  }
+
+  /** Returns the subject that the deed was about. It need not be the one from which the call was filled. */
+  #subjectOf({ call, signer, subject, given, shown }: Deed): Subject | undefined {
+    const showsNewKey = shown.some(fact => fact.isKey && !knows(subject, fact))
+    // Two objects with the same denomination have nothing else in common.
+    const keys = given.filter(({ isKey, form }) => isKey && !(form === 'denom' && showsNewKey))
+    if (keys.length === 0) {
+      // A message without keys is about what its signer has in the module.
+      const isOfSigner = factsOf(subject).some(({ text }) => text === `{account.${signer}}`)
+      return isOfSigner && !showsNewKey && subject?.module === call.module ? subject : undefined
     }
-    if (undone === 'asked') return
-    if (isNew || (!isAbout && !undone)) this.#keep(subjectMadeBy(deed, isAbout ? subject : undefined))
+    const isNamed = keys.some(key => knows(subject, key))
+    if (isNamed && subject?.isReal) return subject
+    const identified = keys.map(key => this.identifiedBy(call.module, key)).find(each => each !== undefined)
+    return identified ?? (isNamed && showsNewKey ? subject : undefined)
+  }
+
+  #addStep(subject: Subject, { call, at, given, shown, undone }: Deed, hasMadeChild: boolean): void {
+    subject.steps = [...subject.steps, undone ? `${undone} ${call.name}` : call.name].slice(-REMEMBERED_STEPS)
+    if (!undone) subject.state = call.name
+    if (undone !== 'asked') subject.error = ''
+    const span = undone || hasMadeChild ? undefined : spanIn(given)
+    if (span !== undefined) subject.term = { ...at, span }
+    // An owner or a key that a simulation has given is not the subject's.
+    const isUntrue = (fact: KnownValue) => undone !== undefined && (fact.isKey || undone !== 'asked')
+    const isAdded = (fact: KnownValue) =>
+      !subject.identity.has(qualifiedName(fact)) && !isUntrue(fact) && !(fact.isKey && knows(subject, fact))
+    addFacts(subject, [...given, ...shown].filter(isAdded))
+    this.#keep(subject)
+  }
+
+  #realOnesOf(module: string): Subject[] {
+    return [...(this.#byModule.get(module) ?? [])].filter(({ isReal }) => isReal)
   }
 
   #noteResult(call: ChainCall, subject: Subject, at: ChainClock, result: 'succeeded' | 'failed'): void {
     for (const each of circumstancesOf(call, subject, at)) this.#circumstances.note(each, result)
     this.#sequences.note(sequenceOf(call, subject), result)
+    subject.failures.set(call.name, result === 'failed' ? 1 + (subject.failures.get(call.name) ?? 0) : 0)
   }
 
   #keep(subject: Subject): void {
