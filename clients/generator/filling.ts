@@ -19,8 +19,8 @@ const MAX_WAITING = 6_000
 const STALL_BLOCKS = 3
 /** The same process observes the node, and signing a batch holds that up for some 30 ms. */
 const BATCH = { light: 64, heavy: 16 }
-/** A call begins no batch after this time, so that the filler ends soon after its fault. */
-const CALL_MS = 400
+/** A call begins no batch of one weight after this time, so that the filler ends soon after its fault. */
+const TURN_MS = 600
 const IS_KNOWN = /already|\bknown/i
 
 /** Where the sequence stands at a node. A position is a nonce, a sequence number or a place in a chain of payments. */
@@ -63,15 +63,21 @@ export class FillerBacklog {
 
   async fill({ target, most }: FillerRequest): Promise<FillerReport> {
     const state = await this.#filler.read()
-    const endsAt = performance.now() + CALL_MS
     const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
-    do {
-      const untaken = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH.light)
-      const batch = untaken.length > 0 ? untaken : await this.#signMore(state, target, most - report.signed)
-      if (untaken.length === 0) report.signed += batch.length
-      if (batch.length === 0) break
-      Object.assign(report, await this.#offer(batch, state.height))
-    } while (!report.isPoolFull && report.refusal === undefined && performance.now() < endsAt)
+    // Each weight has its own time, so that a slow machine gets to the light ones too.
+    for (const isHeavy of [true, false]) {
+      const endsAt = performance.now() + TURN_MS
+      while (!report.isPoolFull && report.refusal === undefined && performance.now() < endsAt) {
+        let batch = this.#waiting.filter(({ takenAt }) => takenAt === undefined).slice(0, BATCH.light)
+        if (batch.length === 0) {
+          const missing = isHeavy ? this.#countMissingHeavy(target) : this.#countMissingLight(target)
+          batch = await this.#signMore(state, isHeavy, Math.min(missing, most - report.signed))
+          report.signed += batch.length
+        }
+        if (batch.length === 0) break
+        Object.assign(report, await this.#offer(batch, state.height))
+      }
+    }
     const waiting = this.#waiting.filter(({ takenAt }) => takenAt !== undefined).length
     return { ...report, waiting, ...(waiting >= MAX_WAITING && { isAtBound: true }) }
   }
@@ -96,13 +102,20 @@ export class FillerBacklog {
     return { executed: executed.length, ...(hasLeftSome && { hasLeftSome }) }
   }
 
-  /** Adds what is missing from the backlog, and returns that. */
-  async #signMore({ next }: FillerState, target: FillerRequest['target'], most: number): Promise<WaitingFiller[]> {
-    const wantedHeavy = Math.min(MAX_WAITING_HEAVY, BACKLOG_BLOCKS[target] * this.#heavyPerBlock || FIRST_BACKLOG)
-    const heavy = wantedHeavy - this.#waiting.filter(({ isHeavy }) => isHeavy).length
-    const light = target === 'mempool' && this.#heavyPerBlock > 0 ? MAX_WAITING - this.#waiting.length : 0
-    const isHeavy = heavy > 0
-    const count = Math.min(most, isHeavy ? Math.min(heavy, BATCH.heavy) : Math.min(light, BATCH.light))
+  #countMissingHeavy(target: FillerRequest['target']): number {
+    const wanted = Math.min(MAX_WAITING_HEAVY, BACKLOG_BLOCKS[target] * this.#heavyPerBlock || FIRST_BACKLOG)
+    return wanted - this.#waiting.filter(({ isHeavy }) => isHeavy).length
+  }
+
+  /** Light ones pile up only behind full blocks. */
+  #countMissingLight(target: FillerRequest['target']): number {
+    const areBlocksFull = this.#heavyPerBlock > 0 && this.#countMissingHeavy('blocks') <= 0
+    return target === 'mempool' && areBlocksFull ? MAX_WAITING - this.#waiting.length : 0
+  }
+
+  /** Adds at most one batch to the backlog, and returns that. */
+  async #signMore({ next }: FillerState, isHeavy: boolean, wanted: number): Promise<WaitingFiller[]> {
+    const count = Math.min(wanted, isHeavy ? BATCH.heavy : BATCH.light)
     const added: WaitingFiller[] = []
     while (added.length < count)
       added.push({ raw: await this.#filler.sign(next + this.#waiting.length + added.length, isHeavy), isHeavy })

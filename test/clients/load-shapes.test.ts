@@ -14,14 +14,19 @@ const faults = [
   { name: 'bursts', duration: '10s', transactions: { shape: 'bursts' } },
   { name: 'silence', at: '10s', duration: '10s', transactions: { shape: 'silence' } },
   { name: 'blocks', at: '20s', duration: '15s', transactions: { shape: 'full-blocks', rate: 1 } },
-  { name: 'mempool', at: '35s', duration: '15s', transactions: { shape: 'full-mempool', rate: 1 } },
+  { name: 'mempool', at: '35s', duration: '25s', transactions: { shape: 'full-mempool', rate: 1 } },
 ]
 
-// Small mempools are full within seconds, also on a busy machine. That of btcd has no limit.
+// Small blocks and mempools are full within seconds, also on a busy machine. That of btcd has no limit.
 const chains = [
-  ['cosmos', { protocol: 'cosmos' }, { files: { 'config/config.toml': { mempool: { size: 300 } } } }, 'was full'],
+  [
+    'cosmos',
+    { protocol: 'cosmos', maxBlockBytes: '128KiB' },
+    { files: { 'config/config.toml': { mempool: { size: 300 } } } },
+    'was full',
+  ],
   ['geth', { execution: 'geth' }, { args: ['--txpool.globalslots', '300'] }, 'was full'],
-  ['btcd', { protocol: 'bitcoin' }, {}, 'showed no limit'],
+  ['btcd', { protocol: 'bitcoin', maxBlockBytes: '128KiB' }, {}, 'showed no limit'],
 ] as const
 
 for (const [name, chain, client, ofMempool] of chains)
