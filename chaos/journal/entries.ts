@@ -27,6 +27,7 @@ const factsSchema = runRecordSchema
     sampleMs: true,
     steady: true,
     aborted: true,
+    cutShortAt: true,
     images: true,
     imagesBefore: true,
     diskCalls: true,

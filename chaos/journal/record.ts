@@ -342,6 +342,8 @@ const nodeRecordSchema = z.object({
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
+  /** When the runner saw a failure, and so ended the transactions of a stage and called off its other faults. */
+  cutShortAt: millis.optional(),
   /** Where the journal stops, if it has no end. Faults, commands and checks may then be unfinished. */
   cutOffAt: millis.optional(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),

@@ -49,7 +49,10 @@ async function injectStage(session: Session, faults: readonly CompiledFault[], s
   const watching =
     faults.some(onlySends) &&
     untilFailed(session, over.signal).then(
-      () => over.abort(),
+      hasFailed => {
+        if (hasFailed) session.recorder.set({ cutShortAt: session.now() })
+        over.abort()
+      },
       error => abortForJudge(session, error),
     )
   const run = (each: CompiledFault): Promise<void> =>
@@ -68,7 +71,7 @@ async function injectStage(session: Session, faults: readonly CompiledFault[], s
 }
 
 interface EarlyEnd {
-  /** Once this has aborted, a fault that waits for its time does not begin. */
+  /** Once this has aborted, a fault that waits for its time or its trigger does not begin. */
   readonly calledOff?: AbortSignal | undefined
   /** Ends the fault before its duration is over. */
   readonly lifted?: AbortSignal | undefined

@@ -22,6 +22,12 @@ const RECENT_EVENTS = 256
 
 type Cause = NonNullable<FaultStart['cause']>
 
+/** A wait gives up at its deadline, or when the signal aborts. */
+export interface WaitEnd {
+  readonly deadline: number
+  readonly signal: AbortSignal
+}
+
 /**
  * Waits until the chain is `when.blocks` beyond the next boundary at which that is still ahead. Returns what set the fault off, or the
  * reason why nothing did.
@@ -31,6 +37,7 @@ export async function waitForBoundary(
   fault: string,
   { boundary: name, blocks = 0 }: Trigger,
   withinMs: number,
+  signal: AbortSignal,
 ): Promise<Cause | string> {
   const { testnet, now } = session
   const { blockIntervalMs } = testnet
@@ -44,8 +51,8 @@ export async function waitForBoundary(
   const deadline = now() + withinMs
   const wait =
     boundary.unit === 'blocks'
-      ? reachHead(session, boundary.at + blocks, deadline)
-      : reachTime(session, { ...boundary, at: boundary.at + blocks * blockIntervalMs }, deadline)
+      ? reachHead(session, boundary.at + blocks, { deadline, signal })
+      : reachTime(session, { ...boundary, at: boundary.at + blocks * blockIntervalMs }, { deadline, signal })
   const isReached = await session.showWait(`${text}, to begin ${fault}`, deadline, wait)
   if (!isReached) return `the chain did not reach ${text} within ${span(withinMs)} (\`when.within\`)`
   return { at: now(), height: presentPosition(session).height, boundary: text }
@@ -61,8 +68,8 @@ function presentPosition({ record, sampler, now }: Session): ChainPosition {
 }
 
 /** Resolves with whether a node has shown a block of this height before the deadline. */
-async function reachHead(session: Session, height: number, deadline: number): Promise<boolean> {
-  const { recorder, sampler, signal } = session
+async function reachHead(session: Session, height: number, { deadline, signal }: WaitEnd): Promise<boolean> {
+  const { recorder, sampler } = session
   const seen = new AbortController()
   const listener = (event: RecordedEvent): void => {
     if (heightIn(event) >= height) seen.abort()
@@ -75,8 +82,8 @@ async function reachHead(session: Session, height: number, deadline: number): Pr
 }
 
 /** Resolves with whether the chain's clocks have shown this time before the deadline. They may jump meanwhile. */
-async function reachTime(session: Session, moment: Boundary, deadline: number): Promise<boolean> {
-  const { signal, now, testnet } = session
+async function reachTime(session: Session, moment: Boundary, { deadline, signal }: WaitEnd): Promise<boolean> {
+  const { now, testnet } = session
   const leftMs = (): number => msUntil(moment, presentPosition(session), testnet.blockIntervalMs)
   while (leftMs() > 0 && now() < deadline && !signal.aborted) await pause(Math.min(leftMs(), POLL_MS), signal)
   return leftMs() <= 0

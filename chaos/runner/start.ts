@@ -15,7 +15,7 @@ import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../m
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
 import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
-import { waitForBoundary } from './start-at-boundary.ts'
+import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
 
 /** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
 const STALE_MS = 2_000
@@ -35,11 +35,11 @@ export async function waitForStart(
   compiled: CompiledFault,
   { startedAt, failpoint, calledOff }: { startedAt: number; failpoint: Failpoint; calledOff: AbortSignal | undefined },
 ): Promise<boolean> {
-  const { record, signal, now } = session
+  const { record, now } = session
+  const signal = calledOff ? AbortSignal.any([session.signal, calledOff]) : session.signal
   const { fault } = compiled
   const { when, select } = fault
-  if (!when) await pause(startedAt + fault.atMs - now(), calledOff ? AbortSignal.any([signal, calledOff]) : signal)
-  if (calledOff?.aborted) return false
+  if (!when) await pause(startedAt + fault.atMs - now(), signal)
   if (signal.aborted || !(when || select.pick)) return !signal.aborted
   const start = session.recorder.start(fault.name)
   const giveUp = (reason: string): false => {
@@ -65,14 +65,14 @@ export async function waitForStart(
         ? startedAt + fault.stage.atMs
         : session.enteredAt('inject')!
     await pause(since - now(), signal)
-    const cause = await waitForCause(session, compiled, when, since, failpoint)
+    const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
     if (!holdsNode(compiled)) await failpoint.release()
     await pause(cause.at + when.delayMs - now(), signal)
   }
   if (select.pick && !signal.aborted) {
-    const picked = await pickTargets(session, fault, start.cause)
+    const picked = await pickTargets(session, fault, signal, start.cause)
     if (typeof picked === 'string') return giveUp(picked)
     session.recorder.start(fault.name, { picked })
     session.retarget(fault.name)
@@ -88,18 +88,18 @@ async function waitForCause(
   session: Session,
   compiled: CompiledFault,
   when: Trigger,
-  since: number,
-  failpoint: Failpoint,
+  { since, failpoint, signal }: { since: number; failpoint: Failpoint; signal: AbortSignal },
 ): Promise<Cause | string> {
   const { height, event } = when
   const { testnet, now } = session
   const withinMs = longestWaitMs(compiled, session.compiled, testnet)
-  if (when.boundary !== undefined) return await waitForBoundary(session, compiled.fault.name, when, withinMs)
+  if (when.boundary !== undefined) return await waitForBoundary(session, compiled.fault.name, when, withinMs, signal)
   const deadline = now() + withinMs
+  const end = { deadline, signal }
   const waitFor = <T>(what: string, wait: Promise<T>): Promise<T> =>
     session.showWait(`${what}, to begin ${compiled.fault.name}`, deadline, wait)
   if (height !== undefined)
-    return (await waitFor(`height ${height}`, reachHeight(session, compiled, height, deadline)))
+    return (await waitFor(`height ${height}`, reachHeight(session, compiled, height, end)))
       ? { at: now(), height }
       : `no node reached height ${height}`
   if (event === undefined) return { at: now() }
@@ -112,7 +112,7 @@ async function waitForCause(
     0,
   )
   const first = heightIn
-    ? firstEvent(session, deadline, ({ node, event: report }) => {
+    ? firstEvent(session, end, ({ node, event: report }) => {
         if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
         if (report.kind === 'failpoint' && report.id !== failpoint.id) return undefined
         const held = report.kind === 'failpoint' && { heldAt: report.where }
@@ -120,7 +120,7 @@ async function waitForCause(
         // The node's clock may be a little ahead.
         return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height, ...held }
       })
-    : firstRestart(session, deadline, watched, since, restartedFrom(session, compiled) ?? since)
+    : firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
   const cause = await waitFor(`the event \`${event}\``, first)
   if (cause) return cause
   const isUnobservable =
@@ -132,8 +132,8 @@ async function waitForCause(
 
 /** Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after an abort. */
 async function firstEvent<T>(
-  { recorder, signal, now }: Session,
-  deadline: number,
+  { recorder, now }: Session,
+  { deadline, signal }: WaitEnd,
   find: (event: RecordedEvent) => T | undefined,
 ): Promise<T | undefined> {
   let result: T | undefined
@@ -161,8 +161,8 @@ function restartedFrom({ compiled, record }: Session, { fault: { when } }: Compi
  * joins is no restart.
  */
 function firstRestart(
-  { sampler, recorder, record, signal }: Session,
-  deadline: number,
+  { sampler, recorder, record }: Session,
+  { deadline, signal }: WaitEnd,
   watched: ReadonlyMap<string, unknown>,
   since: number,
   from: number,
@@ -183,8 +183,8 @@ function firstRestart(
   )
 }
 
-async function reachHeight(session: Session, compiled: CompiledFault, height: number, deadline: number) {
-  const { sampler, recorder, signal } = session
+async function reachHeight(session: Session, compiled: CompiledFault, height: number, { deadline, signal }: WaitEnd) {
+  const { sampler, recorder } = session
   const { fault, targets } = compiled
   const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
   if (highest() > height)
@@ -195,10 +195,15 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
 }
 
 /** Returns the targets, or the reason why there are none. */
-async function pickTargets(session: Session, { select }: ExperimentFault, cause?: Cause): Promise<Picked | string> {
+async function pickTargets(
+  session: Session,
+  { select }: ExperimentFault,
+  signal: AbortSignal,
+  cause?: Cause,
+): Promise<Picked | string> {
   const candidates = matchingNodes(session.testnet.nodes, select)
   if (select.pick === 'event-node') return { nodes: [cause!.node!] }
-  if (select.pick === 'next-proposer') return await nextProposer(session, candidates)
+  if (select.pick === 'next-proposer') return await nextProposer(session, candidates, signal)
   const weights = validatorsAt(session.history())
   const weighed = candidates.map(node => ({ ...node, weight: weights.get(node.name) ?? 0 }))
   const nodes = heaviestNodes(
@@ -212,7 +217,11 @@ async function pickTargets(session: Session, { select }: ExperimentFault, cause?
  * Waits for a new head after which it is the turn of a running candidate. The head must be younger than half a block interval, or
  * the next block may be on its way already.
  */
-async function nextProposer(session: Session, candidates: Session['testnet']['nodes']): Promise<Picked | string> {
+async function nextProposer(
+  session: Session,
+  candidates: Session['testnet']['nodes'],
+  signal: AbortSignal,
+): Promise<Picked | string> {
   const { testnet, now } = session
   const blocks = session.record.events.flatMap(({ event }) => (event.kind === 'block' && !isSynced(event) ? event : []))
   const isUnreported = blocks.every(block => block.nextProposer === undefined)
@@ -223,7 +232,7 @@ async function nextProposer(session: Session, candidates: Session['testnet']['no
   /** The times of blocks may lag behind the clock: the block that arrived soonest counts as new. */
   let leastDelayMs = Number.POSITIVE_INFINITY
   const deadline = now() + withinMs
-  const turn = firstEvent(session, deadline, ({ event }) => {
+  const turn = firstEvent(session, { deadline, signal }, ({ event }) => {
     if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
       leastDelayMs = Math.min(leastDelayMs, event.delayMs)
       if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }

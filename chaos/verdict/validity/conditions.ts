@@ -20,7 +20,7 @@ export function checkConditions(history: RunHistory): CheckResult {
     lost = [],
     kept = [],
   } = Object.groupBy(interruptions.filter(isDisturbance), it => (it.change ? 'changes' : (it.data ?? 'kept')))
-  const { aborted, steady, notes, phases, experiment } = record
+  const { aborted, cutShortAt, steady, notes, phases, experiment } = record
   const isUnobserved =
     experiment.expect !== 'apart' && healOf(history) && phases.every(({ phase }) => phase !== 'observe')
   const answers = [
@@ -32,6 +32,12 @@ export function checkConditions(history: RunHistory): CheckResult {
     ...[...lost, ...kept].map(each =>
       doubts('interrupted', { text: interruptionText(each), at: each.from, nodes: [each.node] }, false),
     ),
+    cutShortAt !== undefined &&
+      doubts(
+        'too-short',
+        { text: 'the faults were ended early, because the run seemed to have failed', at: cutShortAt },
+        false,
+      ),
     aborted === null && isUnobserved && doubts('too-short', 'the runner did not observe the healed network'),
     ended - lastRoundAt > usualRoundMs(history.rounds) + ENDING_MS &&
       aborted === null &&
