@@ -4,6 +4,7 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/drafts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import type { RunRecord } from '../../journal/record.ts'
 import { isSent } from '../../model/drafts.ts'
 import { both, type FaultEffect } from '../effect.ts'
 import { listedDrafts, shapeOf, type TransactionsAction } from './action.ts'
@@ -16,8 +17,6 @@ const resultTexts = {
   sent: 'without an outcome',
   impossible: 'could not be made',
 } as const
-/** The results by which a chain turns a draft down. */
-const refusals: readonly string[] = ['failed', 'refused', 'dropped', 'unanswered']
 
 /** A shape must have happened. It may keep generated transactions from the chain, so beside it only written ones are owed. */
 export function transactionsEffect(history: RunHistory, window: Window<TransactionsAction>): FaultEffect {
@@ -38,8 +37,8 @@ export function transactionsEffect(history: RunHistory, window: Window<Transacti
 }
 
 /**
- * Generated transactions took effect if a block has executed one. Written ones did once each has reached a node, or needs
- * one that the chain has turned down, as a fixed chain may. Any other case is unknown, and so excuses nothing.
+ * Generated transactions took effect if a block has executed one. Written ones did once the chain has executed each, or has
+ * turned down it or one that it needs, as a fixed chain may. Any other case is unknown, and so excuses nothing.
  */
 function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsAction>): FaultEffect {
   const all = followDrafts(record)
@@ -48,7 +47,7 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
   const countOf = (wanted: string): number => transactions.filter(({ result }) => result === wanted).length
   const written = listedDrafts(compiled).length
   const unsent = Math.max(written, own.length) - own.filter(({ result }) => result !== undefined).length
-  const missed = written > 0 ? findMissedDraft(all, compiled.fault.name) : undefined
+  const missed = written > 0 ? findMissedDraft(record, all, compiled.fault.name) : undefined
   const holds = written > 0 ? unsent === 0 && !missed : transactions.some(wasExecuted)
   const asked = own.length - transactions.length
   const parts = [
@@ -59,7 +58,7 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
     ...(unsent > 0 ? [`${plural(unsent, 'draft')} never had a turn`] : []),
   ]
   const { node, obstacle } = record.generator ?? {}
-  const whyMissed = missed && `draft ${missed.draft.label}: ${missed.reason ?? 'no reason was given'}`
+  const whyMissed = missed && `draft ${missed.draft.label}: ${missed.reason ?? 'no block has executed it'}`
   const why = holds ? undefined : (whyMissed ?? obstacle ?? own.findLast(({ reason }) => reason)?.reason)
   return {
     holds: holds || null,
@@ -72,14 +71,18 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
   }
 }
 
-/** Returns the fault's first draft that could not be made, although the chain has turned down none that it needs. */
-function findMissedDraft(all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
+/** Returns the fault's first draft that the chain has not judged, although it has turned down none that this one needs. */
+function findMissedDraft(record: RunRecord, all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
+  const lastResults = new Map(record.draftResults?.map(result => [result.label, result]))
   const turnedDown = new Set<number>()
   for (const each of all) {
-    const { fault, draft, result = '' } = each
+    const { fault, draft, result } = each
+    if (result === undefined || result === 'succeeded' || result === 'answered') continue
+    // A full mempool says nothing about the draft.
+    const isRefused = result === 'refused' && lastResults.get(draft.label)?.poolFullAt === undefined
     const isExplained = result === 'impossible' && labelsNeededBy(draft).some(label => turnedDown.has(label))
-    if (isExplained || refusals.includes(result)) turnedDown.add(draft.label)
-    else if (result === 'impossible' && fault === name) return each
+    if (isExplained || isRefused || result === 'failed' || result === 'unanswered') turnedDown.add(draft.label)
+    else if (fault === name) return each
   }
   return undefined
 }

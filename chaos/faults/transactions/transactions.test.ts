@@ -110,6 +110,15 @@ describe('the judge', () => {
     expect(finding('halt', standing(30_000, 41_000), bft, alone).passed).toBe(true)
   })
 
+  test('does not pass a run whose transactions were cut short for a failure that does not stand', () => {
+    const whole = [generating(21_000, 39_000), drafted([{ result: 'succeeded' }])]
+    expect(judgeWith(...whole).result).toBe('passed')
+    expect(judgeWith(...whole, run => Object.assign(run, { cutShortAt: 39_000 }))).toMatchObject({
+      result: 'inconclusive',
+      reason: expect.stringContaining('the faults were ended early'),
+    })
+  })
+
   const written = anotherFault(
     { kind: 'transactions', drafts: [1, 2].map(label => ({ atMs: 0, draft: draft(label) })) },
     names,
@@ -138,6 +147,15 @@ describe('the judge', () => {
     [written, [{ result: 'refused' }, { ...child, result: 'impossible' }], true, '1 refused, 1 could not be made'],
     [written, [{ result: 'succeeded' }, { ...child, result: 'impossible', reason: 'typo' }], null, '(draft 2: typo)'],
     [written, [{ result: 'refused' }, { result: 'impossible', reason: 'typo' }], null, '(draft 2: typo)'],
+    [written, [{ result: 'succeeded' }, { result: 'failed' }], true, '1 failed in their blocks'],
+    [written, [{ result: 'succeeded' }, { result: 'sent' }], null, '(draft 2: no block has executed it)'],
+    [written, [{ result: 'dropped' }, { ...child, result: 'impossible' }], null, '(draft 1: '],
+    [
+      written,
+      [{ result: 'succeeded' }, { result: 'refused', reason: 'full', poolFullAt: 22_000 }],
+      null,
+      '(draft 2: full)',
+    ],
     [written, [{ result: 'succeeded' }, {}], null, '1 draft never had a turn'],
     [written, [{ result: 'impossible' }, { result: 'impossible' }], null, '2 could not be made'],
   ])('finds the effect (%#)', (fault, rows, passed, text) => {

@@ -29,7 +29,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
     finds:
       'Transactions on which the nodes disagree or halt, for example because of state that a restart empties, the order of a map, or the wall clock.',
     tookEffectWhen:
-      'a block has executed one of the generated transactions. With `drafts`, each must have reached a node, unless it refers to one that the chain has turned down. With a `shape`, the record must show [that shape](../../guides/transactions.md#give-the-load-a-shape)',
+      'a block has executed one of the generated transactions. With `drafts`, each must have been executed, or refused by a node with room in its mempool, unless it refers to one that the chain has turned down. With a `shape`, the record must show [that shape](../../guides/transactions.md#give-the-load-a-shape)',
     example: { file: 'examples/chaos/all-transactions.yaml', on: 'examples/clients/geth.yaml' },
     notes: [
       'A transaction that is refused, fails or is dropped is no finding. The verdict says which types have succeeded.',

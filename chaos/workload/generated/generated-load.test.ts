@@ -2,6 +2,7 @@
 // test/clients/ runs the generators of real chains.
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Draft, TransactionGenerator } from '../../../api/generator.ts'
+import type { SendResult } from '../../../api/operations.ts'
 import type { Wallet } from '../../../api/wallet.ts'
 import { DraftLedger } from '../../../clients/generator/ledger.ts'
 import { idleWallet } from '../../../clients/observer/lasting-wallet.ts'
@@ -56,12 +57,16 @@ async function start(limit?: LoadFacts['limit']) {
   }
   const newSidecar = () => runGenerators(() => async () => noteGenerator(chain))
   const sidecars = { a: runGenerators(() => undefined), b: newSidecar() }
+  /** What a node answers instead of taking the next notes. */
+  const mishaps: SendResult[] = []
   const serve = async (name: 'a' | 'b'): Promise<GeneratingNode> => {
     const own: Wallet = {
       ...idleWallet,
       generator: run => sidecars[name](run),
       submit: async all =>
         all.map(raw => {
+          const mishap = mishaps.shift()
+          if (mishap) return mishap
           if (raw.endsWith('bad')) return { kind: 'send', outcome: 'failed', reason: 'a bad note' }
           if (raw.endsWith('late')) return { kind: 'send', outcome: 'failed', isPoolFull: true }
           chain.push({ node: name, raw })
@@ -109,6 +114,7 @@ async function start(limit?: LoadFacts['limit']) {
   return {
     chain,
     down,
+    mishaps,
     record: fold.record,
     fill: () => load.begin({ fault: 'fill', nodes: [], source: { rate: 1 }, shape: 'full-blocks' }),
     send: (source: DraftOrder['source'], to = ['a', 'b']) => load.begin({ fault: 'load', nodes: to, source }),
@@ -152,6 +158,25 @@ test('the record shows that a draft has met a full mempool', async () => {
   const { send, record } = await start()
   send({ drafts: [{ atMs: 0, draft: note(1, 'too late') }] }, ['a'])
   await eventually(() => expect(followDrafts(record)).toMatchObject([{ node: 'a', poolFullAt: expect.any(Number) }]))
+})
+
+test.each<Partial<SendResult>>([
+  { reason: 'connect ECONNREFUSED 127.0.0.1:8545' },
+  { reason: 'mempool is full', isPoolFull: true },
+  { outcome: 'unknown', reason: 'socket hang up' },
+])('written drafts are sent again in their order after %j', async mishap => {
+  const { send, results, chain, mishaps } = await start()
+  mishaps.push({ kind: 'send', outcome: 'failed', ...mishap }, { kind: 'send', outcome: 'failed', reason: 'a gap' })
+  send({ drafts: [note(1, 'first'), note(2, 'second')].map(draft => ({ atMs: 0, draft })) }, ['a'])
+  await eventually(() => expect(results()).toEqual(['succeeded', 'succeeded']))
+  expect(chain.map(({ raw }) => raw)).toEqual(['1 first', '2 second'])
+})
+
+test('a written draft that a node may have got does not count as refused when it is sent again', async () => {
+  const { send, results, mishaps } = await start()
+  mishaps.push({ kind: 'send', outcome: 'unknown' }, { kind: 'send', outcome: 'failed', reason: 'a used nonce' })
+  send({ drafts: [note(1, 'first'), note(2, 'second')].map((draft, index) => ({ atMs: 2_000 * index, draft })) }, ['a'])
+  await eventually(() => expect(results()).toEqual(['sent', 'succeeded']))
 })
 
 test('each account stays with one node until that is down', async () => {

@@ -39,6 +39,7 @@ const MAX_WAITING = 200
 const PATIENCE_BLOCKS = 20
 /** The most filler of one call. */
 const MAX_FILLER = 1_000
+const NO_CONNECTION = /ECONNREFUSED/
 
 export interface GeneratingNode extends SendingNode {
   readonly chain: { readonly height: number }
@@ -69,7 +70,14 @@ interface WaitingDraft {
   readonly sinceHeight: number
 }
 
-type SignedDraft = WaitingDraft & Extract<DraftStep, { kind: 'signed' }>
+interface SignedDraft extends WaitingDraft, Extract<DraftStep, { kind: 'signed' }> {
+  /** An earlier try may have reached a node, so a refusal may only mean that the chain has it already. */
+  readonly mayHaveArrived?: boolean
+  /** The record notes only the first full mempool, so that the tries cannot flood it. */
+  readonly hasMetFullPool?: boolean
+}
+
+const isWritten = ({ supply }: WaitingDraft): boolean => 'drafts' in supply.order.source
 
 export class GeneratedLoad {
   readonly #parts: GeneratedLoadParts
@@ -77,6 +85,8 @@ export class GeneratedLoad {
   #waiting: WaitingDraft[] = []
   /** The labels of the drafts that a node may have taken, and that have no outcome yet. */
   readonly #pending = new Set<number>()
+  /** Written drafts that no node has taken or turned down yet. They are sent again while they are pending. */
+  #undelivered: SignedDraft[] = []
   /** The drafts whose sequences the generator has yet to take back. */
   #refused: OutcomeRequest['refused'][number][] = []
   /** An account stays with its node, so that no node gets a transaction without the one before it. */
@@ -133,13 +143,25 @@ export class GeneratedLoad {
       if (state !== 'ready') return this.#noteObstacle(`the generator was not ready: ${reason}`)
       this.#isPrepared = true
     }
+    if (!this.#parts.isSilent()) await this.#sendAgain()
     await this.#readOutcomes()
     if (this.#parts.isSilent()) return
     for (const supply of this.#supplies) await this.#takeDue(supply, own.chain.height)
     if (signal.aborted) return
     const signed = await this.#carryOut(own.chain.height)
     if (signal.aborted) return
-    const byNode = Map.groupBy(signed, each => this.#chooseNode(each))
+    const byNode = Map.groupBy(signed, each => (this.#charge() ? this.#chooseNode(each) : undefined))
+    await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
+  }
+
+  /** Sends the same bytes again, so a draft cannot be executed twice. */
+  async #sendAgain(): Promise<void> {
+    const owed = this.#undelivered.filter(
+      ({ draft, supply }) => this.#pending.has(draft.label) && this.#supplies.has(supply),
+    )
+    const byNode = Map.groupBy(owed, each => this.#chooseNode(each))
+    this.#undelivered = byNode.get(undefined) ?? []
+    byNode.delete(undefined)
     await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
   }
 
@@ -200,7 +222,11 @@ export class GeneratedLoad {
   /** Lets the generator sign or ask the waiting drafts, and returns the signed ones. */
   async #carryOut(height: number): Promise<SignedDraft[]> {
     this.#waiting = this.#waiting.filter(({ supply }) => this.#supplies.has(supply))
-    const due = this.#waiting.filter(({ supply }) => this.#findReceivers(supply).length > 0).slice(0, MAX_CALL_DRAFTS)
+    // A list keeps its order, so it waits behind a draft that must be sent again.
+    const heldUp = new Set(this.#undelivered.map(({ supply }) => supply))
+    const due = this.#waiting
+      .filter(({ supply }) => !heldUp.has(supply) && this.#findReceivers(supply).length > 0)
+      .slice(0, MAX_CALL_DRAFTS)
     if (due.length === 0) return []
     // If the answer is lost, the generator must take back what it has signed.
     this.#refused = due.map(({ draft }) => ({ label: draft.label, reason: 'it was not sent' }))
@@ -212,8 +238,7 @@ export class GeneratedLoad {
     for (const [index, waiting] of due.entries()) {
       const step = steps[index] ?? { kind: 'waiting' }
       if (step.kind !== 'waiting') this.#advancedAt = height
-      const isWritten = 'drafts' in waiting.supply.order.source
-      const sinceHeight = Math.max(waiting.sinceHeight, isWritten ? this.#advancedAt : 0)
+      const sinceHeight = Math.max(waiting.sinceHeight, isWritten(waiting) ? this.#advancedAt : 0)
       if (step.kind === 'waiting' && height - sinceHeight <= PATIENCE_BLOCKS) continue
       done.add(waiting)
       if (step.kind === 'signed') signed.push({ ...waiting, ...step })
@@ -228,11 +253,16 @@ export class GeneratedLoad {
     return this.#parts.nodes().filter(({ name }) => order.nodes.includes(name))
   }
 
-  /** Returns the name of the node that gets the draft; undefined if it must not be sent, or no node can take it. */
+  /** Counts a draft against the limit of the file. Returns whether it may be sent. */
+  #charge(): boolean {
+    const whySpent = this.#parts.desk.chargeGenerated()
+    if (whySpent !== undefined) this.#stop(whySpent)
+    return whySpent === undefined
+  }
+
+  /** Returns the name of the node that gets the draft; undefined if no node can take it. */
   #chooseNode({ draft, supply }: SignedDraft): string | undefined {
     const names = this.#findReceivers(supply).map(({ name }) => name)
-    const whySpent = this.#parts.desk.chargeGenerated()
-    if (whySpent !== undefined) return void this.#stop(whySpent)
     const chosen =
       names.find(name => name === this.#nodeOfAccount.get(draft.from)) ?? names[this.#turn++ % names.length]
     if (chosen !== undefined) this.#nodeOfAccount.set(draft.from, chosen)
@@ -247,15 +277,27 @@ export class GeneratedLoad {
       this.#refused.push(...labels.map(label => ({ label, reason })))
       return this.#recordResults(labels.map(label => ({ label, result: 'impossible', reason })))
     }
-    this.#recordResults(signed.map(({ draft, id }) => ({ label: draft.label, result: 'sent', node, id })))
+    const fresh = signed.filter(({ draft }) => !this.#pending.has(draft.label))
+    this.#recordResults(fresh.map(({ draft, id }) => ({ label: draft.label, result: 'sent', node, id })))
     for (const label of labels) this.#pending.add(label)
     // Without an answer the node may have them, and the generator finds out.
     const answers = await wallet.submit(signed.map(({ raw }) => raw)).catch((): SendResult[] => [])
     const results: DraftResult[] = []
-    for (const [index, label] of labels.entries()) {
+    /** The accounts with a draft that must be sent again. A node may refuse their later ones only for that gap. */
+    const withGap = new Set<Draft['from']>()
+    for (const [index, each] of signed.entries()) {
+      const { label, from } = each.draft
       const { outcome, reason = 'no reason was given', isPoolFull } = answers[index] ?? {}
-      const fullPool = isPoolFull && { poolFullAt: this.#parts.now() }
-      if (outcome === 'failed') {
+      const fullPool = isPoolFull && !each.hasMetFullPool && { node, poolFullAt: this.#parts.now() }
+      const isUnreachable = NO_CONNECTION.test(reason)
+      const isTurnedDown = outcome === 'failed' && !isUnreachable && !isPoolFull && !withGap.has(from)
+      const isOwed = isWritten(each) && outcome !== 'ok' && !isTurnedDown
+      if (isOwed) {
+        withGap.add(from)
+        const mayHaveArrived = each.mayHaveArrived || (outcome !== 'failed' && !isUnreachable)
+        this.#undelivered.push({ ...each, mayHaveArrived, hasMetFullPool: Boolean(each.hasMetFullPool || isPoolFull) })
+      }
+      if (outcome === 'failed' && !isOwed && !each.mayHaveArrived) {
         const refusal = { label, reason: recordedReason(reason) }
         this.#pending.delete(label)
         this.#refused.push(refusal)
