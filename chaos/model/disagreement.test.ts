@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { compareExecutions, type NodeExecution } from './disagreement.ts'
+import { compareExecutions, type ExecutionAtNode } from './disagreement.ts'
 
 const result = (id: string, gas = '5', more = {}) => ({ id, fields: { code: '0', gas, ...more } })
-const executed = (node: string, fields: Partial<NodeExecution> = {}): NodeExecution => ({
+const executed = (node: string, fields: Partial<ExecutionAtNode> = {}): ExecutionAtNode => ({
   node,
   hash: 'block',
   height: 7,
@@ -12,10 +12,10 @@ const executed = (node: string, fields: Partial<NodeExecution> = {}): NodeExecut
   fields: { minted: '9' },
   ...fields,
 })
-const withOdd = (fields: Partial<NodeExecution>) =>
+const withOdd = (fields: Partial<ExecutionAtNode>) =>
   compareExecutions([executed('odd', fields), executed('a'), executed('b')])
 
-test.each<[string, Partial<NodeExecution>]>([
+test.each<[string, Partial<ExecutionAtNode>]>([
   ['has the same', {}],
   ['has another block at that height', { hash: 'other', root: 'other' }],
   ['has discarded its results', { transactions: undefined, fields: undefined }],
@@ -39,7 +39,7 @@ test('names the first transaction that differs and its first field, with the lar
   })
 })
 
-test.each<[string, Partial<NodeExecution>, object]>([
+test.each<[string, Partial<ExecutionAtNode>, object]>([
   [
     'a field that the others lack',
     { transactions: [result('first', '5', { event: 'x' }), result('second'), result('third')] },

@@ -41,17 +41,17 @@ export const disagreementSchema = z.object({
 })
 export type Disagreement = z.infer<typeof disagreementSchema>
 
-export type NodeExecution = ExecutedBlock & { readonly node: string }
+export type ExecutionAtNode = ExecutedBlock & { readonly node: string }
 
 /** Compares what nodes made of the blocks of one height. Returns undefined if they agree. Different blocks are never compared. */
-export function compareExecutions(all: readonly NodeExecution[]): Omit<Disagreement, 'at' | 'isFirst'> | undefined {
+export function compareExecutions(all: readonly ExecutionAtNode[]): Omit<Disagreement, 'at' | 'isFirst'> | undefined {
   const byBlock = [...Map.groupBy(all, ({ hash }) => hash).values()]
   const sides = byBlock.map(sidesOf).find(({ length }) => length > 1)
   if (!sides) return undefined
   const leaders = sides.map(([first]) => first)
   const told = leaders.filter(({ transactions }) => transactions)
   const { height, transactions = [] } = told[0] ?? sides[0]?.[0] ?? { height: 0 }
-  const fieldsAt = ({ transactions, fields }: NodeExecution, index: number) =>
+  const fieldsAt = ({ transactions, fields }: ExecutionAtNode, index: number) =>
     index < 0 ? fields : transactions?.[index]?.fields
   const differingAt = (index: number): string[] => differingNames(told.map(each => fieldsAt(each, index) ?? {}))
   const index = transactions.findIndex((_, place) => differingAt(place).length > 0)
@@ -72,10 +72,10 @@ export function compareExecutions(all: readonly NodeExecution[]): Omit<Disagreem
   }
 }
 
-type Side = [NodeExecution, ...NodeExecution[]]
+type Side = [ExecutionAtNode, ...ExecutionAtNode[]]
 
 /** Groups the nodes that agree, the largest group first. What a node does not tell cannot differ, so those that tell most lead. */
-function sidesOf(ofBlock: readonly NodeExecution[]): Side[] {
+function sidesOf(ofBlock: readonly ExecutionAtNode[]): Side[] {
   const sides: Side[] = []
   for (const execution of ofBlock.toSorted((a, b) => Number(!a.transactions) - Number(!b.transactions))) {
     const side = sides.find(([first]) => agree(first, execution))
@@ -85,7 +85,7 @@ function sidesOf(ofBlock: readonly NodeExecution[]): Side[] {
   return sides.sort((a, b) => b.length - a.length)
 }
 
-function agree(one: NodeExecution, other: NodeExecution): boolean {
+function agree(one: ExecutionAtNode, other: ExecutionAtNode): boolean {
   const isAlike = (part: 'root' | 'transactions' | 'fields'): boolean =>
     !one[part] || !other[part] || JSON.stringify(one[part]) === JSON.stringify(other[part])
   return one.isRefused === other.isRefused && isAlike('root') && isAlike('transactions') && isAlike('fields')

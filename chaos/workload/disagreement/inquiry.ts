@@ -3,7 +3,7 @@
 
 import { pause } from '../../../foundation/pause.ts'
 import { unlessAborted } from '../../../foundation/unless-aborted.ts'
-import { compareExecutions, MAX_COMPARED_NODES, type NodeExecution } from '../../model/disagreement.ts'
+import { compareExecutions, MAX_COMPARED_NODES, type ExecutionAtNode } from '../../model/disagreement.ts'
 import type { AnswerSurveyParts } from '../answers/survey.ts'
 import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts'
 
@@ -82,7 +82,7 @@ export class DisagreementInquiry {
   }
 
   /** Returns nothing for a node that does not answer in time. */
-  async #ask(node: string, height?: number): Promise<NodeExecution[]> {
+  async #ask(node: string, height?: number): Promise<ExecutionAtNode[]> {
     const executed = this.#parts.wallet(node)?.executed
     if (!executed || this.#over.signal.aborted) return []
     const limit = AbortSignal.any([this.#over.signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
