@@ -8,6 +8,7 @@ import { expectedPeers, MISSING_PEERS_MS } from '../api/wipe.ts'
 import { whyBeyondFaultModel } from '../chaos/explore/fault-model.ts'
 import type { StoragePromises } from '../chaos/faults/choices.ts'
 import { compile } from '../chaos/faults/compile.ts'
+import { listedDrafts } from '../chaos/faults/transactions/action.ts'
 import { longestIntervalMs } from '../chaos/history/block-interval.ts'
 import type { Reachability } from '../chaos/model/connectivity.ts'
 import { blocksToFinalize, checkpointBlocks } from '../chaos/model/convergence.ts'
@@ -15,7 +16,7 @@ import type { Limit } from '../chaos/model/limits.ts'
 import { type CompiledFault, endOf, isLasting } from '../chaos/model/link-rules.ts'
 import { entryMs, nearPeriods } from '../chaos/model/near-entries.ts'
 import { votingPower } from '../chaos/model/quorum.ts'
-import { usualObserveMs, usualSteadyMs } from '../chaos/model/run-length.ts'
+import { usualObserveMs, usualSteadyMs, WRITTEN_INTERVAL_MS } from '../chaos/model/run-length.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../chaos/model/timeline.ts'
 import { type Experiment, type ExperimentFault, writtenName } from '../chaos/model/values.ts'
@@ -25,9 +26,6 @@ import { lacksOf } from './abilities.ts'
 import { expand } from './expand.ts'
 import { plannedFacts, testnetFacts } from './facts.ts'
 import type { ExpandedTestnet } from './spec.ts'
-
-/** The block interval for which the times of a portable experiment are written. */
-const WRITTEN_INTERVAL_MS = 1_000
 
 /** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 53), and no other client says so. */
 export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
@@ -132,12 +130,17 @@ function atOwnPeriod(fault: ExperimentFault, facts: TestnetFacts): ExperimentFau
 function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {
   const { atMs, stage, durationMs, when, action } = fault
   const { after, withinMs, delayMs = 0 } = when ?? {}
+  const drafts = listedDrafts({ fault })
   return {
     ...fault,
     atMs: stretch(atMs),
     ...(stage && { stage: { ...stage, atMs: stretch(stage.atMs) } }),
     durationMs: durationMs && stretch(durationMs),
-    action: action.staggerMs ? { ...action, staggerMs: stretch(action.staggerMs) } : action,
+    action: {
+      ...action,
+      ...(action.staggerMs && { staggerMs: stretch(action.staggerMs) }),
+      ...(drafts.length > 0 && { drafts: drafts.map(({ atMs, draft }) => ({ atMs: stretch(atMs), draft })) }),
+    },
     ...(when && {
       when: {
         ...when,

@@ -7,7 +7,7 @@ import { writtenTraits } from '../faults/table.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { limitsFor } from '../model/limits.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
-import { writtenStages } from '../model/stages.ts'
+import { stagesOf, writtenStages } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { stopsNodes } from '../model/traits.ts'
 
@@ -108,6 +108,9 @@ export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Cand
 export const searchKindOf = ({ fault, traits }: CompiledFault): SearchKind => traits.searchKind ?? fault.action.kind
 
 export const kindsOf = ({ faults }: CheckedCandidate): string[] => [...new Set(faults.map(searchKindOf))]
+
+export const kindsOfLastStage = (checked: CheckedCandidate): string[] =>
+  kindsOf({ ...checked, faults: stagesOf(checked.faults).at(-1) ?? [] })
 
 /** Begins the names of drawn faults: `power-loss`. */
 export const nameOfKind = (kind: string): string => kind.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)

@@ -6,7 +6,7 @@ import {
   type CheckedCandidate,
   checkedOf,
   kindsOf,
-  lastStage,
+  kindsOfLastStage,
   stagesIn,
   withBegunStages,
 } from './candidate.ts'
@@ -15,8 +15,8 @@ import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce, tryGuesses } from './shrink.ts'
 import { type Confirmed, countRun, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
 import { errorWords, failsLike, isRelated, isSameSymptom, proofOf } from './symptom.ts'
-import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
-import { hasLongList } from './transactions/lists.ts'
+import { asRecorded, cluesOf, suspectsOf } from './transactions/as-recorded.ts'
+import { draftsIn, hasLongList } from './transactions/lists.ts'
 import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is not disturbed. */
@@ -30,6 +30,9 @@ const MAX_ALIKE = 12
 const FURTHER_SHARE = 1 / 3
 /** Runs, one after the other, that are kept in reserve to repeat the result of shrinking. */
 const RESERVED_RUNS = 2
+
+/** After so many refused steps a long list seems to need its length, and the search goes on beside its shrinking. */
+const MAX_URGENT_REFUSALS = 40
 
 const MAX_PASSED_TESTNETS = 8
 
@@ -151,8 +154,8 @@ export async function search(
 }
 
 /** Hundreds of transactions tell nobody what the bug is, and most further runs would end with it. So such a find gets all the time. */
-const isUrgent = ({ candidate, parent, isRepeatable, isShrunk }: Confirmed): boolean =>
-  !parent && isRepeatable !== false && !isShrunk && hasLongList(candidate)
+const isUrgent = ({ candidate, parent, isRepeatable, isShrunk, refusedSteps }: Confirmed): boolean =>
+  !parent && isRepeatable !== false && !isShrunk && refusedSteps.length < MAX_URGENT_REFUSALS && hasLongList(candidate)
 
 const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
   passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
@@ -201,10 +204,20 @@ function isWorthConfirming(state: SearchState, failure: UnconfirmedFailure): boo
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!isSameSymptom(failure, find)) return false
   if (errorWords(find).size > 0) return true
+  if (suspectsOtherTypes(failure, find)) return false
   // A find that needs several stages is not in the last one alone.
-  const form = stagesIn(find.candidate).length > 1 ? failure.candidate : lastStage(failure.candidate)
-  const kinds = kindsOf(checkedOf(executor, form))
+  const kinds = (stagesIn(find.candidate).length > 1 ? kindsOf : kindsOfLastStage)(
+    checkedOf(executor, failure.candidate),
+  )
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
+}
+
+/** Whether the verdict of the failure suspects only types of transactions that the find does not have. */
+function suspectsOtherTypes({ candidate, verdict }: UnconfirmedFailure, find: Confirmed): boolean {
+  const labels = suspectsOf(verdict)
+  const suspected = new Set(draftsIn(candidate).flatMap(({ label, type }) => (labels.includes(label) ? type : [])))
+  const needed = draftsIn(find.candidate)
+  return suspected.size > 0 && needed.length > 0 && !needed.some(({ type }) => suspected.has(type))
 }
 
 /** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */

@@ -1,12 +1,14 @@
 // Makes a find smaller while the same finding fails, and then measures how often it does.
-import { type Candidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
+import { sha256 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
 import { confirm, isCertain } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
-import { errorWords, failsLike } from './symptom.ts'
+import { errorWords, failsLike, isDisagreement } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { hasLongList } from './transactions/lists.ts'
-import { guessedLists, listsWithPauses, shorterLists } from './transactions/shorter.ts'
+import { guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
 import { failuresOf, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
@@ -16,6 +18,8 @@ const MAX_REFUSED_STEPS = 500
 const SEEDS = 3
 /** The tries of a list wait in a queue, so that the next begins as soon as one has passed. */
 const QUEUED_PER_JOB = 3
+/** A step of a list that fails in half of its runs is then refused wrongly once in eight times. */
+const FLAKY_TRIES = 3
 
 /** Tries as many simplifications as the executor runs at a time, and takes the first that fails twice. Returns its run. */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
@@ -27,7 +31,7 @@ export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Pro
 /** Tries the forms that the failure of a list of transactions suggests, until one fails. Returns its run. */
 export async function tryGuesses(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
   for (;;) {
-    const steps = nextSteps(executor, find, guessedLists(checkedOf(executor, find.candidate), find.clues))
+    const steps = nextSteps(executor, find, guesses(checkedOf(executor, find.candidate), find))
     const run = await trySteps(executor, find, steps)
     if (run || steps.length === 0) return run
   }
@@ -50,12 +54,13 @@ async function trySteps(
     }),
   )
   find.refusedSteps.push(...steps.flatMap(step => (refused.has(step) ? step.step : [])))
+  formsOf(find)?.refused.push(...[...refused].map(({ candidate }) => digestOf(candidate)))
   const index = runs.findIndex(Boolean)
   const run = runs[index]
   if (!run) return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug that has never been missed.
-  const needsOneRun = find.clues && find.fails === find.of && failuresOf(run.verdict).some(id => isCertain(run, id))
+  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug.
+  const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))
   const outcome =
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }
@@ -73,16 +78,42 @@ export function adoptForm(
 ): TrialRun {
   // What a long list has after the failure is not worth a try of its own.
   const run = hasLongList(failed.candidate) ? asRecorded(executor, failed) : failed
+  formsOf(find)?.had.push(digestOf(find.candidate))
+  if (fails < of) noteFlaky(find)
   Object.assign(find, { candidate: run.candidate, verdict: run.verdict, clues: cluesOf(run), fails, of })
   const kinds = kindsOf(checkedOf(executor, run.candidate))
   if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
   return run
 }
 
+const digestOf = (candidate: Candidate): string =>
+  sha256(utf8ToBytes(JSON.stringify(candidate)))
+    .toHex()
+    .slice(0, 16)
+
+function formsOf(find: Confirmed): Confirmed['forms'] {
+  if (find.clues) find.forms ??= { had: [], refused: [] }
+  return find.forms
+}
+
+/** Chance may have refused the steps of a list so far, so each gets further tries. */
+function noteFlaky(find: Confirmed): void {
+  if (!find.clues || find.isFlaky) return
+  Object.assign(find, { isFlaky: true, isShrunk: false, refusedSteps: [] })
+  if (find.forms) find.forms.refused = []
+}
+
+/** Transactions mostly show as a disagreement or a client's error. Any other failure probably comes from the faults beside them. */
+function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplification> {
+  if (!isDisagreement(find) && errorWords(find).size === 0) yield* withoutLists(checked)
+  yield* guessedLists(checked, find.clues)
+  yield* withoutLists(checked)
+}
+
 /** A shorter list makes all later tries faster, so those steps come first. */
 function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplification> {
   const checked = checkedOf(executor, find.candidate)
-  yield* guessedLists(checked, find.clues)
+  yield* guesses(checked, find)
   // Without the words of an error, another failure could easily take the place of this one.
   yield* shorterLists(checked, errorWords(find).size > 0)
   yield* simplifications(checked)
@@ -91,12 +122,14 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
 
 /** Returns the first steps that can run and were not refused, as many as the executor shall get at a time. */
 function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simplification>): Simplification[] {
+  const { had = [], refused = [] } = find.forms ?? {}
+  const known = new Set([digestOf(find.candidate), ...had, ...refused])
   const steps = new Map<string, Simplification>()
   for (const simpler of all) {
     const checked = find.refusedSteps.includes(simpler.step) ? '' : executor.check(simpler.candidate)
     if (typeof checked === 'string') continue
-    const text = JSON.stringify(checked.candidate)
-    if (text !== JSON.stringify(find.candidate)) steps.getOrInsert(text, { ...simpler, candidate: checked.candidate })
+    const digest = digestOf(checked.candidate)
+    if (!known.has(digest)) steps.getOrInsert(digest, { ...simpler, candidate: checked.candidate })
     if (steps.size === executor.jobs() * (find.clues ? QUEUED_PER_JOB : 1)) break
   }
   return [...steps.values()]
@@ -110,13 +143,16 @@ async function attempt(
   cancel: AbortSignal,
 ) {
   // A shorter time that fails only with luck would make the find worse.
-  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : Math.max(least, find.fails < find.of ? 2 : 1)
+  const realTries = find.isFlaky ? FLAKY_TRIES : Math.max(least, find.fails < find.of ? 2 : 1)
+  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : realTries
   for (let count = 0; count < tries && !cancel.aborted; count++) {
     const run = await executor.run(
       count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
       { cancel },
     )
-    if (failsLike(run, find)) return run
+    if (!failsLike(run, find)) continue
+    if (count > 0) noteFlaky(find)
+    return run
   }
   return undefined
 }
@@ -136,6 +172,7 @@ export async function repeatFind(executor: SearchExecutor, find: Confirmed): Pro
     const run = await executor.run(another(executor, find.candidate, `${find.of + index}`))
     find.of++
     if (failsLike(run, find)) find.fails++
+    else noteFlaky(find)
   })
   await Promise.all(runs)
 }

@@ -30,6 +30,10 @@ export interface Confirmed extends UnconfirmedFailure {
   clues?: DraftClues | undefined
   /** The simplifications after which it did not fail. */
   refusedSteps: string[]
+  /** Digests of the forms with a list that it has had, and of those that did not fail. Several steps can lead to the same form. */
+  forms?: { readonly had: string[]; refused: string[] }
+  /** Whether a form with a list has failed in one run and not in another. */
+  isFlaky?: true
   /** Whether it has failed again in some form, without which it is not shrunk. Absent until that was tried. */
   isRepeatable?: boolean
   isShrunk: boolean

@@ -23,7 +23,7 @@ export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
   verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
 
 /** Nodes that execute a block in different ways fail one of several findings, depending on what the runner happens to see first. */
-const isDisagreement = ({ finding, verdict }: Symptom): boolean =>
+export const isDisagreement = ({ finding, verdict }: Symptom): boolean =>
   verdict.findings.some(({ id, disputedBlock }) => id === finding && disputedBlock !== undefined)
 
 /**

@@ -14,6 +14,9 @@ export const MAX_FAULT_MS = 24 * 3_600_000
 /** The record of a run holds so many samples. */
 export const MAX_SAMPLES = 200_000
 
+/** The block interval for which the times of a portable experiment are written. */
+export const WRITTEN_INTERVAL_MS = 1_000
+
 /** Block intervals that show the pace of a chain: few where blocks come regularly, and more where they come by chance. */
 const BASELINE_BLOCKS = { regular: 4, byChance: 8 }
 const MIN_OBSERVE_MS = 5_000

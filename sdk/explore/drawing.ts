@@ -6,8 +6,7 @@ import {
   type Candidate,
   type CandidateCheck,
   checkedOf,
-  kindsOf,
-  lastStage,
+  kindsOfLastStage,
   nameOfKind,
   type WrittenFault,
   type WrittenTestnet,
@@ -160,7 +159,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const kindsOfRun = (number: number): SearchKind[] => {
       const chance = new Chance(`${seed}/${number}/avoided`)
       const finds = number % 2 === 1 ? state.finds : []
-      const avoided = finds.map(({ candidate }) => chance.pick(kindsOf(checkedOf({ check }, lastStage(candidate)))))
+      const avoided = finds.map(({ candidate }) => chance.pick(kindsOfLastStage(checkedOf({ check }, candidate))))
       const others = kindsLeft().filter(kind => !avoided.includes(kind))
       return others.length > 0 ? others : kindsLeft()
     }

@@ -71,7 +71,8 @@ export function testnetsFor(
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
     const given = 'value' in varied ? varied.value : written
     const sole = hasOneValidator && variations.size && !hasSize ? resized(given.spec, 1) : undefined
-    const late = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(given.spec) : undefined
+    const joined = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(given.spec) : undefined
+    const late = joined && isValid({ ...given, spec: joined.spec }, mustKeepBlocks) ? joined : undefined
     const { testnet, values } = drawTestnet(
       { ...given, spec: (sole ?? late ?? given).spec },
       isAsWritten ? {} : { ...variations, ...((hasSize || sole) && { size: false }), ...(late && { sync: false }) },

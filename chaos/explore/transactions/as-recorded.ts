@@ -1,6 +1,7 @@
 // Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the same again.
 
 import { milliseconds } from '../../../api/units.ts'
+import type { Verdict } from '../../../api/verdict.ts'
 import { secondsText } from '../../../foundation/format.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
@@ -8,7 +9,7 @@ import { followDrafts } from '../../history/drafts.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { type CandidateCheck, checkedOf, type WrittenFault, withFaults } from '../candidate.ts'
 import type { TrialRun } from '../trial.ts'
-import { draftsIn, type Labels, References, withOnlyDrafts } from './lists.ts'
+import { draftsIn, type Labels, References, withOnlyDrafts, withScaledDrafts } from './lists.ts'
 
 /** A halt is dated by the last block, and its cause may have been sent only for the next one. */
 const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
@@ -26,12 +27,15 @@ export interface DraftClues {
   readonly nodes: readonly string[]
 }
 
+export const suspectsOf = (verdict: Verdict): readonly number[] =>
+  failedFindings(verdict).find(finding => finding.drafts)?.drafts ?? []
+
 /** Returns undefined for a run whose experiment lists no drafts. */
 export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | undefined {
   if (draftsIn(candidate).length === 0) return undefined
   const drafts = [record, ...(record?.others ?? [])].flatMap(chain => (chain ? followDrafts(chain) : []))
   return {
-    suspects: failedFindings(verdict).find(finding => finding.drafts)?.drafts ?? [],
+    suspects: suspectsOf(verdict),
     nodes: failedFindings(verdict)[0]?.nodes ?? [],
     succeeded: drafts.flatMap(({ draft, result }) => (result === 'succeeded' ? draft.label : [])),
   }
@@ -54,10 +58,12 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     const fields = own && faultTypeOf(own.fault.action).search?.asRecorded?.(own, chain, until)
     if (!fields) return written
     const window = chain.windows.find(({ fault }) => fault === written.name)
-    // As a share, because the times of a portable experiment grow with the block interval.
-    const share = (until + blockIntervalMs - (window?.injectedAt ?? 0)) / (own.fault.durationMs ?? Infinity)
-    const seconds = Math.ceil((share * milliseconds(written.duration ?? '0s')) / 1_000)
-    return { ...written, ...(share < 1 && { duration: secondsText(seconds * 1_000) }), ...fields }
+    // The times of a portable experiment grow with the block interval.
+    const scale = milliseconds(written.duration ?? '0s') / (own.fault.durationMs ?? Infinity)
+    const lastedMs = until + blockIntervalMs - (window?.injectedAt ?? 0)
+    const duration = secondsText(Math.ceil((scale * lastedMs) / 1_000) * 1_000)
+    const isCut = lastedMs < (own.fault.durationMs ?? 0)
+    return withScaledDrafts({ ...written, ...(isCut && { duration }), ...fields }, scale)
   })
   if (faults.every((fault, index) => fault === candidate.experiment.spec.faults[index])) return run
   // The failure may have ended the stage before some of its faults.

@@ -106,6 +106,12 @@ function startingAt<Item extends { readonly at?: string | undefined }>(item: Ite
   return (ms > 0 ? { ...item, at: tenthsText(ms) } : rest) as Item
 }
 
+/** Returns the fault with the times of its drafts multiplied. */
+export function withScaledDrafts(fault: WrittenFault, scale: number): WrittenFault {
+  const drafts = draftsOf(fault).map(draft => startingAt(draft, scale * msOf(draft.at)))
+  return isList(fault) ? withList(fault, drafts) : fault
+}
+
 /** Returns the candidate with one stage, in which its lists are joined into a steady one. Of the other faults only those with these names stay. */
 export function inOneStage(candidate: Candidate, names: readonly string[] = []): Candidate {
   const drafts: WrittenDraft[] = []
@@ -120,7 +126,9 @@ export function inOneStage(candidate: Candidate, names: readonly string[] = []):
     stageAtMs += Math.max(...stage.map(({ at, duration }) => msOf(at) + msOf(duration)))
   }
   const first = candidate.experiment.spec.faults.filter(isList).slice(0, 1)
-  const joined = first.map(({ name }) => withList({ name, duration: tenthsText(stageAtMs) }, drafts))
+  const joined = first.map(({ name, select }) =>
+    withList({ name, duration: tenthsText(stageAtMs), ...(select && { select }) }, drafts),
+  )
   return withFaults(candidate, [...joined, ...others])
 }
 
@@ -169,7 +177,8 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
     cuts.push({ from: busyUntil + pauseMs, to: from })
     busyUntil = Math.max(busyUntil, to)
   }
-  if (!isLast) cuts.push({ from: busyUntil + pauseMs, to: Number.POSITIVE_INFINITY })
+  // The last drafts may still wait for those that they refer to.
+  if (!isLast) cuts.push({ from: busyUntil + 2 * pauseMs, to: Number.POSITIVE_INFINITY })
   const shortened = (ms: number): number =>
     cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms)
   return stage.map(fault => {

@@ -3,6 +3,7 @@
 
 import { isProducer } from '../../../api/roles.ts'
 import { isSent } from '../../model/drafts.ts'
+import { WRITTEN_INTERVAL_MS } from '../../model/run-length.ts'
 import { endsProcess } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import type { Candidate, CheckedCandidate } from '../candidate.ts'
@@ -29,11 +30,22 @@ const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
 const GUESSED_SHARE = 0.6
 /** A bug such as the order of a map shows only in some runs, and the best guess must not be lost to chance. */
-const SUSPECT_TRIES = 2
+const SUSPECT_TRIES = 3
+
+/** Returns the block interval in the unit of the experiment's times. */
+const intervalOf = ({ candidate, testnet }: CheckedCandidate): number =>
+  Math.min(testnet.blockIntervalMs, candidate.experiment.spec.portable ? WRITTEN_INTERVAL_MS : Infinity)
 
 /** Returns the candidate with only these drafts, and without the pauses that the others leave. */
-const shortened = ({ testnet }: CheckedCandidate, candidate: Candidate, kept: Labels): Candidate =>
-  withShortPauses(withOnlyDrafts(candidate, kept), PAUSE_BLOCKS * testnet.blockIntervalMs)
+const shortened = (checked: CheckedCandidate, candidate: Candidate, kept: Labels): Candidate =>
+  withShortPauses(withOnlyDrafts(candidate, kept), PAUSE_BLOCKS * intervalOf(checked))
+
+/** Yields the form without any draft, for a bug that only the other faults cause. */
+export function* withoutLists({ candidate }: CheckedCandidate): Generator<Simplification> {
+  const { faults } = candidate.experiment.spec
+  if (faults.some(isList) && !faults.every(isList))
+    yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, NONE) }
+}
 
 /** Yields the forms that the clues of the last failure suggest, the smallest first. None is yielded for an experiment without a list. */
 export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | undefined): Generator<Simplification> {
@@ -53,7 +65,7 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
     const kept = references.withNeeded(chosen)
     if (kept.size === 0 || kept.size > GUESSED_SHARE * references.labels.size) return
     const formOf = (whole: Candidate): Candidate =>
-      withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * checked.testnet.blockIntervalMs)
+      withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
     for (const [how, whole] of Object.entries(wholes))
       yield { step: `only ${what}, ${how}`, candidate: formOf(whole), tries }
   }
@@ -98,7 +110,6 @@ export function* shorterLists(checked: CheckedCandidate, mayHaveOneNode: boolean
       step: 'only the transactions',
       candidate: shortened(checked, inOneStage(candidate), references.labels),
     }
-    yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, new Set()) }
   } else if (mayHaveOneNode) yield { step: 'one node', candidate: onOneNode(candidate) }
   const sent = references.withNeeded(drafts.filter(isSent).map(({ label }) => label))
   if (sent.size < drafts.length) yield { step: 'no queries', candidate: shortened(checked, candidate, sent) }

@@ -7,10 +7,11 @@ import type { Verdict } from '../../../api/verdict.ts'
 import { planCandidate } from '../../../sdk/explore/check.ts'
 import { cancelledRun } from '../../../sdk/explore/trials.ts'
 import { type DraftRow, drafted, generating } from '../../../test/fixtures/chaos/drafts.ts'
+import { grows } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { runWith } from '../../../test/fixtures/chaos/record-changes.ts'
 import { readSearchOf } from '../../../test/fixtures/search.ts'
 import { generates, listedDrafts } from '../../faults/transactions/action.ts'
-import { type Candidate, checkedOf } from '../candidate.ts'
+import { type Candidate, checkedOf, stagesIn } from '../candidate.ts'
 import { search } from '../search.ts'
 import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
@@ -21,6 +22,9 @@ const START = 20_000
 const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
 const bitcoin = { chain: { protocol: 'bitcoin' }, groups: [{ name: 'miner', role: 'miner', count: 3 }] }
 const original = readSearchOf(bitcoin).candidateWith([{ name: 'fault-1', duration: '60s', transactions: {} }])
+
+const ignore = (): void => {}
+const listener = { onChange: ignore, onFailure: ignore, onFind: ignore, onDuplicate: ignore }
 
 function verdictOf(failedAt: number | undefined): Verdict {
   const crash = { id: 'crash', value: '', passed: false, cause: 'proof', at: failedAt }
@@ -115,9 +119,8 @@ test.each([
     },
   }
   const state = newSearch('seed')
-  const ignore = (): void => {}
   const plan = { draw: () => ({ ...checkedOf({ check }, original), values: {} }), runs: 1, finds: 1 }
-  await search(state, plan, executor, { onChange: ignore, onFailure: ignore, onFind: ignore, onDuplicate: ignore })
+  await search(state, plan, executor, listener)
   expect(state.finds.map(({ candidate }) => labelsOf(candidate))).toEqual([left])
   // A bisection tries both halves at each level, for each draft that the bug needs.
   expect(runs).toBeLessThanOrEqual(2 * needed.length * Math.ceil(Math.log2(rows.length)))
@@ -155,7 +158,7 @@ const timesOf = ({ experiment }: Candidate): string[] =>
 
 test('short pauses keep the order of drafts and faults, and the time after the very last draft', () => {
   expect(timesOf(withShortPauses(twoStages, 2_000))).toEqual([
-    'first 0s+9.5s: 0s,0.5s,7.5s',
+    'first 0s+11.5s: 0s,0.5s,7.5s',
     'restart 4.5s+1s: ',
     'second 0s+12s: 0s,2s',
   ])
@@ -166,7 +169,11 @@ test('without the other faults, the lists of all stages become one', () => {
 })
 
 /** Searches with a bug that needs these drafts and faults. Returns what is left, and the runs until that was reached. */
-async function shrink(candidate: Candidate, needs: { drafts: number[]; faults: string[] }, suspects: number[] = []) {
+async function shrink(
+  candidate: Candidate,
+  needs: { drafts: number[]; faults: string[]; stages?: number; isLucky?: () => boolean },
+  suspects: number[] = [],
+) {
   const nameOf = (each: Candidate): string =>
     `${draftsIn(each).map(({ label }) => label)} ${each.experiment.spec.faults.flatMap(fault => (fault.transactions ? [] : fault.name))}`
   const tried: string[] = []
@@ -176,20 +183,23 @@ async function shrink(candidate: Candidate, needs: { drafts: number[]; faults: s
     check,
     hasTimeFor: () => true,
     hasTimeToDraw: () => true,
-    run: async each => {
+    run: async (each, { cancel } = {}) => {
+      await setImmediate()
+      if (cancel?.aborted) return cancelledRun(each)
       tried.push(nameOf(each))
       const fails =
+        stagesIn(each).length >= (needs.stages ?? 0) &&
         needs.drafts.every(label => draftsIn(each).some(draft => draft.label === label)) &&
         needs.faults.every(name => each.experiment.spec.faults.some(fault => fault.name === name))
-      const verdict = verdictOf(fails ? START : undefined)
-      const findings = verdict.findings.map(finding => ({ ...finding, drafts: suspects }))
+      if (tried.length > 300) throw new Error(`the shrinking does not end: ${tried.slice(-4).join('; ')}`)
+      const verdict = verdictOf(fails && (tried.length === 1 || (needs.isLucky?.() ?? true)) ? START : undefined)
+      const findings = verdict.findings.map(finding => ({ ...finding, drafts: suspects, disputedBlock: 9 }))
       return { candidate: each, tookMs: 1_000, verdict: { ...verdict, findings } }
     },
   }
   const state = newSearch('seed')
-  const ignore = (): void => {}
   const plan = { draw: () => ({ ...checkedOf({ check }, candidate), values: {} }), runs: 1, finds: 1 }
-  await search(state, plan, executor, { onChange: ignore, onFailure: ignore, onFind: ignore, onDuplicate: ignore })
+  await search(state, plan, executor, listener)
   const [left = ''] = state.finds.map(find => nameOf(find.candidate))
   return { left, runs: tried.indexOf(left) }
 }
@@ -202,7 +212,7 @@ test.each([
   expect((await shrink(twoStages, needs)).left).toBe(left)
 })
 
-test('the first try after a failure has only the suspects of its verdict and what they refer to', async () => {
+test('the first try after a disagreement has only the suspects of its verdict and what they refer to', async () => {
   expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toEqual({ left: '1,3,4 ', runs: 1 })
 })
 
@@ -233,14 +243,89 @@ test('a find with a long list cancels the other drawn runs, which begin again on
     },
   }
   const state = newSearch('seed')
-  const ignore = (): void => {}
   const draw = (number: number) => ({ ...checkedOf({ check }, number === 0 ? other : original), values: {} })
-  await search(state, { draw, runs: 2, finds: 2 }, executor, {
-    onChange: ignore,
-    onFailure: ignore,
-    onFind: ignore,
-    onDuplicate: ignore,
-  })
+  await search(state, { draw, runs: 2, finds: 2 }, executor, listener)
   expect(events).toEqual(['begins beside no find', 'cancelled', 'begins beside a short list'])
   expect(state.runs).toEqual({ passed: 1, failed: 1, inconclusive: 0 })
 })
+
+test('a list before a later stage shrinks to one draft, and the shrinking ends', async () => {
+  const replayed = readSearchOf(bitcoin).candidateWith([
+    listOf('first', 1, [
+      [1, '5s'],
+      [2, '5.1s'],
+      [3, '5.2s'],
+    ]),
+    { ...restart, stage: 2, at: '0s' },
+  ])
+  expect((await shrink(replayed, { drafts: [2], faults: ['restart'], stages: 2 })).left).toBe('2 restart')
+})
+
+test('a bug that shows in every second run loses its needless drafts too', async () => {
+  const drafts = Array.from({ length: 24 }, (_, index) => [index + 1, `${index}s`] as const)
+  const long = readSearchOf(bitcoin).candidateWith([listOf('first', 1, drafts)])
+  let chances = 0
+  const { left } = await shrink(long, { drafts: [5, 20], faults: [], isLucky: () => chances++ % 2 === 1 })
+  expect(left).toBe('5,20 ')
+})
+
+test('a draft that has waited for its block is due shortly before that block, and so is one that refers to it', () => {
+  const rows: DraftRow[] = [
+    { at: START + 1_000, result: 'succeeded', height: 30 },
+    { at: START + 2_000, result: 'refused' },
+    { at: START + 3_000, action: 'query', content: { id: '{1.id}' }, result: 'answered' },
+  ]
+  const record = runWith(grows(), generating(START, START + 40_000), drafted(rows))
+  const { candidate } = asRecorded({ check }, { ...failedRun(rows, START + 20_000), record })
+  expect(draftsIn(candidate).map(({ label, at }) => `${label} ${at}`)).toEqual(['2 2s', '1 9s', '3 9s'])
+})
+
+test('the drafts of a portable experiment keep their times on a chain with slow blocks', () => {
+  const slow = { ...bitcoin, chain: { protocol: 'bitcoin', blockInterval: '2s' } }
+  const { testnet, experiment } = readSearchOf(slow).candidateWith([
+    { name: 'fault-1', duration: '30s', transactions: {} },
+  ])
+  const portable = { testnet, experiment: { ...experiment, spec: { ...experiment.spec, portable: true } } }
+  const run = { ...failedRun([{ at: START + 8_000, result: 'refused' }], START + 10_000), candidate: portable }
+  const { candidate } = asRecorded({ check }, run)
+  expect(timesOf(candidate)).toEqual(['fault-1 0s+7s: 4s'])
+  expect(checkedOf({ check }, candidate).faults.flatMap(listedDrafts)).toMatchObject([{ atMs: 8_000 }])
+})
+
+test.each([
+  { type: 'Send', finds: ['1-state'] },
+  { type: 'Vote', finds: ['1-state', '1-state/1-state'] },
+])(
+  'a later disagreement about $type, whose drafts refer to an earlier stage, gives $finds',
+  async ({ type, finds }) => {
+    const { candidateWith } = readSearchOf(bitcoin)
+    const later = {
+      name: 'second',
+      stage: 2,
+      duration: '30s',
+      transactions: { drafts: [{ label: 2, type, content: { of: '{1.id}' } }] },
+    }
+    const drawn = [
+      candidateWith([listOf('first', 1, [[1, '0s']])]),
+      candidateWith([listOf('first', 1, [[1, '0s']]), later]),
+    ]
+    const executor: SearchExecutor = {
+      jobs: () => 1,
+      isDeterministic: false,
+      check,
+      hasTimeFor: () => false,
+      hasTimeToDraw: () => true,
+      run: async candidate => {
+        const drafts = draftsIn(candidate)
+          .slice(-1)
+          .map(({ label }) => label)
+        const findings = [{ id: 'state', value: '', passed: false, cause: 'proof', disputedBlock: 9, drafts }]
+        return { candidate, tookMs: 1_000, verdict: { result: 'failed', findings } as unknown as Verdict }
+      },
+    }
+    const state = newSearch('seed')
+    const draw = (number: number) => drawn[number] && { ...checkedOf({ check }, drawn[number]), values: {} }
+    await search(state, { draw, runs: 2, finds: 2 }, executor, listener)
+    expect(state.finds.map(({ name }) => name)).toEqual(finds)
+  },
+)

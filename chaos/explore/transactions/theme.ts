@@ -73,8 +73,9 @@ const FIRST_EPISODES: readonly Episode[] = [
 /** In every second stage of a later run the state grows, and the others have any shape. */
 function drawEpisodes(chance: Chance): Episode[] {
   return FIRST_EPISODES.map((_, index) => {
-    if (index % 2 === 0)
-      return { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, chance.pick([restart, crash, jump])] }
+    // A node that is in its state sync during a jump need not trust its header any more.
+    const second = chance.pick(index > 0 ? [restart, crash, jump] : [restart, crash])
+    if (index % 2 === 0) return { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, second] }
     const { shape, blocks } = chance.pick(FIRST_EPISODES)
     return { shape, blocks, during: [chance.pick([wipe, absence, cut])] }
   })
@@ -105,6 +106,12 @@ function faultOf(
   }
 }
 
+/** The spare node may be the only one that keeps all blocks. Then any other is wiped. */
+const replay: StageDraw = (choose, attempt) => {
+  const fault = faultOf(wipe, 1, 0, choose)
+  return [attempt < STRONG_ATTEMPTS ? fault : { ...fault, select: { names: choose.nodes('one') } }]
+}
+
 /**
  * Returns a run of the theme. It ends with a node that executes the chain from its genesis. `turn`: the number of its earlier runs.
  * `kinds`: the kinds of faults that it may have.
@@ -124,7 +131,7 @@ export function transactionsTheme(turn: number, kinds: readonly SearchKind[], ch
   return {
     name: 'transactions',
     stages: (turn === 0 ? FIRST_EPISODES : drawEpisodes(chance)).map(stageOf),
-    closing: isAllowed(wipe) ? [choose => [faultOf(wipe, 1, 0, choose)]] : [],
+    closing: isAllowed(wipe) ? [replay] : [],
     isAsWritten: turn === 0,
     hasSnapshotNode: turn > 0,
   }

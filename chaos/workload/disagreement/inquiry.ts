@@ -3,7 +3,7 @@
 
 import { pause } from '../../../foundation/pause.ts'
 import { unlessAborted } from '../../../foundation/unless-aborted.ts'
-import { compareExecutions, MAX_COMPARED_NODES, type ExecutionAtNode } from '../../model/disagreement.ts'
+import { compareExecutions, type ExecutionAtNode, MAX_COMPARED_NODES } from '../../model/disagreement.ts'
 import type { AnswerSurveyParts } from '../answers/survey.ts'
 import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts'
 
