@@ -8,7 +8,6 @@ import { anyAccount, type ChainOverview, inventionsFor, limitedTo, source, type 
 import { ANYBODY, type Attempt, type Correction, type Filling, type Knowledge, SIGNER } from './knowledge.ts'
 import { ANY, type ProtoField, type ProtoShape } from './schema.ts'
 import {
-  affinity,
   atTopOf,
   isCoin,
   isMoment,
@@ -23,8 +22,10 @@ import {
 import type { ChainClock, KnownValue, Subject } from './subjects.ts'
 
 const MAX_FILLINGS = 300
+/** The weight of a value of an enum or a flag that was never tried. The first objects get many steps, so they should differ. */
+const UNTRIED_FACTOR = 10
 /** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
-const KEPT_SHARE = { ofExample: 0.8, ofParameters: 0.85 }
+const KEPT_SHARE = { ofExample: 0.7, ofParameters: 0.85 }
 /** With other values of these, validators would lose their seats, or votes and transfers would stop. */
 const PINNED =
   /^(max_validators|bond_denom|(min_)?signed_\w*window|default_send_enabled|\w*voting_period|quorum|\w*threshold|tx_\w+|sig_\w+|max_memo_characters)$/
@@ -67,6 +68,13 @@ function near(text: string, chance: Chance): string | undefined {
   return String(chance.pick([value + 1n, value + 1n, value * 2n, ...below]))
 }
 
+function multiple(text: string, chance: Chance): string | undefined {
+  if (!/^\d+$/.test(text)) return undefined
+  const value = BigInt(text)
+  const factor = chance.pick([2n, 3n, 4n, 10n, 20n])
+  return String(chance.is(0.65) ? value * factor : value / factor)
+}
+
 const refersToDraft = (value: DraftValue | undefined): boolean => typeof value === 'string' && /\{\d/.test(value)
 
 /** The SDK demands that a list of coins is sorted and has no denomination twice. */
@@ -83,9 +91,7 @@ const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
   text: /./,
 }
 
-/** An id in a field that wants a plain number would make the draft depend on its object for nothing. */
-const fitOf = (slot: ValueSlot, seen: ValueSlot): number =>
-  isSerial(seen) && slot.form === 'amount' ? 0 : affinity(slot, seen)
+const isChoice = (slot: ValueSlot | undefined): boolean => slot?.form === 'enum' || slot?.form === 'flag'
 
 const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
 
@@ -144,7 +150,7 @@ class Filler {
   ): DraftValue | undefined {
     const question = `${this.#request.call.name} ${place}`
     // Each value of an enum is a source of its own.
-    const earlier = /^(enum|flag)$/.test(about.slot?.form ?? '') ? undefined : this.#decided.get(question)
+    const earlier = isChoice(about.slot) ? undefined : this.#decided.get(question)
     const chosen =
       sources.find(({ name }) => name === earlier) ?? this.#parts.knowledge.odds.choose(this.#chance, question, sources)
     if (!chosen) return undefined
@@ -245,7 +251,8 @@ class Filler {
     // The keys of an example belong to another subject, and so does whatever a draft has shown.
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
-    const isKept = model && !isForeign && this.#keeps(position)
+    const isVaried = !correction && !position.isParameter && isChoice(slot) && this.#chance.is(0.5)
+    const isKept = model && !isForeign && !isVaried && this.#keeps(position)
     const value = isKept ? model.value : this.#decide(path, this.#sources(field, slot, position), { slot })
     if (slot.form === 'denom' && typeof value === 'string') this.#denom = value
     return value
@@ -298,12 +305,16 @@ class Filler {
     const chance = this.#chance
     const enumNames = [...(catalog.schema.enums.get(field.typeName ?? '')?.keys() ?? [])]
     const occasion = { chance, view, slot, field, siblings, enumNames, signer: this.#signer, denom: this.#denom }
-    // The names of one enum mean nothing in another.
-    if (slot.form === 'enum' || slot.form === 'flag') return inventionsFor(occasion)
     const { name, module } = this.#request.call
+    const question = `${name} ${prefix}${field.name}`
+    // The names of one enum mean nothing in another.
+    if (isChoice(slot))
+      return inventionsFor(occasion).map(each => {
+        const isUntried = knowledge.odds.triesOf({ question, name: each.name }) === 0
+        return isUntried ? { ...each, weight: UNTRIED_FACTOR * each.weight } : each
+      })
     const known = this.#knownSources(slot)
     if (knowledge.hasIdsFor(module, slot)) return [...known, ...inventionsFor(occasion).filter(isNoId)]
-    const question = `${name} ${prefix}${field.name}`
     // The height or time that an error has named is another one on a new chain.
     const takesHints = !isMoment(slot) || namesSpan(slot.name)
     const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
@@ -316,6 +327,10 @@ class Filler {
         near(chance.pick(hints), chance),
       ),
       source('as before', earlier.length > 0 ? (slot.isKey ? 0.1 : 0.3) : 0, () => earlier.at(-1)?.text),
+      // Two amounts of one message are often checked against each other.
+      source('a multiple of the one before', earlier.length > 0 && slot.form === 'amount' ? 1.5 : 0, () =>
+        multiple(earlier.at(-1)?.text ?? '', chance),
+      ),
     ]
   }
 
@@ -326,7 +341,7 @@ class Filler {
     const chance = this.#chance
     const ofSubject = [...(subject?.facts ?? [])].flatMap(([name, facts]) => {
       const newest = facts.at(-1)
-      const fit = newest ? fitOf(slot, newest) : 0
+      const fit = newest ? knowledge.fitOf(call.module, slot, newest) : 0
       if (!newest || fit === 0) return []
       const pick = () => this.#pickFact(facts, newest)
       // Two keys of one message, such as a source and a destination, seldom name the same object.
@@ -342,7 +357,7 @@ class Filler {
       ]
     })
     const ofModule = [...knowledge.slotsOf(call.module)].flatMap(([name, seen]) => {
-      const fit = fitOf(slot, seen)
+      const fit = knowledge.fitOf(call.module, slot, seen)
       const pick = () => knowledge.pickValue(call.module, name, chance)
       return fit > 0 ? source(`any ${name}`, slot.isKey ? fit ** 2.5 : fit * 0.25, pick) : []
     })

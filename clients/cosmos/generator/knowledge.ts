@@ -145,8 +145,19 @@ export class Knowledge {
 
   /** Returns whether a transaction has shown an id that suits the slot. A guessed one would then name another object in each run. */
   hasIdsFor(module: string, slot: ValueSlot): boolean {
-    const shown = this.#shownIds.get(module) ?? []
-    return slot.form === 'integer' && [...shown].some(([, seen]) => affinity(slot, seen) >= 0.5)
+    return slot.form === 'integer' && this.#bestIdAffinity(module, slot) >= 0.5
+  }
+
+  /** Returns how well a known value suits the slot. An id of another kind may work by chance, but not on a new chain. */
+  fitOf(module: string, slot: ValueSlot, seen: ValueSlot): number {
+    const fit = affinity(slot, seen)
+    if (fit === 0 || !isSerial(seen)) return fit
+    return slot.form === 'amount' || fit < 0.6 * this.#bestIdAffinity(module, slot) ? 0 : fit
+  }
+
+  #bestIdAffinity(module: string, slot: ValueSlot): number {
+    const shown = [...(this.#shownIds.get(module) ?? [])]
+    return Math.max(0, ...shown.map(([, seen]) => affinity(slot, seen)))
   }
 
   /** Returns whether the message has worked for any account nearly as well as for those that its subject names. */

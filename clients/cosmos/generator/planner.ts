@@ -345,7 +345,7 @@ export class MessagePlanner {
     const { subjects, examples } = this.#parts.knowledge
     const chance = this.#chance
     const subject = request.subject ?? (chance.is(0.88) ? subjects.choose(chance, call, this.#now) : undefined)
-    const example = request.example ?? (chance.is(0.35) ? examples.pick(call.name, chance) : undefined)
+    const example = request.example ?? (chance.is(0.2) ? examples.pick(call.name, chance) : undefined)
     return fillCall(this.#parts, chance, { ...request, call, at: this.#now, subject, example })
   }
 
