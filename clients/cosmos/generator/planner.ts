@@ -22,7 +22,7 @@ import {
 } from './scripts.ts'
 import type { SlotValue } from './slots.ts'
 import { withSmallStake } from './stake.ts'
-import { type ChainClock, type Subject, spanIn, subjectMadeBy, suits } from './subjects.ts'
+import { type ChainClock, type Subject, spanIn, subjectMadeBy, suits, youthOf } from './subjects.ts'
 
 /** The gas of a message, until one of its type has run out. */
 export const MESSAGE_GAS = 400_000
@@ -40,7 +40,7 @@ const SECOND_DRAW_SHARE = 0.8
 /** The share of the successes that are repeated at once, while their subject still takes such messages. */
 const REPEATED_SHARE = 0.1
 /** The share of the messages whose subject gets a next step at once, before it expires or other messages change it. */
-const FOLLOWED_SHARE = { ofSuccesses: 0.9, ofFailures: 0.1 }
+const FOLLOWED_SHARE = { ofSuccesses: 0.95, ofFailures: 0.2 }
 /** The share of those steps before which the subject is queried or a message about it is simulated. */
 const OBSERVED_SHARE = 0.5
 /** The share of the failures that are sent again as their error suggests. */
@@ -233,7 +233,7 @@ export class MessagePlanner {
   #planNextStep(subject: Subject): void {
     const chance = this.#chance
     const isSkipped = isStandard(`${subject.module}.`) && chance.is(OWN_SHARE)
-    if (isSkipped || this.#queue.length >= LONG_QUEUE / 2) return
+    if (isSkipped || !chance.is(youthOf(subject)) || this.#queue.length >= LONG_QUEUE / 2) return
     const type = this.#chooseStep(subject, this.#messages())
     if (!type) return
     const action = chance.is(0.5) ? 'query' : 'simulate'
@@ -387,7 +387,7 @@ export class MessagePlanner {
     const works = Number(this.#types.hasSucceeded(first.call.name))
     const other = otherAccount(chance, from)
     // Objects that end in one block show in which order a module goes through them.
-    const hasTerm = spanIn(this.#parts.knowledge.givenBy(first)) !== undefined
+    const hasTerm = this.#creators.has(first.call.name) && spanIn(this.#parts.knowledge.givenBy(first)) !== undefined
     const together = (followers: number): Plan => ({
       from,
       attempts: [first, ...this.#followers(first, followers, from)],

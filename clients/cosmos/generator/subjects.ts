@@ -16,6 +16,8 @@ const REMEMBERED_STEPS = 3
 const OF_OTHER_MODULES = 3
 /** A subject is half as likely after so many others have changed. */
 const RECENT_SUBJECTS = 15
+/** A subject is half as likely after so many changes. A failure with a short past shrinks to few transactions. */
+const SHORT_PAST = 5
 const MAX_ERROR_CHARS = 60
 /** Two keys with at least this affinity are taken to name objects of one kind. */
 const SAME_KIND = 0.45
@@ -55,6 +57,8 @@ export interface Subject {
   steps: readonly string[]
   /** The last of them that changed the state. */
   state: string
+  /** How many messages have changed it since it was made. */
+  changes: number
   /** The kind of error of the last call, if it failed. After "the auction has ended" few calls are worth a try. */
   error: string
   /** How often each call has failed on it since that call last went through. */
@@ -129,6 +133,7 @@ export function subjectMadeBy({ call, signer, at, given, shown, undone }: Deed, 
     identity: new Set([...own.filter(({ isKey }) => isKey).map(qualifiedName), ...(parent?.identity ?? [])]),
     steps: parent?.steps ?? [step],
     state: step,
+    changes: 0,
     error: '',
     failures: new Map(),
     term: span === undefined && parent ? parent.term : { ...at, span },
@@ -150,6 +155,9 @@ function relevanceOf({ keys, module }: ChainCall, subject: Subject): number {
   const lacking = keys.filter(key => isSerial(key) && fitOf(key, known) < SAME_KIND)
   return nearness * Math.max(...fits) * (lacking.length > 0 && keys.length > 1 ? INDIRECT_WEIGHT : 1)
 }
+
+/** Returns a weight that falls from 1 as the past of the subject grows. */
+export const youthOf = ({ changes }: Subject): number => 1 / (1 + (changes / SHORT_PAST) ** 2)
 
 const relevanceTo = (call: ChainCall, subject: Subject): number =>
   subject.relevance.getOrInsertComputed(call, () => relevanceOf(call, subject))
@@ -189,7 +197,7 @@ export class Subjects {
         .map((subject, rank) => ({ subject, rank })),
     )
     const weightOf = ({ subject, rank }: (typeof candidates)[number]) =>
-      this.promiseOf(call, subject, now) / (1 + rank / RECENT_SUBJECTS)
+      (this.promiseOf(call, subject, now) * youthOf(subject)) / (1 + rank / RECENT_SUBJECTS)
     return pickWeighted(chance, candidates, weightOf)?.subject
   }
 
@@ -259,7 +267,10 @@ export class Subjects {
 
   #addStep(subject: Subject, { call, at, given, shown, undone }: Deed, hasMadeChild: boolean): void {
     subject.steps = [...subject.steps, undone ? `${undone} ${call.name}` : call.name].slice(-REMEMBERED_STEPS)
-    if (!undone) subject.state = call.name
+    if (!undone) {
+      subject.state = call.name
+      subject.changes++
+    }
     if (undone !== 'asked') subject.error = ''
     const span = undone || hasMadeChild ? undefined : spanIn(given)
     if (span !== undefined) subject.term = { ...at, span }
