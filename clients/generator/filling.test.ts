@@ -52,6 +52,22 @@ test.each([2, 8, 100])('fills blocks with room for %i, and leaves a backlog of a
   expect(blocksToDrain()).toBe(2)
 })
 
+test('does not call a block full whose next filler was evicted', async () => {
+  const { chain, run } = chainWith()
+  await run('blocks', 10)
+  chain.pool = []
+  expect(countFull(await run('blocks', 1))).toBe(0)
+})
+
+test('does not count filler as held that the mempool has evicted', async () => {
+  const { chain, filling, run } = chainWith()
+  await run('mempool', 3)
+  const fill = () => filling.fill({ target: 'mempool', most: 1_000 })
+  expect(await fill()).toMatchObject({ isAtBound: true })
+  chain.pool.length = 100
+  expect(await fill()).not.toHaveProperty('isAtBound')
+})
+
 test('does not call a block full that has taken everything', async () => {
   expect(countFull(await chainWith({ heavyPerBlock: Infinity }).run('blocks', 10))).toBe(0)
 })

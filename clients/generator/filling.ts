@@ -64,6 +64,7 @@ export class FillerBacklog {
   async fill({ target, most }: FillerRequest): Promise<FillerReport> {
     const state = await this.#filler.read()
     const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
+    if (report.hasLeftSome && !(await this.#confirmHeld(this.#waiting[0]))) report.hasLeftSome = false
     // Each weight has its own time, so that a slow machine gets to the light ones too.
     for (const isHeavy of [true, false]) {
       const endsAt = performance.now() + TURN_MS
@@ -78,8 +79,26 @@ export class FillerBacklog {
         Object.assign(report, await this.#offer(batch, state.height))
       }
     }
-    const waiting = this.#waiting.filter(({ takenAt }) => takenAt !== undefined).length
+    if (this.#countTaken() >= MAX_WAITING) await this.#confirmHeld(this.#waiting.at(-1))
+    const waiting = this.#countTaken()
     return { ...report, waiting, ...(waiting >= MAX_WAITING && { isAtBound: true }) }
+  }
+
+  #countTaken(): number {
+    return this.#waiting.filter(({ takenAt }) => takenAt !== undefined).length
+  }
+
+  /**
+   * Returns whether the node still has this one, which it shows by refusing it a second time. A mempool may evict what it has
+   * accepted, and the node then gets all of the filler again.
+   */
+  async #confirmHeld(filler: WaitingFiller | undefined): Promise<boolean> {
+    if (!filler) return false
+    const [answer] = await this.#filler.submit([filler.raw])
+    // CometBFT says that its mempool is full before it looks for the transaction.
+    if (answer?.isPoolFull || IS_KNOWN.test(answer?.reason ?? '')) return true
+    for (const each of this.#waiting) each.takenAt = undefined
+    return false
   }
 
   /** Forgets what the chain has executed, and notes what the node must get again. */
