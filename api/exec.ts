@@ -170,7 +170,7 @@ export const execSettings = z.strictObject({
   alarms: alarmSettings
     .optional()
     .describe(
-      'The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark (docs/guides/assertions.md).',
+      'The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).',
     ),
   status: command
     .optional()

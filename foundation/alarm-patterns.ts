@@ -11,7 +11,10 @@ export const alarmPatterns = {
     /\w:\d+:\d+: runtime error: /,
   ),
   // The Cosmos SDK turns a panic in a message into the error of its transaction, simulation or proposal. A crash has real line ends.
-  'transaction-panic': /^(?!.*CONSENSUS FAILURE).*(?:\brecovered: .*\\nstack:\\n|\bproposal msg \[.*\] PANICKED: )/,
+  'transaction-panic': anyOf(
+    /^(?!.*CONSENSUS FAILURE)(?=.*\bpanic recovered in runTx\b).*\brecovered: .*\\nstack:\\n/,
+    /^(?!.*CONSENSUS FAILURE).*\bproposal msg \[.*\] PANICKED: /,
+  ),
   panic: anyOf(
     /^panic: (?!true\b|false\b)/,
     // A panic of a contract in Solidity ends with its code, as in "[Revert] panic: division or modulo by zero (0x12)".

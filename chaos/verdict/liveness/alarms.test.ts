@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { anotherFault, ends, judgeWith, restarted, withEvent } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  anotherFault,
+  ends,
+  judgeWith,
+  type RecordChange,
+  restarted,
+  withEvent,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 
 const raises = (name: string, at: number, text = 'boom', lines = [text]) =>
@@ -7,6 +14,7 @@ const raises = (name: string, at: number, text = 'boom', lines = [text]) =>
 const failingDisk = (node: string) =>
   anotherFault({ kind: 'disk', full: true, delayMs: 0, errors: 0 }, [node], 25_000, 30_000)
 const started = withEvent('a', { kind: 'start', at: 0, launchedAt: 0, data: 'none', heldMs: 0, ranOut: false })
+const withGenerator: RecordChange = run => Object.assign(run, { generator: { node: 'a', types: [] } })
 const runsSince = (startedAt: number) => restarted(['b'], startedAt)
 
 testFinding('alarms', [
@@ -15,8 +23,23 @@ testFinding('alarms', [
   ['a race', 'proof', /^b reported a race .*after the first fault.*: boom/, raises('race', 26_000)],
   ["a user's pattern", 'proof', 'b raised the alarm `corrupt`', raises('corrupt', 26_000)],
   ['a panic', 'proof', 'b logged a panic', raises('panic', 26_000)],
-  ['a panic in a transaction', 'passed', 'no client raised an alarm', started, raises('transaction-panic', 26_000)],
-  ['a panic beside that', 'proof', 'b logged a panic', raises('transaction-panic', 26_000), raises('panic', 26_001)],
+  [
+    'a panic in a transaction',
+    'passed',
+    'no client raised an alarm',
+    started,
+    withGenerator,
+    raises('transaction-panic', 26_000),
+  ],
+  ['the same without generated ones', 'proof', 'transaction-panic', raises('transaction-panic', 26_000)],
+  [
+    'a panic beside that',
+    'proof',
+    'b logged a panic',
+    withGenerator,
+    raises('transaction-panic', 26_000),
+    raises('panic', 26_001),
+  ],
   ['a panic while its disk fails', 'passed', 'does not count', failingDisk('b'), raises('panic', 26_000)],
   ['a panic after that', 'proof', 'b logged', failingDisk('b'), raises('panic', 26_000), raises('panic', 34_000)],
   ['a panic while another disk fails', 'proof', 'b logged', failingDisk('a'), raises('panic', 26_000)],
@@ -70,6 +93,7 @@ test('the verdict lists which assertions were reached, and they decide nothing',
 test('a panic in a transaction gives one remark, however often it is logged', () => {
   const verdict = judgeWith(
     started,
+    withGenerator,
     ...[26_000, 27_000].map(at => raises('transaction-panic', at, `${at} is negative`)),
   )
   expect(verdict.result).toBe('passed')

@@ -13,9 +13,11 @@ import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
+  // Only generated transactions are meant to be absurd. Under any others, such a panic is one like the rest.
+  const isProvoked = history.record.generator !== undefined
   const all = history
     .events('alarm')
-    .filter(({ event }) => event.name !== TRANSACTION_PANIC_ALARM)
+    .filter(({ event }) => !isProvoked || event.name !== TRANSACTION_PANIC_ALARM)
     .filter(
       ({ node, event }) =>
         !timelineOf(history, node).crashes.some(exit => !isMaskedByLeakCheck(exit) && hasEndedWith(exit, event)),
@@ -40,7 +42,11 @@ export function checkAlarms(history: RunHistory): CheckResult {
     checked: { count: withoutAbsent(history.names, history.newcomers).length, unit: 'node' },
     passTitle: allowed.length > 0 && `${plural(allowed.length, 'alarm')} excused`,
     figures: { alarms: counted.length },
-    remarks: [...unlike(allowed), ...transactionPanicRemarks(history), ...assertionRemarks(history)],
+    remarks: [
+      ...unlike(allowed),
+      ...(isProvoked ? transactionPanicRemarks(history) : []),
+      ...assertionRemarks(history),
+    ],
   }
 }
 
@@ -54,7 +60,7 @@ function whyAllowed(history: RunHistory, node: string, { name, at, isUnprovoked 
   // Tools report each race and assertion once, so an early one counts for as long as its process runs.
   if (at < Math.min(history.countsFrom, processes[0]?.startedAt ?? Infinity))
     return 'that process had ended before the run'
-  if (name !== PANIC_ALARM) return undefined
+  if (name !== PANIC_ALARM && name !== TRANSACTION_PANIC_ALARM) return undefined
   if (at < history.countsFrom && !isUnprovoked) return 'a fault before this run may have caused it'
   if (history.halts.some(it => it.node === node && isWithin([it], at))) return 'the release halted for its upgrade'
   if (isWithin(mayEnd, at)) return 'a fault allowed the node to end then'

@@ -81,10 +81,18 @@ test.each([
     'transaction-panic',
   ],
   [`3:04AM ERR CONSENSUS FAILURE!!! err=${RECOVERED}`, 'panic'],
+  [`3:04AM ERR worker died err=${RECOVERED}`, 'panic'],
   ['3:04AM ERR panic recovered in ProcessProposal panic="runtime error: index out of range"', 'panic'],
   [`panic: recovered: no funds\nstack:\n${STACK}`, 'panic'],
 ])('%j raises the alarm %s', (output, name) => {
   expect(alarmsIn(output).map(alarm => alarm.split(' ')[0])).toEqual([name])
+})
+
+test.each([
+  ['division', { division: 'divide by zero' }],
+  ['panic', { panic: { match: 'divide by zero' } }],
+])("the user's pattern for %s goes before a panic in a transaction", (name, settings) => {
+  expect(alarmsIn(IN_TRANSACTION, settings).map(alarm => alarm.split(' ')[0])).toEqual([name])
 })
 
 test('panics in transactions hide no other panic, and count as such where their own alarm is off', () => {

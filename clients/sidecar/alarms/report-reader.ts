@@ -1,7 +1,7 @@
 // Finds the reports of defects in one output stream of a process, and gathers the lines of each.
 import { PANIC_ALARM } from '../../../api/alarm.ts'
 import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
-import type { AlarmRule } from './rules.ts'
+import { type AlarmRule, findAlarm } from './rules.ts'
 
 /** The start of a line that is searched. */
 const MAX_LINE_CHARS = 4_096
@@ -49,8 +49,7 @@ export class ReportReader {
     const line = whole.slice(0, MAX_LINE_CHARS)
     const isNewEntry = LOG_ENTRY.test(line)
     const cause = crashIn(line)
-    const [matched] = rules.entries().find(([, { patterns }]) => patterns.some(pattern => pattern.test(line))) ?? []
-    const name = cause !== undefined && rules.has(PANIC_ALARM) ? PANIC_ALARM : matched
+    const name = cause !== undefined && rules.has(PANIC_ALARM) ? PANIC_ALARM : findAlarm(rules, line)
     if (isNewEntry) this.#entry = []
     if (isNewEntry || name !== undefined) this.end()
     if (this.#open) {

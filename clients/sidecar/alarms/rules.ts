@@ -1,11 +1,13 @@
 // The built-in patterns of alarms, with the changes of `exec.alarms`.
-import { type AlarmSettings, builtInAlarms } from '../../../api/alarm.ts'
+import { type AlarmSettings, builtInAlarms, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
 import { alarmPatterns } from '../../../foundation/alarm-patterns.ts'
 import { linearPattern } from '../../../foundation/linear-pattern.ts'
 
 export interface AlarmRule {
   /** A line that matches one of these begins a report. */
   readonly patterns: readonly RegExp[]
+  /** The one of them that the user has written. */
+  readonly match: RegExp | undefined
   readonly except: RegExp | undefined
 }
 
@@ -19,8 +21,16 @@ export function alarmRules(settings: AlarmSettings = {}): ReadonlyMap<string, Al
     const rule = written.get(name) ?? {}
     if (rule === false) continue
     const { match, except } = typeof rule === 'string' ? { match: rule, except: undefined } : rule
-    const patterns = [builtIn.get(name), compile(match)].filter(pattern => pattern !== undefined)
-    rules.set(name, { patterns, except: compile(except) })
+    const own = compile(match)
+    const patterns = [builtIn.get(name), own].filter(pattern => pattern !== undefined)
+    rules.set(name, { patterns, match: own, except: compile(except) })
   }
   return rules
+}
+
+/** Returns the name of the alarm that the line begins. A panic in a transaction may fail no run, so the user's patterns go before it. */
+export function findAlarm(rules: ReadonlyMap<string, AlarmRule>, line: string): string | undefined {
+  const [first] = rules.entries().find(([, { patterns }]) => patterns.some(pattern => pattern.test(line))) ?? []
+  if (first !== TRANSACTION_PANIC_ALARM) return first
+  return rules.entries().find(([name, { match }]) => name !== first && match?.test(line))?.[0] ?? first
 }
