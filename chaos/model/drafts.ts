@@ -31,6 +31,8 @@ export interface GeneratorPlan {
   readonly nodes: readonly string[]
   /** The first label that no written draft has. */
   readonly firstLabel: number
+  /** The faults also work without a generator, so the run goes on if no node can have one. */
+  readonly isOptional?: boolean
 }
 
 export const isSent = ({ action = 'send' }: Pick<Draft, 'action'>): boolean => action === 'send'

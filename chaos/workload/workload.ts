@@ -335,6 +335,7 @@ export class Workload {
     const opening = this.#opening
     if (!opening || !generatorPlan) return true
     const ready = await opening.step(this.#findNodes())
+    if (opening.isHopeless && generatorPlan.isOptional) this.#opening = undefined
     if (!ready) return opening.isHopeless
     this.#opening = undefined
     this.#generated = new GeneratedLoad({

@@ -18,7 +18,7 @@ import type { LoadFacts } from '../../model/load.ts'
 import { remoteWallet } from '../../target/remote-wallet.ts'
 import { OrderDesk } from '../orders.ts'
 import { GeneratedLoad, type GeneratingNode } from './generated-load.ts'
-import { GeneratorOpening } from './opening.ts'
+import { GeneratorOpening, type ReadyGenerator } from './opening.ts'
 
 const note = (label: number, text: string, from = 0): Draft => ({ label, type: 'note', from, content: { text } })
 
@@ -115,6 +115,7 @@ async function start(limit?: LoadFacts['limit']) {
     chain,
     down,
     mishaps,
+    nodes,
     record: fold.record,
     fill: () => load.begin({ fault: 'fill', nodes: [], source: { rate: 1 }, shape: 'full-blocks' }),
     send: (source: DraftOrder['source'], to = ['a', 'b']) => load.begin({ fault: 'load', nodes: to, source }),
@@ -177,6 +178,22 @@ test('a written draft that a node may have got does not count as refused when it
   mishaps.push({ kind: 'send', outcome: 'unknown' }, { kind: 'send', outcome: 'failed', reason: 'a used nonce' })
   send({ drafts: [note(1, 'first'), note(2, 'second')].map((draft, index) => ({ atMs: 2_000 * index, draft })) }, ['a'])
   await eventually(() => expect(results()).toEqual(['sent', 'succeeded']))
+})
+
+test('the next node gets the generator if the best one never shows up', async () => {
+  const { nodes } = await start()
+  const opening = new GeneratorOpening({
+    plan: { nodes: ['absent', 'b'], firstLabel: 1 },
+    run: 'run',
+    options: {},
+    maySpend: false,
+    spend: step => step(undefined),
+    signal: new AbortController().signal,
+  })
+  expect(await opening.step(nodes)).toBeUndefined()
+  let ready: ReadyGenerator | undefined
+  for (let steps = 0; steps < 100; steps++) ready ??= await opening.step(nodes)
+  expect(ready?.node).toBe('b')
 })
 
 test('each account stays with one node until that is down', async () => {

@@ -9,6 +9,8 @@ import type { GeneratedLoadParts } from './generated-load.ts'
 
 /** After so many failures the next node is tried. */
 const TRIES_PER_NODE = 3
+/** So it is after so many steps in a row in which the node was down or behind. They take at least ten seconds. */
+const MAX_ABSENT_STEPS = 35
 
 interface OpeningParts {
   readonly plan: GeneratorPlan
@@ -30,6 +32,7 @@ export class GeneratorOpening {
   readonly #parts: OpeningParts
   /** The failures of the nodes that may still be able, the best node first. */
   readonly #failures: Map<string, number>
+  #absentSteps = 0
 
   constructor(parts: OpeningParts) {
     this.#parts = parts
@@ -46,7 +49,9 @@ export class GeneratorOpening {
     const { run, options, maySpend, spend, signal } = this.#parts
     const [best] = this.#failures
     const node = nodes.find(({ name }) => name === best?.[0])
-    if (!best || !node?.isCurrent) return undefined
+    if (!best) return undefined
+    if (!node?.isCurrent) return void this.#waitFor(best[0])
+    this.#absentSteps = 0
     const { name, wallet, terms } = node
     const generator = wallet.generator?.(run)
     const funder = Math.max(0, terms.accounts - 1)
@@ -64,5 +69,12 @@ export class GeneratorOpening {
     if (state === 'unable' || failures === TRIES_PER_NODE) this.#failures.delete(name)
     else this.#failures.set(name, failures)
     return undefined
+  }
+
+  #waitFor(name: string): void {
+    this.reason = `${name} is down or behind`
+    if (++this.#absentSteps < MAX_ABSENT_STEPS) return
+    this.#absentSteps = 0
+    this.#failures.delete(name)
   }
 }
