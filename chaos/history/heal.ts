@@ -3,7 +3,7 @@
 import { milliseconds } from '../../api/units.ts'
 import { median } from '../../foundation/statistics.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
-import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS, withoutNodes } from '../model/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { ancestry } from './blocks.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from './constants.ts'
@@ -40,6 +40,20 @@ export function roundsOfHeal({ after, rounds, faults, record }: RunHistory): rea
   const first = after.findIndex(({ views }) => views.length > 0 && views.every(view => view.height > height))
   return first < 0 ? [] : after.slice(first)
 }
+
+/** Returns the history as if the ordinary load were no fault, so that all after the disturbances counts as observation. */
+export const sinceCalm = oncePerHistory((history): RunHistory => {
+  const { record, compiled, faults, calm, rounds, stopped } = history
+  if (!faults || calm.from >= faults.to) return history
+  const disturbing = record.experiment.faults.filter(({ name }) => !compiled.get(name)?.traits.isOrdinaryLoad)
+  return {
+    ...history,
+    record: { ...record, experiment: { ...record.experiment, faults: disturbing } },
+    faults: { ...faults, to: calm.from },
+    deadline: calm.deadline,
+    after: rounds.filter(({ at }) => at >= calm.from).map(round => withoutNodes(stopped, round)),
+  }
+})
 
 /** Whether the nodes that answered have one head. Those that did not are a matter of their own. */
 const isTogether = (round: RunRound): boolean => isOneHead({ ...round, silent: [] })

@@ -33,6 +33,12 @@ export interface Window<Action = ActionValues> {
   readonly gone: number
 }
 
+/** When the chain can begin to heal, and when it must have done so. */
+interface Recovery {
+  readonly from: number
+  readonly deadline: number
+}
+
 export interface RunHistory {
   readonly record: RunRecord
   /** Histories that extend each other have the same. */
@@ -74,6 +80,11 @@ export interface RunHistory {
   readonly countsFrom: number
   /** When `heal.within` is over. */
   readonly deadline: number
+  /**
+   * The end of the disturbances, and of `heal.within` after it. Ordinary transactions may go on, but give the chain no more time.
+   * Checks that compare with the baseline, or wait for a drained mempool, need the load to be over, and so use `faults`.
+   */
+  readonly calm: Recovery
   /** The rounds of samples. A node that joins later is left out until it has caught up for the first time. */
   readonly rounds: readonly RunRound[]
   /** Rounds of the steady state, before the first fault. */
@@ -118,10 +129,6 @@ export function historyUnder(
   const injected = faultTime(record, windows, onlyObserves(record, all) ? enteredAt('inject') : undefined)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
   const injecting = enteredAt('inject') ?? injected?.from ?? Number.POSITIVE_INFINITY
-  // A fault that could not be lifted ends with its lease.
-  const leaseEnds = record.windows
-    .filter(({ failures }) => failures.length > 0)
-    .map(({ endedAt }) => Math.min(endedAt ?? Infinity, injected?.to ?? Infinity) + LEASE_MS)
   const { events } = observations
   const byFaults = stopsOf(record, compiled, ended)
   const interruptions = readInterruptions(record)
@@ -132,14 +139,9 @@ export function historyUnder(
     byFaults.filter(({ to }) => to < ended),
     events('start'),
   )
-  // A fault is over only when the programs of its targets run again.
-  const launchedAt = launches.flatMap(({ from, to }) => (injected && from <= injected.to && to < Infinity ? to : []))
-  // Nor is it over for a chain that still waits for another one.
-  const servedAt = (record.upstream?.waits ?? []).flatMap(({ from, to }) => (injected && from <= injected.to ? to : []))
-  const faults = injected && {
-    ...injected,
-    to: [...launchedAt, ...servedAt].reduce((a, b) => Math.max(a, b), injected.to),
-  }
+  const end = recoveryAfter(record, launches, injected?.to)
+  const faults = injected && { ...injected, to: end.from }
+  const calm = injected ? recoveryAfter(record, launches, endOfDisturbances(record, windows, injected)) : end
   const halts = haltsOf(record, [...compiled.values()])
   const stopped = new Set([
     ...neverUpgraded({ halts }),
@@ -175,7 +177,8 @@ export function historyUnder(
     injecting,
     lastRoundAt,
     ended,
-    deadline: Math.max(faults?.to ?? Infinity, ...leaseEnds) + record.experiment.heal.withinMs,
+    deadline: end.deadline,
+    calm,
     rounds,
     before: rounds.filter(({ at }) => at >= began && at <= injecting),
     after: faults ? rounds.filter(({ at }) => at >= faults.to).map(round => withoutNodes(stopped, round)) : [],
@@ -255,6 +258,28 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
   const begun = shutdowns.map(exit => shutdownOf(exit).from).filter(at => at >= planned)
   return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
+}
+
+/** Returns the end of the last fault that is no ordinary load, or the start of the load if there is none. */
+function endOfDisturbances(record: RunRecord, windows: readonly Window[], injected: TimeSpan): number {
+  if (isCutOffInFaults(record)) return injected.to
+  const loads = windows.filter(({ compiled }) => compiled.traits.isOrdinaryLoad)
+  const others = record.windows.filter(window => loads.every(load => load.record !== window))
+  return others.length === 0 ? injected.from : (faultTime({ ...record, windows: others }, windows) ?? injected).to
+}
+
+/** Returns the recovery from the faults that were gone at this time. */
+function recoveryAfter(record: RunRecord, launches: readonly LaunchWait[], goneAt = Infinity): Recovery {
+  // A fault is over only when the programs of its targets run again.
+  const launchedAt = launches.flatMap(({ from, to }) => (from <= goneAt && to < Infinity ? to : []))
+  // Nor is it over for a chain that still waits for another one.
+  const servedAt = (record.upstream?.waits ?? []).flatMap(({ from, to }) => (from <= goneAt ? to : []))
+  const from = [...launchedAt, ...servedAt].reduce((a, b) => Math.max(a, b), goneAt)
+  // A fault that could not be lifted ends with its lease.
+  const leaseEnds = record.windows
+    .filter(({ failures }) => failures.length > 0)
+    .map(({ endedAt }) => Math.min(endedAt ?? Infinity, goneAt) + LEASE_MS)
+  return { from, deadline: Math.max(from, ...leaseEnds) + record.experiment.heal.withinMs }
 }
 
 /** Where only the clients know their rules, the distance of finality before the faults stands for the step. */

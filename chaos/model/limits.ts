@@ -182,7 +182,7 @@ const limitSchema = z.strictObject({
       'With `metric`: another metric of the same node, by which it is divided. With `measure: rate`, their increases are divided.',
     ),
   during: objectName(63, 'faults').describe(
-    'When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions.',
+    'When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run; steady `transactions` or bursts that outlast the other faults delay it only for a multiple. The name of a fault: while that fault is in force, over all its repetitions.',
   ),
   select: z
     .strictObject(criteriaFields)

@@ -40,6 +40,8 @@ export const restartPromises: readonly FindingId[] = [...resyncPromises, 'durabi
 export interface FaultTraits {
   /** The promises that it tests, by their findings. A run that cannot check one of them has a gap. */
   readonly tests?: readonly FindingId[]
+  /** The chain must heal under it as fast as without it. Full blocks may slow a sync, and silence may stop the blocks. */
+  readonly isOrdinaryLoad?: boolean
 
   /** What it does to the links that it is aimed at. */
   readonly link?: Link

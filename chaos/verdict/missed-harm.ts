@@ -1,5 +1,6 @@
 // Judges harm that an experiment demands, such as a least depth of a reorg.
 
+import { onlySends } from '../faults/transactions/action.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOffInFaults } from '../history/history.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
@@ -10,8 +11,12 @@ import { effectsOf, unprovenBarriers } from './effects.ts'
 function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
   // The recovery is the work of all faults.
   const isInside = (window: Window): boolean =>
-    spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.faults!.to))
-  const hasEffect = effectsOf(history).some(({ window, holds }) => holds && isInside(window))
+    spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.calm.from))
+  // That transactions were executed says nothing about the faults beside them.
+  const isOnlyLoad = history.compiled.values().every(onlySends)
+  const hasEffect = effectsOf(history).some(
+    ({ window, holds }) => holds && isInside(window) && (isOnlyLoad || !onlySends(window.compiled)),
+  )
   return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
 }
 

@@ -1080,7 +1080,7 @@ export interface TestnetDocument {
                */
               cleanExitCodes?: number[]
               /**
-               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark (docs/guides/assertions.md).
+               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).
                */
               alarms?: {
                 [k: string]: string | false | SpecGroupsClientExecAlarms
@@ -3621,7 +3621,7 @@ export interface ExperimentDocument {
        */
       dividedBy?: string
       /**
-       * When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters.
+       * When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run; steady `transactions` or bursts that outlast the other faults delay it only for a multiple. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters.
        */
       during: string
       /**

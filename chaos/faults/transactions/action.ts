@@ -87,11 +87,6 @@ export const writtenDrafts = (drafts: readonly TimedDraft[]): WrittenDraft[] =>
 /** Whether the fault only sends transactions, as users do. It then disturbs no node, and so excuses nothing. */
 export const onlySends = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => fault.action.kind === 'transactions'
 
-/** Whether the chain must heal under the fault as fast as without it. Full blocks may slow a sync, and silence may stop the blocks. */
-export function isOrdinaryLoad(compiled: Pick<CompiledFault, 'fault'>): boolean {
-  return onlySends(compiled) && ['steady', 'bursts'].includes(shapeOf(compiled))
-}
-
 /** Returns the drafts that the fault lists; none for one that generates, or for any other fault. */
 export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly TimedDraft[] {
   const action = compiled.fault.action as TransactionsAction
@@ -135,5 +130,6 @@ export function planGenerator(
       .toSorted((a, b) => trouble(a) - trouble(b))
       .map(({ name }) => name),
     firstLabel: all.flatMap(listedDrafts).reduce((first, { draft }) => Math.max(first, draft.label + 1), 1),
+    ...(!all.some(needsGenerator) && { isOptional: true }),
   }
 }

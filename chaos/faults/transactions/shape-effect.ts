@@ -11,6 +11,8 @@ import type { FaultEffect } from '../effect.ts'
 
 /** A request that was being prepared when a pause began may still go out within this time. */
 const STOPPING_MS = 1_000
+/** A shorter time without a block may be the usual wait for one. */
+const DUE_INTERVALS = 2
 
 type ShapeEffect = Pick<FaultEffect, 'holds' | 'text' | 'figures'>
 
@@ -52,7 +54,9 @@ function silenceEffect(history: RunHistory, { from, to }: Window): ShapeEffect {
   const sent = countIn(times, quiet)
   const blocks = workloadOf(history).chain.filter(({ seenAt }) => quiet.from <= seenAt && seenAt < to)
   const emptyBlocks = blocks.filter(({ results }) => results?.transactions.length === 0).length
-  const hasStood = to - quiet.from >= 2 * STOPPING_MS && blocks.every(({ seenAt }) => seenAt < (from + to) / 2)
+  const wasBlockDue =
+    (to - from) / 2 >= Math.max(2 * STOPPING_MS, DUE_INTERVALS * history.record.testnet.blockIntervalMs)
+  const hasStood = wasBlockDue && blocks.every(({ seenAt }) => seenAt < (from + to) / 2)
   const ofSends = sent > 0 ? `${plural(sent, 'transaction')} still went out` : `nothing was sent for ${span(to - from)}`
   const ofBlocks =
     hasStood && emptyBlocks === 0

@@ -1,6 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import { drafted, filled, shaping } from '../../../test/fixtures/chaos/drafts.ts'
-import { all, finding, type RecordChange, runWith } from '../../../test/fixtures/chaos/record-changes.ts'
+import { faultOn, grows } from '../../../test/fixtures/chaos/growing-runs.ts'
+import {
+  all,
+  finding,
+  lastWindow,
+  type RecordChange,
+  runWith,
+  testnet,
+} from '../../../test/fixtures/chaos/record-changes.ts'
+import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { sending, withWorkload } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { planErrors, testnetAt } from '../../../test/fixtures/sites.ts'
 import { type LoadShape, rateFactor } from '../../model/shapes.ts'
@@ -29,7 +38,7 @@ test('bursts use a generator only where the chain has one and the file allows it
   const plans = [{}, { generator: {} }, { generator: {}, whyNoGenerator: 'ask for it' }].map(more =>
     planGenerator(compile(experiment, testnet.nodes), { ...testnet, load: { ...testnet.load, ...more } }),
   )
-  expect(plans.map(Boolean)).toEqual([false, true, false])
+  expect(plans).toEqual([undefined, expect.objectContaining({ isOptional: true }), undefined])
 })
 
 test.each<[LoadShape[], number, number[]]>([
@@ -66,6 +75,16 @@ describe('the effect', () => {
   ])('of %s (%#)', (shape, change, passed, text) => {
     const value = expect.stringContaining(text)
     expect(finding('effect', shaping(shape, 41_000, 49_000), change)).toMatchObject({ passed, value })
+  })
+
+  test.each([
+    [1_000, true],
+    [12_000, null],
+  ])('of a silence without any block, when one is due every %i ms', (blockIntervalMs, passed) => {
+    const rare = all(grows({ gapAfter: () => 12_000, end: 120_000 }), testnet({ blockIntervalMs }))
+    const silence = faultOn({ kind: 'transactions', rate: 10, shape: 'silence' }, names)
+    const short = lastWindow({ injectedAt: 25_000, liftedAt: 30_000, endedAt: 30_000 })
+    expect(finding('effect', rare, silence, short).passed).toBe(passed)
   })
 })
 

@@ -5,13 +5,17 @@ import { faultOn, grows, pausing } from '../../../test/fixtures/chaos/growing-ru
 import {
   anotherFault,
   finding,
+  heal,
   historyWith,
   judgeWith,
+  lastWindow,
+  limited,
   type RecordChange,
   runWith,
   testnet,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import { executing, sending } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { planErrors, planWarnings, testnetAt } from '../../../test/fixtures/sites.ts'
 import type { ExperimentFault } from '../../model/values.ts'
 import { exercisedSummary, unexercisedTexts } from '../../report/exercised.ts'
@@ -104,6 +108,44 @@ describe('the judge', () => {
   test('holds every node to its work while transactions are sent', () => {
     expect(healthOf(historyWith(generating(21_000, 55_000)))).toEqual(healthOf(historyWith()))
     expect(finding('halt', standing(21_000, 38_000), bft, alone)).toMatchObject({ passed: false, cause: 'promise' })
+  })
+
+  test.each([
+    ['steady', '10s', false],
+    ['bursts', '10s', false],
+    ['bursts', '4s', true],
+    ['silence', '10s', true],
+  ] as const)(
+    'a chain without empty blocks stands still under %s with `blockWithin: %s`',
+    (shape, blockWithin, passed) => {
+      const load = faultOn({ kind: 'transactions', rate: 10, shape }, names)
+      const waiting = testnet({ emptyBlocks: false, blockWithin })
+      expect(finding('halt', standing(21_000, 38_000), bft, waiting, load).passed).toBe(passed)
+    },
+  )
+
+  test('gives a transfer no more time for the load that outlasts a fault', () => {
+    const late = [sending('old', { start: 24_000 }), executing('old', 'm36'), heal({ includedWithinMs: 3_000 })]
+    expect(finding('transactions', ...late, generating(21_000, 46_000))).toMatchObject({
+      passed: false,
+      value: expect.stringContaining('heal.includedWithin'),
+    })
+  })
+
+  test('measures the recovery while the load goes on', () => {
+    const stalled = [standing(41_000, 55_000), bft, limited({ figure: 'blockRate', during: 'recovery', atLeast: 0.8 })]
+    expect(finding('limits', ...stalled).passed).toBe(false)
+    expect(finding('limits', ...stalled, generating(21_000, 56_000)).passed).toBe(false)
+  })
+
+  test('does not take executed transactions for the harm of another fault', () => {
+    const unproven = [
+      grows(),
+      lastWindow({ counters: [] }),
+      limited({ figure: 'reorgDepth', during: 'recovery', atLeast: 3 }),
+    ]
+    const load = [generating(21_000, 39_000), drafted([{ result: 'succeeded' }])]
+    expect(finding('limits', ...unproven, ...load)).toMatchObject({ passed: null, cause: 'no-effect' })
   })
 
   test('does not take their end for what has freed a chain', () => {

@@ -41,7 +41,11 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
   },
   schema: transactionsSchema,
   resolve: resolveTransactions,
-  traits: () => ({ tests: consensusPromises, needs: [] }),
+  traits: ({ shape = 'steady' }) => ({
+    tests: consensusPromises,
+    needs: [],
+    isOrdinaryLoad: shape === 'steady' || shape === 'bursts',
+  }),
   canSelect: ({ role }) => role !== 'light',
   rules: ({ rate, shape, drafts }, { repeat }) => [
     [shape === 'silence' && (rate !== undefined || drafts), 'transactions.shape', SILENT, 'remove `rate` and `drafts`'],

@@ -4,7 +4,7 @@ import { isFinalByVotes } from '../../../api/promises.ts'
 import { plural } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { CLOCK_MS, STALLED_CHECKPOINTS } from '../../history/constants.ts'
-import { healOf } from '../../history/heal.ts'
+import { healOf, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { findLeaks } from '../../history/leaks.ts'
 import { inFlightMs, partsInside } from '../../history/spans.ts'
@@ -99,10 +99,13 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
 /**
  * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes catch up until
  * then. Reorgs count from the first fault, because the first of them come while the last fault is being lifted.
+ * Ordinary load is waited for only if it is the only fault, or if the limit compares with the time before it.
  */
-function recoveryStart({ figure }: Limit, history: RunHistory): number {
-  const { from, to } = history.faults!
-  if (figure === 'lag') return healOf(history)?.first.at ?? to
+function recoveryStart({ figure, atLeastTimes, atMostTimes }: Limit, history: RunHistory): number {
+  const isOnlyLoad = history.windows.every(({ compiled }) => compiled.traits.isOrdinaryLoad)
+  const timed = isOnlyLoad || (atLeastTimes ?? atMostTimes) !== undefined ? history : sinceCalm(history)
+  const { from, to } = timed.faults!
+  if (figure === 'lag') return healOf(timed)?.first.at ?? to
   return figure === 'reorgDepth' ? from : to
 }
 

@@ -3,6 +3,7 @@
 import { hasRotation } from '../../../api/promises.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { span } from '../../../foundation/format.ts'
+import { shapeOf } from '../../faults/transactions/action.ts'
 import { longestMeasuredMs } from '../../history/block-interval.ts'
 import { recordedRoundLines } from '../../history/consensus-rounds.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../../history/constants.ts'
@@ -17,6 +18,7 @@ import { moment, withoutUpgradeText } from '../../history/wording.ts'
 import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { votingPower, type Weights, weightIn, weightsOf } from '../../model/quorum.ts'
+import { burstPeriodMs } from '../../model/shapes.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, type Miss, missedLimit, passes } from '../answer.ts'
 import { disturbancesOf } from '../effects.ts'
@@ -144,19 +146,26 @@ const healthyAt = (health: ReadonlyMap<string, readonly TimeSpan[]>, at: number)
 
 /** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
 export function coresOf(history: RunHistory, health = healthOf(history)): Core[] {
-  const { expected, faults, terms } = history
+  const { expected, terms } = history
+  const fedFrom = steadilyFedFrom(history)
   const times = [...health.values()].flatMap(spans => spans.flatMap(({ from, to }) => [from, to]))
-  const edges = [...new Set([...times, faults!.to])].sort((a, b) => a - b)
+  const edges = [...new Set([...times, fedFrom])].sort((a, b) => a - b)
   const lostAt = lostQuorumOf(history)?.at ?? Infinity
   return edges.slice(1).flatMap((to, before) => {
     const from = edges[before]!
     const healthy = healthyAt(health, from)
-    const isHealed = from >= faults!.to && expected.every(name => healthy.has(name))
+    const isHealed = from >= fedFrom && expected.every(name => healthy.has(name))
     const owed = partsInside(terms, { from, to }).filter(
       part => (isHealed && part.from < lostAt) || owesBlocks(history, healthy, part),
     )
     return unionOf(owed).map(time => ({ ...time, healthy }))
   })
+}
+
+/** Returns from when nothing keeps transactions from the chain for long. The pause between two bursts may exceed `blockWithin`. */
+function steadilyFedFrom({ calm, windows, record: { testnet } }: RunHistory): number {
+  if (burstPeriodMs(testnet.blockIntervalMs) < blockWithinMs(testnet)) return calm.from
+  return Math.max(calm.from, ...windows.flatMap(({ compiled, gone }) => (shapeOf(compiled) === 'bursts' ? gone : [])))
 }
 
 /** Whether these nodes must make blocks without the others in that time. */

@@ -298,8 +298,18 @@ describe('transactions are sent beyond the other faults', () => {
     ['a slow heal under bursts', 'promise', 'healed only', sends('bursts'), slow],
     ['full blocks may slow it', 'passed', '', sends('full-blocks'), slow],
     ['so may silence, if blocks need transactions', 'passed', '', sends('silence'), slow],
-    ['the nodes split under them for a while', 'passed', '', sends(), forked(43_000, 49_500)],
-    ['they split for good', 'promise', 'had not healed', sends(), forked(45_000, Infinity)],
-    ['they are the only fault', 'passed', 'on one chain', sends(), alone],
+    ['the nodes split again under them', 'promise', 'split again', sends(), forked(43_000, 49_500)],
+    ['a short fork under them', 'passed', '', sends(), forked(45_000, 47_000)],
+    [
+      'a split under them alone',
+      'promise',
+      /split again .* into the run/,
+      grows(),
+      sends(),
+      alone,
+      forked(25_000, 45_000),
+    ],
+    ['they split for good', 'promise', 'split again', sends(), forked(45_000, Infinity)],
+    ['they are the only fault', 'passed', 'on one chain', grows(), sends(), alone],
   ])
 })

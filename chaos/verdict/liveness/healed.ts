@@ -6,7 +6,7 @@ import { plural, span } from '../../../foundation/format.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
-import { followsWithinMs, type Heal, healOf, roundsOfHeal } from '../../history/heal.ts'
+import { followsWithinMs, type Heal, healOf, roundsOfHeal, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateTimersMs } from '../../history/lateness.ts'
 import { JOIN_MS } from '../../history/newcomers.ts'
@@ -27,7 +27,6 @@ import {
   type Statement,
 } from '../answer.ts'
 import { othersSuffice } from '../excuses.ts'
-import { timedByDisturbances } from './heal-clock.ts'
 import { healSteps } from './heal-steps.ts'
 import { lostQuorumOf } from './lost-quorum.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
@@ -40,7 +39,7 @@ export function checkHealed(history: RunHistory): CheckResult {
   const last = after.at(-1)
   if (!last)
     return { answers: [doubts('too-short', `there are no samples from ${timePhrasesOf(history).after}`)], limit }
-  const timed = timedByDisturbances(history)
+  const timed = sinceCalm(history)
   const heal = healOf(timed)
   const timing = heal ? inTime(timed, heal) : notHealed(timed, last)
   const steps = healSteps(timed)
@@ -53,11 +52,11 @@ export function checkHealed(history: RunHistory): CheckResult {
     limit,
     checked: { count: history.expected.length, unit: 'node' },
     figures: {
-      ...(heal && { tookMs: heal.at - (timed.faults ?? faults).to }),
+      ...(heal && { tookMs: heal.at - history.calm.from }),
       ...Object.fromEntries(steps.map(({ figure, ms }) => [figure, ms])),
       deepestBlocks,
     },
-    evidence: steps.map(({ ms, what }) => `${span(ms)} ${timePhrasesOf(history).afterLast}: ${what}`),
+    evidence: steps.map(({ ms, what }) => `${span(ms)} ${timePhrasesOf(timed).afterLast}: ${what}`),
     remarks: [...(deepestBlocks > 0 ? [reorg] : []), ...raisedLimitRemark(timed, heal)],
   }
 }

@@ -39,7 +39,7 @@ export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answ
   const suffices = (weights: Weights): boolean => votingPower(running, testnet, weights).hasQuorum
   const changedAt = terms.findLast(term => validatorSetsIn(history, term).some(suffices))?.to ?? -Infinity
   // Nodes that a fault keeps down may have voted until then.
-  const at = holdsQuorum(history, new Set(history.names), Infinity) ? Math.max(changedAt, faults.to) : changedAt
+  const at = holdsQuorum(history, new Set(history.names), Infinity) ? Math.max(changedAt, history.calm.from) : changedAt
   const progressAt = (time: number): number =>
     isFinalByVotes(testnet.finality) ? highestFinalized(rounds.filter(it => it.at <= time)) : heightAt(rounds, time)
   const settledAt = at + inFlightMs(testnet.blockIntervalMs)

@@ -188,7 +188,7 @@ function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: num
   const { experiment, testnet, phases } = record
   const { includedWithinMs } = experiment.heal
   const wait = { from: Math.max(faults!.to, readyAt), to: unreadPart(history).readUntil }
-  if (wait.to - Math.max(faults!.to, send.end) >= (includedWithinMs ?? Infinity)) return 'overdue'
+  if (wait.to - Math.max(history.calm.from, send.end) >= (includedWithinMs ?? Infinity)) return 'overdue'
   const observedAt = (phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity) + observeMs(experiment, testnet)
   const isYoung =
     wait.to - send.end < RESPONDS_WITHIN_MS ||

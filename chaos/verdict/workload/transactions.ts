@@ -216,7 +216,7 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
   }
   const { includedWithinMs } = record.experiment.heal
   if (fate === 'overdue' && includedWithinMs !== undefined) {
-    const from = Math.max(faults!.to, send.end)
+    const from = Math.max(history.calm.from, send.end)
     const miss = { from, to, missedMs: to - from - includedWithinMs }
     return missedLimit(history, miss, say(`${state} after ${span(to - from)} (\`heal.includedWithin\`)`))
   }
@@ -243,7 +243,7 @@ function lateInclusions(history: RunHistory): Answer[] {
     const block = includedIn(transaction)
     const send = transaction.sends.find(isAccepted)
     if (!block || !send) return []
-    const from = Math.max(send.end, history.faults!.to)
+    const from = Math.max(send.end, history.calm.from)
     const to = blocksByKey(history).get(block.hash)?.notBefore ?? -Infinity
     const missedMs = to - from - includedWithinMs
     return missedMs > 0 ? { transaction, send, height: block.height, miss: { from, to, missedMs } } : []

@@ -1273,7 +1273,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: "When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`."
+                        description: "When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run; steady `transactions` or bursts that outlast the other faults delay it only for a multiple. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`."
                       select:
                         description: "Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets."
                         type: object

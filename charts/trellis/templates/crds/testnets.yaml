@@ -1654,7 +1654,7 @@ spec:
                                   minimum: 1
                                   maximum: 255
                               alarms:
-                                description: "The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark (docs/guides/assertions.md)."
+                                description: "The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md)."
                                 type: object
                                 additionalProperties:
                                   x-kubernetes-preserve-unknown-fields: true
