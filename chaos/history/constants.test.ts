@@ -13,7 +13,7 @@ test('the judge has at most 30 constants, each with its reason', () => {
 
 test('no other file of the judge declares a number', () => {
   // These have numbers for the runner, the screens, the wording and remarks.
-  const shared = /\/(block-interval|consensus-rounds|newcomers|alarm-text|leaks)\.ts$/
+  const shared = /\/(block-interval|consensus-rounds|newcomers|alarm-text|explanation|leaks)\.ts$/
   const files = globSync('{history,verdict}/**/*.ts', { cwd: new URL('..', import.meta.url) }).filter(
     file => !/^history\/constants\.ts$|\.test\.ts$/.test(file) && !shared.test(file),
   )
