@@ -68,3 +68,39 @@ test('a restart in the next stage does not hide that a validator has stopped pro
   const { verdict } = await runAndJudge({ experiment: inStages(10_000), target: toy.target() })
   expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'validators' }, targets: [{ fault: 'cut' }] })
 })
+
+const bursts: ExperimentFault = {
+  name: 'load',
+  atMs: 0,
+  durationMs: 30_000,
+  select: {},
+  action: { kind: 'transactions', rate: 10, shape: 'bursts' },
+}
+
+test('a crash ends the transactions of a stage, calls off a fault that waits, and the record says so', async () => {
+  const toy = startToyNetwork()
+  const waiting: ExperimentFault = { ...cutOff, when: { height: 1_000_000, delayMs: 0, withinMs: 120_000 } }
+  let hasCrashed = false
+  const { record, verdict } = await runAndJudge({
+    experiment: { ...inStages(10_000), faults: [bursts, waiting] },
+    target: toy.target(),
+    onProgress: ({ faults }) => {
+      if (faults[0]?.state !== 'active' || hasCrashed) return
+      hasCrashed = true
+      toy.node('b').restart()
+    },
+  })
+  expect(verdict).toMatchObject({ result: 'failed', cause: { finding: 'crash' } })
+  expect(record.windows).toMatchObject([{ fault: 'load', liftedAt: record.cutShortAt }])
+  expect(record.phases.at(-1)?.at).toBeLessThan(record.windows[0]?.plannedEnd ?? 0)
+})
+
+test('bursts go on with transfers alone if no node can have the generator', async () => {
+  const target = startToyNetwork().target()
+  const { record } = await runAndJudge({
+    experiment: { ...inStages(10_000), faults: [{ ...bursts, durationMs: 6_000 }] },
+    target: { ...target, testnet: { ...target.testnet, load: { ...target.testnet.load, generator: {} } } },
+  })
+  expect(record.generator).toBeUndefined()
+  expect(record.windows).toMatchObject([{ fault: 'load', failures: [] }])
+})
