@@ -28,9 +28,9 @@ const PAUSE_BLOCKS = 2
 const APART_BLOCKS = 1.3
 const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
-const GUESSED_SHARE = 0.6
-/** A bug such as the order of a map shows only in some runs, and the best guess must not be lost to chance. */
-const SUSPECT_TRIES = 3
+const GUESSED_SHARE = 0.75
+/** A bug such as the order of a map shows only in some runs, and the safest guess must not be lost to chance. */
+const RELATED_TRIES = 2
 
 /** Returns the block interval in the unit of the experiment's times. */
 const intervalOf = ({ candidate, testnet }: CheckedCandidate): number =>
@@ -47,38 +47,39 @@ export function* withoutLists({ candidate }: CheckedCandidate): Generator<Simpli
     yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, NONE) }
 }
 
-/** Yields the forms that the clues of the last failure suggest, the smallest first. None is yielded for an experiment without a list. */
+/** Yields the forms that the clues of the last failure suggest, the most promising first. None is yielded for an experiment without a list. */
 export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | undefined): Generator<Simplification> {
-  const { candidate } = checked
-  const references = new References(draftsIn(candidate))
-  if (references.labels.size === 0 || !clues) return
-  const few = withoutLateNodes(candidate, clues.nodes)
-  const wholes = {
-    'without faults': inOneStage(few),
-    'with the likely faults': inOneStage(few, likelyFaults(checked, clues)),
-  }
+  const drafts = draftsIn(checked.candidate)
+  if (drafts.length === 0 || !clues) return
+  const references = new References(drafts)
+  const whole = inOneStage(withoutLateNodes(checked.candidate, clues.nodes), likelyFaults(checked, clues))
   function* keeping(
     what: string,
     chosen: Iterable<number>,
     { tries = 1, apart = NONE } = {},
   ): Generator<Simplification> {
     const kept = references.withNeeded(chosen)
-    if (kept.size === 0 || kept.size > GUESSED_SHARE * references.labels.size) return
-    const formOf = (whole: Candidate): Candidate =>
-      withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
-    for (const [how, whole] of Object.entries(wholes))
-      yield { step: `only ${what}, ${how}`, candidate: formOf(whole), tries }
+    if (kept.size === 0 || kept.size > GUESSED_SHARE * drafts.length) return
+    const candidate = withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
+    yield { step: `only ${what}`, candidate, tries }
   }
   const suspects = new Set(clues.suspects).intersection(references.labels)
   const succeeded = new Set(clues.succeeded).intersection(references.labels)
-  const effective = suspects.intersection(succeeded)
+  const likely = suspects.isDisjointFrom(succeeded) ? suspects : suspects.intersection(succeeded)
   // With one of them in each block, the next failure names the right one.
-  const likely = effective.size > 0 ? effective : suspects
-  if (likely.size > 1) yield* keeping(`${[...likely]} in turn`, likely, { apart: likely })
-  yield* keeping(`the suspects ${[...suspects]}`, suspects, { tries: suspects.size === 1 ? SUSPECT_TRIES : 1 })
-  yield* keeping(`what has to do with ${[...likely]}`, references.withDependent(references.withNeeded(likely)))
-  yield* keeping('the last successes', [...succeeded].slice(-LAST_SUCCESSES))
-  yield* keeping('the successes', succeeded)
+  const apart = likely.size > 1 ? likely : NONE
+  // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then refer to the same object.
+  const related = references.withDependent(references.withNeeded(likely))
+  const senders = new Set(drafts.flatMap(({ label, from }) => (likely.has(label) ? [from] : [])))
+  const ofSenders = new Set(drafts.flatMap(({ label, from }) => (senders.has(from) ? label : [])))
+  const earlierSteps = related.intersection(succeeded)
+  const which = `${[...likely]}`
+  yield* keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), { apart })
+  yield* keeping(`${which} and those of their senders`, likely.union(earlierSteps.intersection(ofSenders)), { apart })
+  yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
+  yield* keeping(which, likely, { apart })
+  yield* keeping('the last successes', suspects.union(new Set([...succeeded].slice(-LAST_SUCCESSES))))
+  yield* keeping('the successes', suspects.union(succeeded))
 }
 
 /** Returns the names of the jumps of the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */

@@ -168,7 +168,7 @@ test('without the other faults, the lists of all stages become one', () => {
   expect(timesOf(inOneStage(twoStages))).toEqual(['first 0s+60s: 5s,5.5s,25s,40s,50s'])
 })
 
-/** Searches with a bug that needs these drafts and faults. Returns what is left, and the runs until that was reached. */
+/** Searches with a bug that needs these drafts and faults. Returns what is left, and what the first try had. */
 async function shrink(
   candidate: Candidate,
   needs: { drafts: number[]; faults: string[]; stages?: number; isLucky?: () => boolean },
@@ -201,7 +201,7 @@ async function shrink(
   const plan = { draw: () => ({ ...checkedOf({ check }, candidate), values: {} }), runs: 1, finds: 1 }
   await search(state, plan, executor, listener)
   const [left = ''] = state.finds.map(find => nameOf(find.candidate))
-  return { left, runs: tried.indexOf(left) }
+  return { left, first: tried[1] }
 }
 
 test.each([
@@ -213,7 +213,7 @@ test.each([
 })
 
 test('the first try after a disagreement has only the suspects of its verdict and what they refer to', async () => {
-  expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toEqual({ left: '1,3,4 ', runs: 1 })
+  expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toMatchObject({ left: '1,3,4 ', first: '1,3,4 ' })
 })
 
 test('a find with a long list cancels the other drawn runs, which begin again once it is short', async () => {
