@@ -107,7 +107,7 @@ function noteFlaky(find: Confirmed): void {
 function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplification> {
   if (!isDisagreement(find) && errorWords(find).size === 0) yield* withoutLists(checked)
   yield* guessedLists(checked, find.clues)
-  yield* withoutLists(checked)
+  if (!isDisagreement(find)) yield* withoutLists(checked)
 }
 
 /** A shorter list makes all later tries faster, so those steps come first. */
@@ -115,7 +115,8 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   const checked = checkedOf(executor, find.candidate)
   yield* guesses(checked, find)
   // Without the words of an error, another failure could easily take the place of this one.
-  yield* shorterLists(checked, errorWords(find).size > 0)
+  yield* shorterLists(checked, find.clues, errorWords(find).size > 0)
+  yield* withoutLists(checked)
   yield* simplifications(checked)
   yield* listsWithPauses(checked)
 }

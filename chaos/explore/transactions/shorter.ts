@@ -100,7 +100,11 @@ function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly s
 }
 
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
-export function* shorterLists(checked: CheckedCandidate, mayHaveOneNode: boolean): Generator<Simplification> {
+export function* shorterLists(
+  checked: CheckedCandidate,
+  clues: DraftClues | undefined,
+  mayHaveOneNode: boolean,
+): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
   if (drafts.length === 0) return
@@ -114,7 +118,11 @@ export function* shorterLists(checked: CheckedCandidate, mayHaveOneNode: boolean
   } else if (mayHaveOneNode) yield { step: 'one node', candidate: onOneNode(candidate) }
   const sent = references.withNeeded(drafts.filter(isSent).map(({ label }) => label))
   if (sent.size < drafts.length) yield { step: 'no queries', candidate: shortened(checked, candidate, sent) }
-  for (const { step, left } of removals(references)) yield { step, candidate: shortened(checked, candidate, left) }
+  // A removal that takes all suspects will most likely be refused.
+  const keepsSuspect = ({ left }: { readonly left: Labels }): number =>
+    Number(clues?.suspects.some(label => left.has(label)) ?? false)
+  for (const { step, left } of removals(references).sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
+    yield { step, candidate: shortened(checked, candidate, left) }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
 }
 

@@ -11,7 +11,7 @@ const LEAD_BLOCKS = 1.5
 
 /**
  * Returns the fault that sends again what this one has sent until a time. Its list may be empty, or too long for a file.
- * A draft that has waited for its block is due only shortly before it, so that it keeps its place among the other faults.
+ * The drafts of one block are due together, shortly before it. So they share a block again, and keep their place among the other faults.
  */
 export function recordedAsFault(record: RunRecord, name: string, until: number): WrittenAction {
   const startedAt = record.windows.find(({ fault }) => fault === name)?.injectedAt ?? 0
@@ -23,7 +23,7 @@ export function recordedAsFault(record: RunRecord, name: string, until: number):
     .map(({ at, draft, height }) => {
       const forBlock =
         height === undefined ? at : (seenAt.get(height) ?? at) - LEAD_BLOCKS * record.testnet.blockIntervalMs
-      const due = Math.max(at, Math.min(forBlock, until), ...labelsNeededBy(draft).map(label => dueAt.get(label) ?? at))
+      const due = Math.max(Math.min(forBlock, until), ...labelsNeededBy(draft).map(label => dueAt.get(label) ?? 0))
       dueAt.set(draft.label, due)
       return { atMs: Math.max(0, Math.round((due - startedAt) / 100) * 100), draft }
     })
