@@ -106,7 +106,9 @@ function noteFlaky(find: Confirmed): void {
 /** Transactions mostly show as a disagreement or a client's error. Any other failure probably comes from the faults beside them. */
 function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplification> {
   if (!isDisagreement(find) && errorWords(find).size === 0) yield* withoutLists(checked)
-  yield* guessedLists(checked, find.clues)
+  // Without the words of an error, another failure of a single node could easily take the place of this one.
+  if (errorWords(find).size > 0) yield* guessedLists(checked, find.clues, true)
+  if (checked.testnet.nodes.length > 1 || errorWords(find).size === 0) yield* guessedLists(checked, find.clues, false)
   if (!isDisagreement(find)) yield* withoutLists(checked)
 }
 
@@ -114,8 +116,8 @@ function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplif
 function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplification> {
   const checked = checkedOf(executor, find.candidate)
   yield* guesses(checked, find)
-  // Without the words of an error, another failure could easily take the place of this one.
-  yield* shorterLists(checked, find.clues, errorWords(find).size > 0)
+  // Only a disagreement shows that a block with its suspects is needed.
+  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [])
   yield* withoutLists(checked)
   yield* simplifications(checked)
   yield* listsWithPauses(checked)

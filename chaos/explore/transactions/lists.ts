@@ -28,7 +28,7 @@ function shapeField({ transactions }: WrittenFault): { readonly shape: LoadShape
   return shape === 'steady' ? undefined : { shape }
 }
 
-const withList = (fault: WrittenFault, drafts: readonly WrittenDraft[]): WrittenFault => ({
+export const withList = (fault: WrittenFault, drafts: readonly WrittenDraft[]): WrittenFault => ({
   ...fault,
   transactions: { ...shapeField(fault), drafts: [...drafts] },
 })
@@ -98,17 +98,17 @@ export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
   )
 }
 
-const msOf = (time = '0s'): number => milliseconds(time)
+export const writtenMs = (time = '0s'): number => milliseconds(time)
 
 /** Returns the item with this time, which a file leaves out if it is 0. */
-function startingAt<Item extends { readonly at?: string | undefined }>(item: Item, ms: number): Item {
+export function withTime<Item extends { readonly at?: string | undefined }>(item: Item, ms: number): Item {
   const { at: _, ...rest } = item
   return (ms > 0 ? { ...item, at: tenthsText(ms) } : rest) as Item
 }
 
 /** Returns the fault with the times of its drafts multiplied. */
 export function withScaledDrafts(fault: WrittenFault, scale: number): WrittenFault {
-  const drafts = draftsOf(fault).map(draft => startingAt(draft, scale * msOf(draft.at)))
+  const drafts = draftsOf(fault).map(draft => withTime(draft, scale * writtenMs(draft.at)))
   return isList(fault) ? withList(fault, drafts) : fault
 }
 
@@ -119,11 +119,11 @@ export function inOneStage(candidate: Candidate, names: readonly string[] = []):
   let stageAtMs = 0
   for (const stage of stagesIn(candidate)) {
     for (const { stage: _, ...fault } of stage) {
-      const startMs = stageAtMs + msOf(fault.at)
-      drafts.push(...draftsOf(fault).map(draft => startingAt(draft, startMs + msOf(draft.at))))
-      if (names.includes(fault.name)) others.push(startingAt(fault, startMs))
+      const startMs = stageAtMs + writtenMs(fault.at)
+      drafts.push(...draftsOf(fault).map(draft => withTime(draft, startMs + writtenMs(draft.at))))
+      if (names.includes(fault.name)) others.push(withTime(fault, startMs))
     }
-    stageAtMs += Math.max(...stage.map(({ at, duration }) => msOf(at) + msOf(duration)))
+    stageAtMs += Math.max(...stage.map(({ at, duration }) => writtenMs(at) + writtenMs(duration)))
   }
   const first = candidate.experiment.spec.faults.filter(isList).slice(0, 1)
   const joined = first.map(({ name, select }) =>
@@ -139,9 +139,9 @@ export function withPausesBefore(candidate: Candidate, labels: Labels, pauseMs: 
     let delayMs = 0
     const drafts = draftsOf(fault).map(draft => {
       if (labels.has(draft.label)) delayMs += pauseMs
-      return startingAt(draft, msOf(draft.at) + delayMs)
+      return withTime(draft, writtenMs(draft.at) + delayMs)
     })
-    return withList({ ...fault, duration: tenthsText(msOf(fault.duration) + delayMs) }, drafts)
+    return withList({ ...fault, duration: tenthsText(writtenMs(fault.duration) + delayMs) }, drafts)
   })
   return withFaults(candidate, faults)
 }
@@ -165,10 +165,10 @@ export function withShortPauses(candidate: Candidate, pauseMs: number): Candidat
 function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: boolean): WrittenFault[] {
   const busy = stage
     .flatMap(fault => {
-      const from = msOf(fault.at)
+      const from = writtenMs(fault.at)
       // A shape needs its whole time. The drafts before a fault must be in their blocks when it begins.
-      if (!isList(fault) || shapeField(fault)) return { from: from - pauseMs, to: from + msOf(fault.duration) }
-      return draftsOf(fault).map(({ at }) => ({ from: from + msOf(at), to: from + msOf(at) }))
+      if (!isList(fault) || shapeField(fault)) return { from: from - pauseMs, to: from + writtenMs(fault.duration) }
+      return draftsOf(fault).map(({ at }) => ({ from: from + writtenMs(at), to: from + writtenMs(at) }))
     })
     .sort((a, b) => a.from - b.from)
   const cuts: { readonly from: number; readonly to: number }[] = []
@@ -182,11 +182,11 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
   const shortened = (ms: number): number =>
     cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms)
   return stage.map(fault => {
-    const startMs = msOf(fault.at)
-    const moved = startingAt(fault, shortened(startMs))
+    const startMs = writtenMs(fault.at)
+    const moved = withTime(fault, shortened(startMs))
     if (!isList(fault)) return moved
-    const sinceStart = (time: string | undefined): number => shortened(startMs + msOf(time)) - shortened(startMs)
-    const drafts = draftsOf(fault).map(draft => startingAt(draft, sinceStart(draft.at)))
+    const sinceStart = (time: string | undefined): number => shortened(startMs + writtenMs(time)) - shortened(startMs)
+    const drafts = draftsOf(fault).map(draft => withTime(draft, sinceStart(draft.at)))
     return withList({ ...moved, duration: tenthsText(sinceStart(fault.duration)) }, drafts)
   })
 }

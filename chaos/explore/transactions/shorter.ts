@@ -9,6 +9,7 @@ import { writtenName } from '../../model/values.ts'
 import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
+import { inAHurry } from './hurry.ts'
 import {
   draftsIn,
   inOneStage,
@@ -18,7 +19,9 @@ import {
   withOnlyDrafts,
   withPausesBefore,
   withShortPauses,
+  writtenMs,
 } from './lists.ts'
+import { withSameNames } from './same-names.ts'
 
 /** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
 const LAST_SUCCESSES = 32
@@ -26,9 +29,13 @@ const LAST_SUCCESSES = 32
 const PAUSE_BLOCKS = 2
 /** Drafts that are so many block intervals apart are in different blocks. */
 const APART_BLOCKS = 1.3
+/** More suspects would take longer in turn than a bisection does. */
+const MOST_APART = 24
 const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
 const GUESSED_SHARE = 0.75
+/** A hurry is worth its run if it takes less than this share of the time. */
+const HURRIED_SHARE = 0.6
 /** A bug such as the order of a map shows only in some runs, and the safest guess must not be lost to chance. */
 const RELATED_TRIES = 2
 
@@ -47,12 +54,22 @@ export function* withoutLists({ candidate }: CheckedCandidate): Generator<Simpli
     yield { step: 'no transactions', candidate: withOnlyDrafts(candidate, NONE) }
 }
 
-/** Yields the forms that the clues of the last failure suggest, the most promising first. None is yielded for an experiment without a list. */
-export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | undefined): Generator<Simplification> {
+/**
+ * Yields the forms that the clues of the last failure suggest, the most promising first. None is yielded for an experiment without a list.
+ * `onOneNode`: they have a single node, and no fault of its process.
+ */
+export function* guessedLists(
+  checked: CheckedCandidate,
+  clues: DraftClues | undefined,
+  onOneNode: boolean,
+): Generator<Simplification> {
   const drafts = draftsIn(checked.candidate)
   if (drafts.length === 0 || !clues) return
   const references = new References(drafts)
-  const whole = inOneStage(withoutLateNodes(checked.candidate, clues.nodes), likelyFaults(checked, clues))
+  const failed = onOneNode ? [] : clues.nodes
+  const joined = inOneStage(withoutLateNodes(checked.candidate, failed), likelyFaults(checked, failed))
+  const whole = onOneNode ? withOneNode(joined) : joined
+  const stepOf = (what: string): string => `only ${what}${onOneNode ? ', on one node' : ''}`
   function* keeping(
     what: string,
     chosen: Iterable<number>,
@@ -61,29 +78,44 @@ export function* guessedLists(checked: CheckedCandidate, clues: DraftClues | und
     const kept = references.withNeeded(chosen)
     if (kept.size === 0 || kept.size > GUESSED_SHARE * drafts.length) return
     const candidate = withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
-    yield { step: `only ${what}`, candidate, tries }
+    yield { step: stepOf(what), candidate, tries }
+  }
+  /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
+  function* cheaper(chosen: Labels): Generator<Simplification> {
+    const hurried = inAHurry(withOnlyDrafts(whole, references.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
+    if (draftsIn(hurried).length > 0 && lastDraftMs(hurried) < HURRIED_SHARE * lastDraftMs(whole))
+      yield { step: stepOf('the successes, in a hurry'), candidate: hurried }
+    if (onOneNode && checked.testnet.nodes.length > 1)
+      yield { step: stepOf('the transactions'), candidate: shortened(checked, whole, references.labels) }
   }
   const suspects = new Set(clues.suspects).intersection(references.labels)
   const succeeded = new Set(clues.succeeded).intersection(references.labels)
   const likely = suspects.isDisjointFrom(succeeded) ? suspects : suspects.intersection(succeeded)
   // With one of them in each block, the next failure names the right one.
-  const apart = likely.size > 1 ? likely : NONE
-  // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then refer to the same object.
-  const related = references.withDependent(references.withNeeded(likely))
+  const apart = likely.size > 1 && likely.size <= MOST_APART ? likely : NONE
+  // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then name the same object.
+  const related = references.withDependent(withSameNames(drafts, references.withNeeded(likely)))
   const senders = new Set(drafts.flatMap(({ label, from }) => (likely.has(label) ? [from] : [])))
   const ofSenders = new Set(drafts.flatMap(({ label, from }) => (senders.has(from) ? label : [])))
   const earlierSteps = related.intersection(succeeded)
-  const which = `${[...likely]}`
+  // Several suspects differ from run to run, and what did not help once is not tried again with the next ones.
+  const which = likely.size === 1 ? `draft ${[...likely]}` : 'the suspects'
+  const effective = suspects.union(succeeded)
   yield* keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), { apart })
+  // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
+  if (onOneNode) yield* cheaper(effective)
   yield* keeping(`${which} and those of their senders`, likely.union(earlierSteps.intersection(ofSenders)), { apart })
-  yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping(which, likely, { apart })
+  yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping('the last successes', suspects.union(new Set([...succeeded].slice(-LAST_SUCCESSES))))
-  yield* keeping('the successes', suspects.union(succeeded))
+  if (!onOneNode) yield* cheaper(effective)
+  yield* keeping('the successes', effective)
 }
 
+const lastDraftMs = (candidate: Candidate): number => Math.max(0, ...draftsIn(candidate).map(({ at }) => writtenMs(at)))
+
 /** Returns the names of the jumps of the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
-function likelyFaults({ faults }: CheckedCandidate, { nodes }: DraftClues): string[] {
+function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): string[] {
   const ending = faults.filter(
     ({ traits, targets }) => endsProcess(traits) && targets.some(node => nodes.includes(node)),
   )
@@ -100,27 +132,17 @@ function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly s
 }
 
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
-export function* shorterLists(
-  checked: CheckedCandidate,
-  clues: DraftClues | undefined,
-  mayHaveOneNode: boolean,
-): Generator<Simplification> {
+export function* shorterLists(checked: CheckedCandidate, suspects: readonly number[]): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
   if (drafts.length === 0) return
   const references = new References(drafts)
-  const others = candidate.experiment.spec.faults.filter(fault => !isList(fault))
-  if (others.length > 0) {
-    yield {
-      step: 'only the transactions',
-      candidate: shortened(checked, inOneStage(candidate), references.labels),
-    }
-  } else if (mayHaveOneNode) yield { step: 'one node', candidate: onOneNode(candidate) }
+  if (!candidate.experiment.spec.faults.every(isList))
+    yield { step: 'only the transactions', candidate: shortened(checked, inOneStage(candidate), references.labels) }
   const sent = references.withNeeded(drafts.filter(isSent).map(({ label }) => label))
   if (sent.size < drafts.length) yield { step: 'no queries', candidate: shortened(checked, candidate, sent) }
   // A removal that takes all suspects will most likely be refused.
-  const keepsSuspect = ({ left }: { readonly left: Labels }): number =>
-    Number(clues?.suspects.some(label => left.has(label)) ?? false)
+  const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
   for (const { step, left } of removals(references).sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
     yield { step, candidate: shortened(checked, candidate, left) }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
@@ -139,7 +161,7 @@ export function* listsWithPauses(checked: CheckedCandidate): Generator<Simplific
 }
 
 /** Many such runs fit on a machine. */
-function onOneNode({ testnet, experiment }: Candidate): Candidate {
+function withOneNode({ testnet, experiment }: Candidate): Candidate {
   const first = testnet.spec.groups.filter(isProducer).slice(0, 1)
   const groups = first.map(({ overrides: _, ...group }) => ({ ...group, count: 1 }))
   return { testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }

@@ -16,7 +16,9 @@ import { search } from '../search.ts'
 import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded } from './as-recorded.ts'
+import { inAHurry } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
+import { withSameNames } from './same-names.ts'
 
 const START = 20_000
 const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
@@ -329,3 +331,26 @@ test.each([
     expect(state.finds.map(({ name }) => name)).toEqual(finds)
   },
 )
+
+test('in a hurry, a draft waits only for those that it refers to, and passes no fault', () => {
+  const list = listOf('first', 1, [
+    [1, '2s'],
+    [2, '6s'],
+    [3, '9s', 1],
+    [4, '12s', 3],
+    [5, '13s', 1],
+    [6, '20s'],
+  ])
+  const hurried = inAHurry(readSearchOf(bitcoin).candidateWith([list, restart]), 1_000)
+  expect(timesOf(hurried)).toEqual(['first 0s+20s: 0s,0s,1s,1s,2s,5s', 'restart 4s+1s: '])
+  expect(draftsIn(hurried).map(({ label }) => label)).toEqual([1, 2, 3, 5, 4, 6])
+})
+
+test('drafts are about the same object if they share a name, but not if they share an amount or a common word', () => {
+  const drafts = Array.from({ length: 20 }, (_, label) => ({
+    label,
+    type: 'Pay',
+    content: { to: [{ name: `name${label % 10}` }], denom: 'stake', amount: `${label % 5}` },
+  }))
+  expect([...withSameNames(drafts, new Set([3]))]).toEqual([3, 13])
+})

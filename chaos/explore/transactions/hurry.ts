@@ -1,0 +1,50 @@
+// Sends a long list in a few blocks. Most of its drafts are about different objects, and need not wait for each other.
+
+import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { tenthsText } from '../../faults/choices.ts'
+import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
+import { draftsOf, isList, withList, withTime, writtenMs } from './lists.ts'
+
+/** One node takes so many drafts a second without falling behind. */
+const DRAFTS_PER_SECOND = 50
+/** What a draft has scheduled has less time to come about, so the list lasts so many pauses longer. */
+const TAIL_PAUSES = 15
+
+/**
+ * Returns the candidate, which has one stage and one list, with each draft as early as it can be: a pause after those that it refers to,
+ * and not before an earlier one that refers to the same. No draft passes another fault.
+ */
+export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
+  const { faults } = candidate.experiment.spec
+  const list = faults.find(isList)
+  if (!list) return candidate
+  const waiting = faults.filter(fault => fault !== list).sort((a, b) => writtenMs(a.at) - writtenMs(b.at))
+  const others: WrittenFault[] = []
+  const drafts: WrittenDraft[] = []
+  /** For each label, the earliest time of the next draft that refers to it. */
+  const readyAt = new Map<number, number>()
+  let earliestMs = 0
+  let lastMs = 0
+  const placeFaultsUntil = (ms: number): void => {
+    for (const fault of waiting.filter(({ at }) => writtenMs(at) <= ms).slice(others.length)) {
+      others.push(withTime(fault, lastMs + 2 * pauseMs))
+      lastMs += 2 * pauseMs + writtenMs(fault.duration)
+      earliestMs = lastMs
+    }
+  }
+  for (const draft of draftsOf(list)) {
+    placeFaultsUntil(writtenMs(draft.at))
+    const needed = labelsNeededBy(draft)
+    const atMs = Math.max(earliestMs, ...needed.map(label => readyAt.get(label) ?? 0))
+    for (const label of needed) readyAt.set(label, atMs)
+    readyAt.set(draft.label, atMs + pauseMs)
+    drafts.push(withTime(draft, atMs))
+    earliestMs += 1_000 / DRAFTS_PER_SECOND
+    lastMs = Math.max(lastMs, atMs)
+  }
+  placeFaultsUntil(Number.POSITIVE_INFINITY)
+  const sorted = drafts.sort((a, b) => writtenMs(a.at) - writtenMs(b.at))
+  const hurried = withList({ ...list, duration: tenthsText(lastMs + TAIL_PAUSES * pauseMs) }, sorted)
+  return withFaults(candidate, [hurried, ...others])
+}
