@@ -22,6 +22,7 @@ const REACH_OF_SUCCESSES = 4
 export interface DraftClues {
   /** Those that the verdict suspects. */
   readonly suspects: readonly number[]
+  /** Those that have succeeded. Queries and simulations count only if the node that has served them disagrees with the others. */
   readonly succeeded: readonly number[]
   /** The nodes that have failed. */
   readonly nodes: readonly string[]
@@ -33,12 +34,14 @@ export const suspectsOf = (verdict: Verdict): readonly number[] =>
 /** Returns undefined for a run whose experiment lists no drafts. */
 export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | undefined {
   if (draftsIn(candidate).length === 0) return undefined
-  const drafts = [record, ...(record?.others ?? [])].flatMap(chain => (chain ? followDrafts(chain) : []))
-  return {
-    suspects: suspectsOf(verdict),
-    nodes: failedFindings(verdict)[0]?.nodes ?? [],
-    succeeded: drafts.flatMap(({ draft, result }) => (result === 'succeeded' ? draft.label : [])),
-  }
+  const [{ nodes = [], disputedBlock } = {}] = failedFindings(verdict)
+  const isDisputed = disputedBlock !== undefined
+  const succeeded = (record ? [record, ...(record.others ?? [])] : []).flatMap(chain => {
+    const counted =
+      isDisputed && nodes.some(node => node === chain.generator?.node) ? ['succeeded', 'answered'] : ['succeeded']
+    return followDrafts(chain).flatMap(({ draft, result = '' }) => (counted.includes(result) ? draft.label : []))
+  })
+  return { suspects: suspectsOf(verdict), succeeded, nodes }
 }
 
 /**

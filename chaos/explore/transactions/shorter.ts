@@ -104,9 +104,9 @@ export function* guessedLists(
   yield* keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), { apart })
   // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
   if (onOneNode) yield* cheaper(effective)
+  yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping(`${which} and those of their senders`, likely.union(earlierSteps.intersection(ofSenders)), { apart })
   yield* keeping(which, likely, { apart })
-  yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping('the last successes', suspects.union(new Set([...succeeded].slice(-LAST_SUCCESSES))))
   if (!onOneNode) yield* cheaper(effective)
   yield* keeping('the successes', effective)
