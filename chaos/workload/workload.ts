@@ -342,6 +342,7 @@ export class Workload {
       ...ready,
       seed: record.experiment.seed,
       firstLabel: generatorPlan.firstLabel,
+      blockIntervalMs: record.testnet.blockIntervalMs,
       nodes: () => this.#findNodes().filter(node => canSend(node) && node.isCurrent),
       desk: this.#desk,
       rateFactor: () => this.#rateFactor,

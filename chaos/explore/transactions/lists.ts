@@ -12,9 +12,6 @@ export type Labels = ReadonlySet<number>
 /** A person can read a list of so many drafts. */
 const SHORT_LIST = 8
 
-/** A list with more different times would take too long with a whole pause between any two. */
-const MOST_SPREAD_TIMES = 10
-
 export const draftsOf = ({ transactions }: WrittenFault): readonly WrittenDraft[] =>
   (transactions as { readonly drafts?: readonly WrittenDraft[] } | undefined)?.drafts ?? []
 
@@ -151,8 +148,7 @@ export function withPausesBefore(candidate: Candidate, labels: Labels, pauseMs: 
 
 /**
  * Returns the candidate with no pause longer than `pauseMs` between the drafts and the faults of a stage. Their order stays, and so does the
- * time after the very last draft, in which the failure may come. In a short list no pause is shorter either, so that each draft finds the
- * earlier ones executed. A stage whose faults wait or repeat has no known order, and stays as it is.
+ * time after the very last draft, in which the failure may come. A stage whose faults wait or repeat has no known order, and stays as it is.
  */
 export function withShortPauses(candidate: Candidate, pauseMs: number): Candidate {
   const stages = stagesIn(candidate)
@@ -176,20 +172,15 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
     })
     .sort((a, b) => a.from - b.from)
   const cuts: { readonly from: number; readonly to: number }[] = []
-  const stretches: { readonly from: number; readonly ms: number }[] = []
-  const hasFewTimes = new Set(busy.map(({ from }) => from)).size <= MOST_SPREAD_TIMES
   let busyUntil = -pauseMs
   for (const { from, to } of busy) {
-    const gapMs = from - busyUntil
-    if (hasFewTimes && from > 0 && gapMs > 0 && gapMs < pauseMs) stretches.push({ from, ms: pauseMs - gapMs })
     cuts.push({ from: busyUntil + pauseMs, to: from })
     busyUntil = Math.max(busyUntil, to)
   }
   // The last drafts may still wait for those that they refer to.
   if (!isLast) cuts.push({ from: busyUntil + 2 * pauseMs, to: Number.POSITIVE_INFINITY })
   const shortened = (ms: number): number =>
-    cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms) +
-    stretches.reduce((sum, stretch) => sum + (stretch.from <= ms ? stretch.ms : 0), 0)
+    cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms)
   return stage.map(fault => {
     const startMs = writtenMs(fault.at)
     const moved = withTime(fault, shortened(startMs))

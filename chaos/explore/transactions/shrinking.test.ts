@@ -54,8 +54,8 @@ test('the written form has what reached a node until shortly after the failure, 
       duration: '14s',
       transactions: {
         drafts: [
-          { label: 1, at: '1s', type: 'Send', content: {} },
-          { label: 4, at: '11s', action: 'query', type: 'Send', content: { id: '{1.id}' } },
+          { label: 1, at: '1.2s', type: 'Send', content: {} },
+          { label: 4, at: '12s', action: 'query', type: 'Send', content: { id: '{1.id}' } },
         ],
       },
     },
@@ -160,8 +160,8 @@ const timesOf = ({ experiment }: Candidate): string[] =>
 
 test('short pauses keep the order of drafts and faults, and the time after the very last draft', () => {
   expect(timesOf(withShortPauses(twoStages, 2_000))).toEqual([
-    'first 0s+13s: 0s,2s,9s',
-    'restart 6s+1s: ',
+    'first 0s+11.5s: 0s,0.5s,7.5s',
+    'restart 4.5s+1s: ',
     'second 0s+12s: 0s,2s',
   ])
 })
@@ -279,7 +279,7 @@ test('a draft that has waited for its block is due shortly before that block, an
   ]
   const record = runWith(grows(), generating(START, START + 40_000), drafted(rows))
   const { candidate } = asRecorded({ check }, { ...failedRun(rows, START + 20_000), record })
-  expect(draftsIn(candidate).map(({ label, at }) => `${label} ${at}`)).toEqual(['2 1s', '1 9s', '3 9s'])
+  expect(draftsIn(candidate).map(({ label, at }) => `${label} ${at}`)).toEqual(['2 2s', '1 9s', '3 9s'])
 })
 
 test('the drafts of a portable experiment keep their times on a chain with slow blocks', () => {
@@ -290,8 +290,8 @@ test('the drafts of a portable experiment keep their times on a chain with slow 
   const portable = { testnet, experiment: { ...experiment, spec: { ...experiment.spec, portable: true } } }
   const run = { ...failedRun([{ at: START + 8_000, result: 'refused' }], START + 10_000), candidate: portable }
   const { candidate } = asRecorded({ check }, run)
-  expect(timesOf(candidate)).toEqual(['fault-1 0s+7s: 3.5s'])
-  expect(checkedOf({ check }, candidate).faults.flatMap(listedDrafts)).toMatchObject([{ atMs: 7_000 }])
+  expect(timesOf(candidate)).toEqual(['fault-1 0s+7s: 4s'])
+  expect(checkedOf({ check }, candidate).faults.flatMap(listedDrafts)).toMatchObject([{ atMs: 8_000 }])
 })
 
 test.each([

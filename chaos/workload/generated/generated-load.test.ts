@@ -99,6 +99,7 @@ async function start(limit?: LoadFacts['limit']) {
     ...ready,
     seed: 'seed',
     firstLabel: plan.firstLabel,
+    blockIntervalMs: 100,
     nodes: () => nodes.filter(({ name }) => !down.has(name)),
     desk,
     rateFactor: () => 1,

@@ -41,6 +41,9 @@ const PATIENCE_BLOCKS = 20
 const MAX_FILLER = 1_000
 const NO_CONNECTION = /ECONNREFUSED/
 
+/** A written draft waits at most so many block intervals for the earlier ones, some of which may never be executed. */
+const IN_ORDER_BLOCKS = 3
+
 export interface GeneratingNode extends SendingNode {
   readonly chain: { readonly height: number }
 }
@@ -53,6 +56,7 @@ export interface GeneratedLoadParts {
   readonly prepare: () => Promise<GeneratorPreparation>
   readonly seed: string
   readonly firstLabel: number
+  readonly blockIntervalMs: number
   /** Returns the nodes that answer, take transactions and have the newest blocks. */
   readonly nodes: () => readonly GeneratingNode[]
   /** Counts transactions against the limit of the file. */
@@ -199,7 +203,7 @@ export class GeneratedLoad {
 
   /** Records the drafts that are due, before any node sees them. */
   async #takeDue(supply: DraftSupply, sinceHeight: number): Promise<void> {
-    const { generator, seed, now, append } = this.#parts
+    const { generator, seed, now, append, blockIntervalMs } = this.#parts
     const { fault } = supply.order
     const room = MAX_WAITING - this.#waiting.length
     if (room <= 0 || this.#whyStopped !== undefined || this.#findReceivers(supply).length === 0) return
@@ -208,7 +212,10 @@ export class GeneratedLoad {
     const drafts =
       count > 0
         ? await generator.propose({ seed: `${seed}/${fault}/${firstLabel}`, count, firstLabel })
-        : supply.takeWritten(now(), room)
+        : supply.takeWritten(now(), room, {
+            isOpen: label => this.#isOpen(label),
+            patienceMs: IN_ORDER_BLOCKS * blockIntervalMs,
+          })
     this.#nextLabel = Math.max(firstLabel, ...drafts.map(({ label }) => label + 1))
     if (drafts.length === 0 || !this.#supplies.has(supply)) return
     this.#recorded.drafts += drafts.length
@@ -217,6 +224,10 @@ export class GeneratedLoad {
       return this.#stop('the journal had no room for more drafts')
     append({ kind: 'drafts', drafts: drafts.map(draft => ({ fault, at: now(), draft })) })
     this.#waiting.push(...drafts.map(draft => ({ draft, supply, sinceHeight })))
+  }
+
+  #isOpen(label: number): boolean {
+    return this.#pending.has(label) || this.#waiting.some(({ draft }) => draft.label === label)
   }
 
   /** Lets the generator sign or ask the waiting drafts, and returns the signed ones. */

@@ -6,6 +6,12 @@ import type { DraftOrder } from '../../model/drafts.ts'
 /** Generated transactions that are overdue by more than this are skipped, so that no burst follows a stall. */
 const MAX_BACKLOG_MS = 1_000
 
+interface WrittenOrder {
+  /** Whether the draft with this label has yet to be sent, or to get its outcome. */
+  isOpen(label: number): boolean
+  readonly patienceMs: number
+}
+
 export class DraftSupply {
   readonly order: DraftOrder
   readonly #startedAt: number
@@ -13,6 +19,8 @@ export class DraftSupply {
   /** The first transaction does not wait, however low the rate is. */
   #due = 1
   #taken = 0
+  /** The written drafts of the latest time that has had its turn. */
+  #last: { readonly atMs: number; readonly labels: number[] } = { atMs: -1, labels: [] }
 
   constructor(order: DraftOrder, now: number) {
     this.order = order
@@ -33,13 +41,26 @@ export class DraftSupply {
     return count
   }
 
-  /** Returns the next written drafts whose time has come. None is skipped, however late it is. */
-  takeWritten(now: number, most: number): Draft[] {
+  /**
+   * Returns the next written drafts whose time has come. None is skipped, however late it is. Those of one time wait while one of the
+   * time before `isOpen`, so that they find it executed. They do so until they are `patienceMs` late.
+   */
+  takeWritten(now: number, most: number, { isOpen, patienceMs }: WrittenOrder): Draft[] {
     const { source } = this.order
     if (!('drafts' in source)) return []
-    const next = source.drafts.slice(this.#taken, this.#taken + most)
-    const due = next.filter(({ atMs }) => atMs <= now - this.#startedAt)
+    const due: Draft[] = []
+    for (const { atMs, draft } of source.drafts.slice(this.#taken, this.#taken + most)) {
+      const lateMs = now - this.#startedAt - atMs
+      if (lateMs < 0) break
+      if (atMs > this.#last.atMs) {
+        const follows = due.length > 0 || this.#last.labels.some(isOpen)
+        if (follows && lateMs < patienceMs) break
+        this.#last = { atMs, labels: [] }
+      }
+      this.#last.labels.push(draft.label)
+      due.push(draft)
+    }
     this.#taken += due.length
-    return due.map(({ draft }) => draft)
+    return due
   }
 }
