@@ -7,7 +7,7 @@ import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
 import { errorWords, failsLike, isDisagreement } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
-import { hasLongList } from './transactions/lists.ts'
+import { draftsIn, hasLongList } from './transactions/lists.ts'
 import { guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
 import { failuresOf, type SearchExecutor, type TrialRun } from './trial.ts'
 
@@ -42,22 +42,22 @@ async function trySteps(
   find: Confirmed,
   steps: readonly Simplification[],
 ): Promise<TrialRun | undefined> {
-  // A run that passes takes longest, and a list has many steps. So there the first failure ends the other tries.
-  const others = new AbortController()
-  const refused = new Set<Simplification>()
+  const tries = steps.map(step => ({ step, size: draftsIn(step.candidate).length, cancel: new AbortController() }))
   const runs = await Promise.all(
-    steps.map(async step => {
-      const run = await attempt(executor, find, step, others.signal)
-      if (run && find.clues) others.abort()
-      if (!run && !others.signal.aborted) refused.add(step)
-      return run
+    tries.map(async ({ step, size, cancel }, index) => {
+      const run = await attempt(executor, find, step, cancel.signal)
+      // A run that passes takes longest, and a list has many steps. So a failure ends all tries but the earlier and shorter ones.
+      const needless = run && find.clues ? tries.filter((other, at) => at > index || other.size >= size) : []
+      for (const other of needless) other.cancel.abort()
+      return run ?? (cancel.signal.aborted ? 'cancelled' : 'refused')
     }),
   )
-  find.refusedSteps.push(...steps.flatMap(step => (refused.has(step) ? step.step : [])))
-  formsOf(find)?.refused.push(...[...refused].map(({ candidate }) => digestOf(candidate)))
-  const index = runs.findIndex(Boolean)
+  const refused = steps.filter((_, index) => runs[index] === 'refused')
+  find.refusedSteps.push(...refused.map(({ step }) => step))
+  formsOf(find)?.refused.push(...refused.map(({ candidate }) => digestOf(candidate)))
+  const index = runs.findIndex(run => typeof run === 'object')
   const run = runs[index]
-  if (!run) return undefined
+  if (typeof run !== 'object') return undefined
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
   // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug.
   const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))

@@ -2,6 +2,7 @@
 // that the failed run suggests come first, and a bisection follows.
 
 import { isProducer } from '../../../api/roles.ts'
+import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { isSent } from '../../model/drafts.ts'
 import { WRITTEN_INTERVAL_MS } from '../../model/run-length.ts'
 import { endsProcess } from '../../model/traits.ts'
@@ -139,11 +140,9 @@ export function* shorterLists(checked: CheckedCandidate, suspects: readonly numb
   const references = new References(drafts)
   if (!candidate.experiment.spec.faults.every(isList))
     yield { step: 'only the transactions', candidate: shortened(checked, inOneStage(candidate), references.labels) }
-  const sent = references.withNeeded(drafts.filter(isSent).map(({ label }) => label))
-  if (sent.size < drafts.length) yield { step: 'no queries', candidate: shortened(checked, candidate, sent) }
   // A removal that takes all suspects will most likely be refused.
   const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
-  for (const { step, left } of removals(references).sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
+  for (const { step, left } of removals(drafts, references).sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
     yield { step, candidate: shortened(checked, candidate, left) }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
 }
@@ -168,18 +167,27 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
 }
 
 /**
- * Returns what is left without a range of drafts and all that refer to them, the largest removals first. A range has drafts of one
- * depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
+ * Returns what is left without a type or a range of drafts and all that refer to them, the largest removals first. A range has drafts
+ * of one depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
  */
-function removals(references: References): { readonly step: string; readonly left: Labels }[] {
-  return references.levels
-    .flatMap((labels, depth) =>
-      labelRanges(labels).map(range => ({
-        step: `no drafts of depth ${depth} from ${range.from} to ${range.to - 1}`,
-        left: references.labels.difference(references.withDependent(range.labels)),
-      })),
-    )
-    .filter(({ left }) => left.size > 0)
+function removals(
+  drafts: readonly WrittenDraft[],
+  references: References,
+): { readonly step: string; readonly left: Labels }[] {
+  const types = [...Map.groupBy(drafts, ({ type }) => type)].map(([type, own]) => ({
+    step: `no drafts of the type ${type}`,
+    labels: own.map(({ label }) => label),
+  }))
+  const ranges = references.levels.flatMap((all, depth) =>
+    labelRanges(all).map(({ from, to, labels }) => ({
+      step: `no drafts of depth ${depth} from ${from} to ${to - 1}`,
+      labels,
+    })),
+  )
+  const queries = { step: 'no queries', labels: drafts.flatMap(draft => (isSent(draft) ? [] : draft.label)) }
+  return [queries, ...types, ...ranges]
+    .map(({ step, labels }) => ({ step, left: references.labels.difference(references.withDependent(labels)) }))
+    .filter(({ left }) => left.size > 0 && left.size < drafts.length)
     .sort((a, b) => a.left.size - b.left.size)
 }
 
