@@ -98,6 +98,20 @@ export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
   )
 }
 
+/** Returns the candidate in which these drafts take the place of those with their labels. */
+export function withChangedDrafts(candidate: Candidate, changed: readonly WrittenDraft[]): Candidate {
+  const byLabel = new Map(changed.map(draft => [draft.label, draft]))
+  const faults = candidate.experiment.spec.faults.map(fault =>
+    isList(fault)
+      ? withList(
+          fault,
+          draftsOf(fault).map(draft => byLabel.get(draft.label) ?? draft),
+        )
+      : fault,
+  )
+  return withFaults(candidate, faults)
+}
+
 export const writtenMs = (time = '0s'): number => milliseconds(time)
 
 /** Returns the item with this time, which a file leaves out if it is 0. */

@@ -10,6 +10,7 @@ import { writtenName } from '../../model/values.ts'
 import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
+import { withFewerObjects } from './fewer-objects.ts'
 import { inAHurry } from './hurry.ts'
 import {
   draftsIn,
@@ -17,6 +18,7 @@ import {
   isList,
   type Labels,
   References,
+  withChangedDrafts,
   withOnlyDrafts,
   withPausesBefore,
   withShortPauses,
@@ -142,8 +144,16 @@ export function* shorterLists(checked: CheckedCandidate, suspects: readonly numb
     yield { step: 'only the transactions', candidate: shortened(checked, inOneStage(candidate), references.labels) }
   // A removal that takes all suspects will most likely be refused.
   const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
-  for (const { step, left } of removals(drafts, references).sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
-    yield { step, candidate: shortened(checked, candidate, left) }
+  const changes = withFewerObjects(drafts).map(({ step, drafts: changed }) => ({
+    step,
+    changed,
+    left: new Set(changed.map(({ label }) => label)),
+  }))
+  const steps = [...removals(drafts, references).map(removal => ({ ...removal, changed: [] })), ...changes]
+  for (const { step, changed, left } of steps.sort(
+    (a, b) => keepsSuspect(b) - keepsSuspect(a) || a.left.size - b.left.size,
+  ))
+    yield { step, candidate: shortened(checked, withChangedDrafts(candidate, changed), left) }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
 }
 
@@ -167,7 +177,7 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
 }
 
 /**
- * Returns what is left without a type or a range of drafts and all that refer to them, the largest removals first. A range has drafts
+ * Returns what is left without a type or a range of drafts and all that refer to them. A range has drafts
  * of one depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
  */
 function removals(
@@ -188,7 +198,6 @@ function removals(
   return [queries, ...types, ...ranges]
     .map(({ step, labels }) => ({ step, left: references.labels.difference(references.withDependent(labels)) }))
     .filter(({ left }) => left.size > 0 && left.size < drafts.length)
-    .sort((a, b) => a.left.size - b.left.size)
 }
 
 interface LabelRange {

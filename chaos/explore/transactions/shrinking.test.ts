@@ -10,12 +10,13 @@ import { type DraftRow, drafted, generating } from '../../../test/fixtures/chaos
 import { grows } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { lastWindow, runWith } from '../../../test/fixtures/chaos/record-changes.ts'
 import { readSearchOf } from '../../../test/fixtures/search.ts'
-import { generates, listedDrafts } from '../../faults/transactions/action.ts'
+import { generates, listedDrafts, type WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Candidate, checkedOf, stagesIn } from '../candidate.ts'
 import { search } from '../search.ts'
 import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded } from './as-recorded.ts'
+import { withFewerObjects } from './fewer-objects.ts'
 import { inAHurry } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
 import { withSameNames } from './same-names.ts'
@@ -137,7 +138,12 @@ const listOf = (
   stage,
   duration: '30s',
   transactions: {
-    drafts: drafts.map(([label, at, of]) => ({ label, at, type: 'Send', content: { of: of ? `{${of}.id}` : '' } })),
+    drafts: drafts.map(([label, at, of]) => ({
+      label,
+      at,
+      type: `Type${label}`,
+      content: { of: of ? `{${of}.id}` : '' },
+    })),
   },
 })
 const restart = { name: 'restart', stage: 1, at: '15s', duration: '1s', select: { names: ['miner-1'] }, restart: {} }
@@ -295,8 +301,8 @@ test('the drafts of a portable experiment keep their times on a chain with slow 
 })
 
 test.each([
-  { type: 'Send', finds: ['1-state'] },
-  { type: 'Vote', finds: ['1-state', '1-state/1-state'] },
+  { type: 'Type1', finds: ['1-state'] },
+  { type: 'Type2', finds: ['1-state', '1-state/1-state'] },
 ])(
   'a later disagreement about $type, whose drafts refer to an earlier stage, gives $finds',
   async ({ type, finds }) => {
@@ -361,4 +367,22 @@ test('a draft that a partition has held up keeps its own time', () => {
   const record = runWith(grows(), cut, generating(START, START + 40_000), drafted(rows))
   const { candidate } = asRecorded({ check }, { ...failedRun(rows, START + 20_000), record })
   expect(draftsIn(candidate).map(({ at }) => at)).toEqual(['1s'])
+})
+
+test('a draft can lose the entries that name other drafts, and a like one can stand in for another', () => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Open', from: 0, content: {} },
+    { label: 2, type: 'Open', from: 0, content: {} },
+    { label: 3, type: 'Open', from: 1, content: {} },
+    { label: 4, type: 'Close', from: 1, content: { id: '{3.id}' } },
+    { label: 5, type: 'Merge', from: 0, content: { parts: [{ id: '{2.id}' }, { id: '{3.id}' }], notes: ['a', 'b'] } },
+  ]
+  const texts = withFewerObjects(drafts).map(
+    list => `${list.drafts.map(({ label }) => label)} ${JSON.stringify(list.drafts.at(-1)?.content.parts)}`,
+  )
+  expect(texts).toEqual([
+    '1,3,4,5 [{"id":"{1.id}"},{"id":"{3.id}"}]',
+    '1,3,4,5 [{"id":"{3.id}"}]',
+    '1,2,5 [{"id":"{2.id}"}]',
+  ])
 })

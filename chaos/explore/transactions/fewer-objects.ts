@@ -1,0 +1,75 @@
+// Changes drafts so that they refer to fewer others, which can then go. Without that, one draft with a long list keeps all that it names.
+
+import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
+import type { DraftValue } from '../../../api/generator.ts'
+import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import { References } from './lists.ts'
+
+/** Longer lists are cut down in other ways first. */
+const MOST_DRAFTS = 48
+
+export interface ChangedList {
+  readonly step: string
+  readonly drafts: readonly WrittenDraft[]
+}
+
+/** Returns the lists in which one draft has fewer entries, or in which one draft stands in for another. Each is shorter than the given one. */
+export function withFewerObjects(drafts: readonly WrittenDraft[]): ChangedList[] {
+  if (drafts.length > MOST_DRAFTS) return []
+  return drafts.flatMap((draft, index) => [
+    ...withFewerEntries(drafts, draft),
+    ...drafts.slice(0, index).flatMap(earlier => withStandIn(drafts, draft, earlier) ?? []),
+  ])
+}
+
+/** Yields the value with one of its lists shortened: to each half, or by one entry. */
+function* shorterValues(value: DraftValue): Generator<DraftValue> {
+  if (typeof value !== 'object' || value === null) return
+  if (!Array.isArray(value)) {
+    for (const [field, each] of Object.entries(value))
+      for (const shorter of shorterValues(each)) yield { ...value, [field]: shorter }
+    return
+  }
+  const half = Math.ceil(value.length / 2)
+  if (value.length > 2) yield* [value.slice(0, half), value.slice(half)]
+  for (const [index, each] of value.entries()) {
+    if (value.length > 1) yield value.toSpliced(index, 1)
+    for (const shorter of shorterValues(each)) yield value.with(index, shorter)
+  }
+}
+
+function withFewerEntries(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
+  if (labelsNeededBy(draft).length < 2) return []
+  const needed = new References(drafts).withNeeded([draft.label])
+  return [...shorterValues(draft.content)].flatMap(content => {
+    const changed = drafts.map(each =>
+      each === draft ? { ...draft, content: content as WrittenDraft['content'] } : each,
+    )
+    const references = new References(changed)
+    const freed = needed.difference(references.withNeeded([draft.label]))
+    const gone = references.withDependent(freed)
+    const step = `draft ${draft.label} without its entries about ${[...freed]}`
+    return freed.size > 0 ? { step, drafts: changed.filter(({ label }) => !gone.has(label)) } : []
+  })
+}
+
+/** Returns the list in which all that referred to the draft refer to an earlier one of the same type and sender; undefined if it is none. */
+function withStandIn(
+  drafts: readonly WrittenDraft[],
+  draft: WrittenDraft,
+  earlier: WrittenDraft,
+): ChangedList | undefined {
+  const isNeeded = drafts.some(other => labelsNeededBy(other).includes(draft.label))
+  if (!isNeeded || earlier.type !== draft.type || earlier.from !== draft.from || earlier.action !== draft.action)
+    return undefined
+  const redirected = (content: WrittenDraft['content']): WrittenDraft['content'] =>
+    replacePlaceholders(content, (placeholder, text) =>
+      placeholder.kind === 'shown' && placeholder.label === draft.label
+        ? `{${earlier.label}.${placeholder.name}}`
+        : text,
+    )
+  return {
+    step: `draft ${earlier.label} in the place of ${draft.label}`,
+    drafts: drafts.flatMap(each => (each === draft ? [] : { ...each, content: redirected(each.content) })),
+  }
+}
