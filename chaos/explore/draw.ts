@@ -17,7 +17,7 @@ import {
 import { drawPowerLoss } from '../faults/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../model/traits.ts'
-import { actsOnProcesses, endsProcess } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess, skewsClocks } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { atNextBlock } from './situations.ts'
@@ -95,7 +95,7 @@ export function drawFaults(
 /** Returns the nodes that these faults leave running, with a true clock and a disk that works. */
 function nodesLeftBy(faults: readonly Placed[], { present }: FaultChoices): string[] {
   const taken = faults.filter(
-    ({ traits }) => actsOnProcesses(traits) || traits.impairs === 'time' || traits.loses === 'failed-writes',
+    ({ traits }) => actsOnProcesses(traits) || skewsClocks(traits) || traits.loses === 'failed-writes',
   )
   return present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
 }

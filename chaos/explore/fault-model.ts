@@ -12,7 +12,7 @@ import { canSpare, isSafeWith, votingPower } from '../model/quorum.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
-import { actsOnProcesses, endsProcess } from '../model/traits.ts'
+import { actsOnProcesses, endsProcess, skewsClocks } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
@@ -168,7 +168,7 @@ function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
 const mayHit = ({ fault, selected }: CompiledFault, { nodes }: TestnetFacts): string[] =>
   fault.select.pick === 'event-node' ? watchedNodes(fault, nodes).map(({ name }) => name) : [...selected]
 
-const hasWrongClock = ({ traits }: CompiledFault): boolean => traits.impairs === 'time'
+const hasWrongClock = ({ traits }: CompiledFault): boolean => skewsClocks(traits)
 
 const hasValidator = (names: ReadonlySet<string>, { nodes }: TestnetFacts): boolean =>
   nodes.some(({ name, weight }) => weight > 0 && names.has(name))

@@ -112,6 +112,9 @@ export const endsProcess = ({ process }: FaultTraits): boolean => process !== un
 /** True when it keeps its targets from working as usual. */
 export const disturbsNodes = (traits: FaultTraits): boolean => actsOnProcesses(traits) || traits.impairs === 'work'
 
+/** True when the wall clocks of its targets are wrong. */
+export const skewsClocks = ({ impairs }: FaultTraits): boolean => impairs === 'time'
+
 /** True when it is meant to stop its targets for all of its duration. */
 export const stopsNodes = ({ process }: FaultTraits): boolean => process === 'kill' || process === 'pause'
 

@@ -26,6 +26,8 @@ export interface DraftClues {
   readonly succeeded: readonly number[]
   /** The nodes that have failed. */
   readonly nodes: readonly string[]
+  /** The nodes have executed a block in different ways. */
+  readonly isDisputed: boolean
 }
 
 export const suspectsOf = (verdict: Verdict): readonly number[] =>
@@ -41,7 +43,7 @@ export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | 
       isDisputed && nodes.some(node => node === chain.generator?.node) ? ['succeeded', 'answered'] : ['succeeded']
     return followDrafts(chain).flatMap(({ draft, result = '' }) => (counted.includes(result) ? draft.label : []))
   })
-  return { suspects: suspectsOf(verdict), succeeded, nodes }
+  return { suspects: suspectsOf(verdict), succeeded, nodes, isDisputed }
 }
 
 /**

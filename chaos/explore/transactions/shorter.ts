@@ -5,7 +5,7 @@ import { isProducer } from '../../../api/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { isSent } from '../../model/drafts.ts'
 import { WRITTEN_INTERVAL_MS } from '../../model/run-length.ts'
-import { endsProcess } from '../../model/traits.ts'
+import { endsProcess, skewsClocks } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
@@ -25,6 +25,7 @@ import {
   writtenMs,
 } from './lists.ts'
 import { withSameNames } from './same-names.ts'
+import { withSkewedClocks } from './skewed-clocks.ts'
 
 /** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
 const LAST_SUCCESSES = 32
@@ -104,7 +105,13 @@ export function* guessedLists(
   // Several suspects differ from run to run, and what did not help once is not tried again with the next ones.
   const which = likely.size === 1 ? `draft ${[...likely]}` : 'the suspects'
   const effective = suspects.union(succeeded)
-  yield* keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), { apart })
+  for (const guess of keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), {
+    apart,
+  })) {
+    yield guess
+    if (clues.isDisputed && !checked.faults.some(({ traits }) => skewsClocks(traits)))
+      yield { step: `${guess.step}, with wrong clocks`, candidate: withSkewedClocks(checked, guess.candidate) }
+  }
   // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
   if (onOneNode) yield* cheaper(effective)
   yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
@@ -117,13 +124,14 @@ export function* guessedLists(
 
 const lastDraftMs = (candidate: Candidate): number => Math.max(0, ...draftsIn(candidate).map(({ at }) => writtenMs(at)))
 
-/** Returns the names of the jumps of the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
+/** Returns the names of the faults that change the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
 function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): string[] {
   const ending = faults.filter(
     ({ traits, targets }) => endsProcess(traits) && targets.some(node => nodes.includes(node)),
   )
   const last = ending.toSorted((a, b) => a.fault.atMs - b.fault.atMs).slice(-1)
-  return [...faults.filter(({ traits }) => traits.advancesTime), ...last].map(({ fault }) => writtenName(fault))
+  const ofTime = faults.filter(({ traits }) => traits.advancesTime || skewsClocks(traits))
+  return [...ofTime, ...last].map(({ fault }) => writtenName(fault))
 }
 
 /** A run waits for each node that joins late. Those that have failed stay. */

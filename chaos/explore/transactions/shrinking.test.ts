@@ -176,10 +176,10 @@ test('without the other faults, the lists of all stages become one', () => {
   expect(timesOf(inOneStage(twoStages))).toEqual(['first 0s+60s: 5s,5.5s,25s,40s,50s'])
 })
 
-/** Searches with a bug that needs these drafts and faults. Returns what is left, and what the first try had. */
+/** Searches with a bug that needs these drafts and faults, and a clock that is ahead or the drafts `skewOr`. Returns what is left, and what the first try had. */
 async function shrink(
   candidate: Candidate,
-  needs: { drafts: number[]; faults: string[]; stages?: number; isLucky?: () => boolean },
+  needs: { drafts: number[]; faults: string[]; stages?: number; skewOr?: number[]; isLucky?: () => boolean },
   suspects: number[] = [],
 ) {
   const nameOf = (each: Candidate): string =>
@@ -195,9 +195,12 @@ async function shrink(
       await setImmediate()
       if (cancel?.aborted) return cancelledRun(each)
       tried.push(nameOf(each))
+      const has = (label: number): boolean => draftsIn(each).some(draft => draft.label === label)
       const fails =
+        (each.experiment.spec.faults.some(({ clock }) => clock && 'ahead' in clock) ||
+          (needs.skewOr ?? []).every(has)) &&
         stagesIn(each).length >= (needs.stages ?? 0) &&
-        needs.drafts.every(label => draftsIn(each).some(draft => draft.label === label)) &&
+        needs.drafts.every(has) &&
         needs.faults.every(name => each.experiment.spec.faults.some(fault => fault.name === name))
       if (tried.length > 300) throw new Error(`the shrinking does not end: ${tried.slice(-4).join('; ')}`)
       const verdict = verdictOf(fails && (tried.length === 1 || (needs.isLucky?.() ?? true)) ? START : undefined)
@@ -222,6 +225,10 @@ test.each([
 
 test('the first try after a disagreement has only the suspects of its verdict and what they refer to', async () => {
   expect(await shrink(twoStages, { drafts: [4], faults: [] }, [4])).toMatchObject({ left: '1,3,4 ', first: '1,3,4 ' })
+})
+
+test('a disagreement that needs luck with the wall clock is shrunk with wrong clocks', async () => {
+  expect((await shrink(twoStages, { drafts: [4], faults: [], skewOr: [2, 5] }, [4])).left).toBe('1,3,4 clock-ahead')
 })
 
 test('a find with a long list cancels the other drawn runs, which begin again once it is short', async () => {

@@ -4,6 +4,7 @@ import type { RunHistory } from '../../history/history.ts'
 import { versionsIn } from '../../history/versions.ts'
 import { moment } from '../../history/wording.ts'
 import type { Disagreement } from '../../model/disagreement.ts'
+import { skewsClocks } from '../../model/traits.ts'
 
 /** What had happened to a node when it executed the block. */
 interface Past {
@@ -36,6 +37,7 @@ export function distinctionsOf(
     ...restartPhrases(history, own, rest),
     ...separating(({ syncedFrom }) => (syncedFrom ? `had synced from ${syncedFrom}` : 'had never had to sync')),
     ...separating(({ node }) => (node === generator ? "served the generator's queries and simulations" : undefined)),
+    ...separating(past => clockPhrase(history, past)),
     ...separating(({ node, executedAt }) => {
       const [version] = versionsIn(history, node, executedAt, executedAt)
       return version && `ran the version ${version}`
@@ -59,6 +61,14 @@ function restartPhrases(history: RunHistory, own: readonly Past[], rest: readonl
   if (ownTimes.length < own.length || first <= Math.max(...otherTimes)) return []
   const when = first < history.began ? 'before the run' : moment(history, first)
   return [`had been restarted ${otherTimes.length > 0 ? 'last, ' : ''}${when}`]
+}
+
+function clockPhrase({ windows }: RunHistory, { node, executedAt }: Past): string | undefined {
+  const skew = windows.find(
+    ({ compiled: { traits, targets }, from, gone }) =>
+      skewsClocks(traits) && targets.includes(node) && from <= executedAt && executedAt <= gone,
+  )
+  return skew && `had the wrong clock of the fault \`${skew.record.fault}\``
 }
 
 function pastOf(history: RunHistory, node: string, { height, at }: Pick<Disagreement, 'height' | 'at'>): Past {

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { ClientStart } from '../../../api/observation.ts'
 import {
   all,
+  anotherFault,
   ends,
   finding,
   judgeWith,
@@ -110,6 +111,7 @@ describe('how the odd node differed', () => {
       run.testnet = { ...run.testnet, nodes: changed }
     }
   const wiped = { data: 'wiped' } as const
+  const ahead = { kind: 'clock', offsetMs: 10_000 } as const
   const NOTHING = 'Trellis knows of nothing that sets b apart from a, c, d'
   const unlike = (phrase: string) => `unlike the others, b ${phrase}`
 
@@ -124,6 +126,8 @@ describe('how the odd node differed', () => {
     [unlike('had synced from a snapshot'), starts('b', 25_000, { ...wiped, trusted: { hash: 'm9', height: 9 } })],
     [NOTHING, starts('ab', 25_000, wiped)],
     [unlike("served the generator's queries and simulations"), generates('b')],
+    [unlike('had the wrong clock of the fault `fault-1`'), anotherFault(ahead, ['b'], 40_000, 50_000)],
+    [NOTHING, anotherFault(ahead, ['b'], 25_000, 30_000)],
     [unlike('ran the version 2.0'), reporting(0, Infinity, ['b'], { version: '2.0' })],
     [unlike('ran the release `next`'), have('b', { release: 'next' })],
     [

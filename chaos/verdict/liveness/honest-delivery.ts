@@ -12,7 +12,7 @@ import { lateMs } from '../../history/lateness.ts'
 import { isWithin } from '../../history/spans.ts'
 import { hasEventGap } from '../../history/timeline.ts'
 import type { TimeSpan } from '../../model/connectivity.ts'
-import { disturbsNodes } from '../../model/traits.ts'
+import { disturbsNodes, skewsClocks } from '../../model/traits.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 
 interface Delivery {
@@ -66,7 +66,7 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
 /** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
 function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = history.windows
-    .filter(({ compiled: { traits } }) => disturbsNodes(traits) || traits.impairs === 'time')
+    .filter(({ compiled: { traits } }) => disturbsNodes(traits) || skewsClocks(traits))
     .flatMap(window => window.compiled.targets)
   const running = history.full.filter(node => !disturbed.includes(node) && followsFrom(history, node) <= from)
   const bystanders = running.filter(node => !compiled.selected.has(node))

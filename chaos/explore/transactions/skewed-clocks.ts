@@ -1,0 +1,27 @@
+// A client that reads its wall clock in a transaction disagrees with its peers only if they execute the block on different sides of a
+// deadline. That happens by luck, so a shorter list rarely fails again. With wrong clocks it fails every time.
+
+import { type Candidate, type CheckedCandidate, type WrittenFault, withFaults } from '../candidate.ts'
+import { isList } from './lists.ts'
+
+/** Far more than the time between two nodes' executions of a block, and little enough for a chain to go on. */
+const SKEW = '10s'
+
+/**
+ * Returns the candidate, which must have one stage, with one clock ahead and another behind for as long as its list lasts.
+ * The nodes that are no validators get them first, and the first node, which has the generator, never.
+ */
+export function withSkewedClocks({ testnet }: CheckedCandidate, candidate: Candidate): Candidate {
+  const nodes = testnet.nodes
+    .slice(1)
+    .filter(({ joins }) => !joins)
+    .toSorted((a, b) => a.weight - b.weight)
+  const { faults } = candidate.experiment.spec
+  const duration = faults.find(isList)?.duration
+  const skews = (['behind', 'ahead'] as const).flatMap((direction, index): WrittenFault[] => {
+    const node = nodes[index]
+    if (!node || !duration) return []
+    return [{ name: `clock-${direction}`, duration, select: { names: [node.name] }, clock: { [direction]: SKEW } }]
+  })
+  return withFaults(candidate, [...faults, ...skews])
+}
