@@ -65,6 +65,8 @@ export const sendResultSchema = z.object({
   price: amount.optional(),
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
+  /** It has `failed` because the node could not be reached or was not ready. That says nothing about the transaction. */
+  isUnjudged: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
   height: height.optional(),
   /** The id of the transaction without which it cannot be executed. */

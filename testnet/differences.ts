@@ -25,7 +25,8 @@ const names: Readonly<Record<NodeDifference, string>> = { timeZone: 'time zone',
 const TIME_ZONES = ['Etc/GMT+12', 'Pacific/Chatham']
 
 /** The tracer keeps the programs that it starts on one core. An execution client is not among them, so Go is limited too. */
-const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: { TRELLIS_ONE_CORE: '1', GOMAXPROCS: '1' } } }
+const ONE_CORE_VARIABLES = { TRELLIS_ONE_CORE: '1', GOMAXPROCS: '1' }
+const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: ONE_CORE_VARIABLES } }
 
 /**
  * Returns the nodes with the differences of `spec.chaos.differences`. The first node stays as it is written, and the others get them
@@ -56,6 +57,18 @@ function otherCaches(spec: Testnet['spec']): Difference[] {
     value,
     client: { ...(client as object) },
   }))
+}
+
+/** Returns the variables of a node without those of each difference that would replace one of `own`. */
+export function variablesBeside(
+  { client, differences = {} }: NodeSpec,
+  own: readonly string[],
+): Record<string, string> {
+  const variables = { timeZone: ['TZ'], cores: Object.keys(ONE_CORE_VARIABLES) }
+  const yielding = (['timeZone', 'cores'] as const)
+    .filter(kind => names[kind] in differences && variables[kind].some(name => own.includes(name)))
+    .flatMap(kind => variables[kind])
+  return Object.fromEntries(Object.entries(client?.settings.env ?? {}).filter(([name]) => !yielding.includes(name)))
 }
 
 const setsVariableOf = ({ client }: NodeSpec, difference: Difference): boolean =>

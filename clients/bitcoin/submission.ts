@@ -32,5 +32,5 @@ export async function submitInOrder(rpc: BitcoinDialect, all: readonly string[])
     }
   }
   const reason = 'it was not sent, because the node gave no answer to an earlier one'
-  return all.map((_, index) => results[index] ?? { kind: 'send', outcome: 'failed', reason })
+  return all.map((_, index) => results[index] ?? { kind: 'send', outcome: 'failed', reason, isUnjudged: true })
 }

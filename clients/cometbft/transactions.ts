@@ -18,7 +18,8 @@ import { dataHash, resultsHash } from './commitments.ts'
 import type { CometbftAnswer, CometbftTxResult } from './rpc.ts'
 
 const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
-const NOT_TAKEN = /closed while node is catching up|tx too large|tx size is too big/i
+const NOT_READY = /closed while node is catching up/i
+const TOO_LARGE = /tx too large|tx size is too big/i
 
 export const cometbftTransactionId = (transaction: Uint8Array): string => hash('sha256', transaction)
 
@@ -34,13 +35,14 @@ export async function broadcast(calls: CometbftCalls, transactions: readonly Uin
 
 function outcomeOfBroadcast(
   answer: CometbftAnswer<'broadcast_tx_sync'> | Error,
-): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'> {
+): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull' | 'isUnjudged'> {
   const isError = answer instanceof Error
   if (!isError && answer.code === 0) return { outcome: 'ok' }
   const reason = isError ? answer.message : applicationRefusal(answer)
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
+  if (NOT_READY.test(reason)) return { outcome: 'failed', reason, isUnjudged: true }
   // After any other error, such as "tx already exists in cache", it may be pending or committed.
-  return !isError || NOT_TAKEN.test(reason) ? { outcome: 'failed', reason } : unknownAfter(answer)
+  return !isError || TOO_LARGE.test(reason) ? { outcome: 'failed', reason } : unknownAfter(answer)
 }
 
 export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>

@@ -6,10 +6,20 @@ import { secondsText } from '../../../foundation/format.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
 import { followDrafts } from '../../history/drafts.ts'
+import { writtenName } from '../../model/values.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { type CandidateCheck, checkedOf, type WrittenFault, withFaults } from '../candidate.ts'
 import type { TrialRun } from '../trial.ts'
-import { draftsIn, type Labels, References, withOnlyDrafts, withScaledDrafts } from './lists.ts'
+import {
+  draftsIn,
+  draftsOf,
+  isList,
+  type Labels,
+  References,
+  withList,
+  withOnlyDrafts,
+  withScaledDrafts,
+} from './lists.ts'
 
 /** A halt is dated by the last block, and its cause may have been sent only for the next one. */
 const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
@@ -54,25 +64,40 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
   const { candidate, record, verdict } = run
   const [failure] = failedFindings(verdict)
   if (!record || !failure) return run
+  // A limit that was passed, or a lost transaction, is dated by the beginning of a long wait, and the cause may lie anywhere in it.
+  const failedAt = failure.cause === 'proof' || failure.id === 'halt' ? (failure.at ?? Infinity) : Infinity
   const compiled = checkedOf(executor, candidate).faults
-  const faults = candidate.experiment.spec.faults.map((written): WrittenFault => {
+  const faults = candidate.experiment.spec.faults.flatMap((written): WrittenFault | [] => {
     const own = compiled.find(({ fault }) => fault.name === written.name)
     const chain = record.others?.find(({ testnet }) => testnet.name === written.select?.testnet) ?? record
     const { blockIntervalMs } = chain.testnet
-    const until = (failure.at ?? Infinity) + Math.max(AFTER_FAILURE.ms, AFTER_FAILURE.blocks * blockIntervalMs)
+    const until = failedAt + Math.max(AFTER_FAILURE.ms, AFTER_FAILURE.blocks * blockIntervalMs)
     const fields = own && faultTypeOf(own.fault.action).search?.asRecorded?.(own, chain, until)
     if (!fields) return written
-    const window = chain.windows.find(({ fault }) => fault === written.name)
+    const beganAt = chain.windows.find(({ fault }) => fault === written.name)?.injectedAt ?? 0
+    if (beganAt >= until) return []
     // The times of a portable experiment grow with the block interval.
     const scale = milliseconds(written.duration ?? '0s') / (own.fault.durationMs ?? Infinity)
-    const lastedMs = until + blockIntervalMs - (window?.injectedAt ?? 0)
-    const duration = secondsText(Math.ceil((scale * lastedMs) / 1_000) * 1_000)
+    const lastedMs = until + blockIntervalMs - beganAt
     const isCut = lastedMs < (own.fault.durationMs ?? 0)
-    return withScaledDrafts({ ...written, ...(isCut && { duration }), ...fields }, scale)
+    const duration = isCut && { duration: secondsText(Math.ceil((scale * lastedMs) / 1_000) * 1_000) }
+    const shorter = { ...written, ...duration }
+    const recorded = withScaledDrafts({ ...shorter, ...fields }, scale)
+    if (!isList(written)) return recorded
+    // A list has failed with its written times, and other ones have never run.
+    const sent = new Set(draftsOf(recorded).map(({ label }) => label))
+    return withList(
+      shorter,
+      draftsOf(written).filter(({ label }) => sent.has(label)),
+    )
   })
-  if (faults.every((fault, index) => fault === candidate.experiment.spec.faults[index])) return run
+  const { faults: before } = candidate.experiment.spec
+  if (faults.length === before.length && faults.every((fault, index) => fault === before[index])) return run
   // The failure may have ended the stage before some of its faults.
-  const begun = [record, ...(record.others ?? [])].flatMap(({ windows }) => windows.map(({ fault }) => fault))
+  const windows = new Set(
+    [record, ...(record.others ?? [])].flatMap(({ windows }) => windows.map(({ fault }) => fault)),
+  )
+  const begun = compiled.flatMap(({ fault }) => (windows.has(fault.name) ? writtenName(fault) : []))
   const listed = withFaults(
     candidate,
     faults.filter(({ name }) => begun.includes(name)),

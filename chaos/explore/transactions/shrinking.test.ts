@@ -393,3 +393,30 @@ test('a draft can lose the entries that name other drafts, and a like one can st
     '1,2,5 [{"id":"{2.id}"}]',
   ])
 })
+
+test('a list keeps its written times, and a fault that repeats stays beside it', () => {
+  const list = listOf('fault-1', 1, [
+    [1, '2s'],
+    [2, '4s'],
+    [3, '15s'],
+  ])
+  const repeated = { ...restart, at: '1s', repeat: { every: '5s', times: 2 } }
+  const rows: DraftRow[] = [{ at: START + 2_700 }, { at: START + 6_100 }, { at: START + 15_000 }]
+  const record = runWith(
+    generating(START, START + 20_000),
+    drafted(rows),
+    generating(START, START + 1_000),
+    lastWindow({ fault: 'restart-1' }),
+  )
+  const candidate = readSearchOf(bitcoin).candidateWith([list, repeated])
+  const run = asRecorded({ check }, { ...failedRun(rows, START + 7_000), candidate, record })
+  expect(draftsIn(run.candidate).map(({ at }) => at)).toEqual(['2s', '4s'])
+  expect(run.candidate.experiment.spec.faults.map(({ name }) => name)).toEqual(['fault-1', 'restart'])
+})
+
+test('nothing is cut after a failure that is dated by the beginning of a wait', () => {
+  const rows: DraftRow[] = [{ at: START + 1_000 }, { at: START + 40_000 }]
+  const lost = { id: 'transactions', value: '', passed: false, cause: 'promise', at: START + 2_000 }
+  const verdict = { result: 'failed', findings: [lost] } as unknown as Verdict
+  expect(draftsIn(asRecorded({ check }, { ...failedRun(rows, 0), verdict }).candidate)).toHaveLength(2)
+})

@@ -4,7 +4,6 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/drafts.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import type { RunRecord } from '../../journal/record.ts'
 import { isSent } from '../../model/drafts.ts'
 import { both, type FaultEffect } from '../effect.ts'
 import { listedDrafts, shapeOf, type TransactionsAction } from './action.ts'
@@ -47,7 +46,7 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
   const countOf = (wanted: string): number => transactions.filter(({ result }) => result === wanted).length
   const written = listedDrafts(compiled).length
   const unsent = Math.max(written, own.length) - own.filter(({ result }) => result !== undefined).length
-  const missed = written > 0 ? findMissedDraft(record, all, compiled.fault.name) : undefined
+  const missed = written > 0 ? findMissedDraft(all, compiled.fault.name) : undefined
   const holds = written > 0 ? unsent === 0 && !missed : transactions.some(wasExecuted)
   const asked = own.length - transactions.length
   const parts = [
@@ -72,16 +71,14 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
 }
 
 /** Returns the fault's first draft that the chain has not judged, although it has turned down none that this one needs. */
-function findMissedDraft(record: RunRecord, all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
-  const lastResults = new Map(record.draftResults?.map(result => [result.label, result]))
+function findMissedDraft(all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
   const turnedDown = new Set<number>()
   for (const each of all) {
     const { fault, draft, result } = each
     if (result === undefined || result === 'succeeded' || result === 'answered') continue
-    // A full mempool says nothing about the draft.
-    const isRefused = result === 'refused' && lastResults.get(draft.label)?.poolFullAt === undefined
     const isExplained = result === 'impossible' && labelsNeededBy(draft).some(label => turnedDown.has(label))
-    if (isExplained || isRefused || result === 'failed' || result === 'unanswered') turnedDown.add(draft.label)
+    if (isExplained || result === 'refused' || result === 'failed' || result === 'unanswered')
+      turnedDown.add(draft.label)
     else if (fault === name) return each
   }
   return undefined

@@ -192,12 +192,7 @@ describe('the judge', () => {
     [written, [{ result: 'succeeded' }, { result: 'failed' }], true, '1 failed in their blocks'],
     [written, [{ result: 'succeeded' }, { result: 'sent' }], null, '(draft 2: no block has executed it)'],
     [written, [{ result: 'dropped' }, { ...child, result: 'impossible' }], null, '(draft 1: '],
-    [
-      written,
-      [{ result: 'succeeded' }, { result: 'refused', reason: 'full', poolFullAt: 22_000 }],
-      null,
-      '(draft 2: full)',
-    ],
+    [written, [{ result: 'succeeded' }, { result: 'sent', poolFullAt: 22_000 }], null, '(draft 2: '],
     [written, [{ result: 'succeeded' }, {}], null, '1 draft never had a turn'],
     [written, [{ result: 'impossible' }, { result: 'impossible' }], null, '2 could not be made'],
   ])('finds the effect (%#)', (fault, rows, passed, text) => {

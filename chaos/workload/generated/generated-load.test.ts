@@ -163,7 +163,7 @@ test('the record shows that a draft has met a full mempool', async () => {
 })
 
 test.each<Partial<SendResult>>([
-  { reason: 'connect ECONNREFUSED 127.0.0.1:8545' },
+  { reason: 'connect ECONNREFUSED 127.0.0.1:8545', isUnjudged: true },
   { reason: 'mempool is full', isPoolFull: true },
   { outcome: 'unknown', reason: 'socket hang up' },
 ])('written drafts are sent again in their order after %j', async mishap => {

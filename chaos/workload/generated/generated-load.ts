@@ -27,6 +27,7 @@ import { fillTargetOf } from '../../model/shapes.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { OrderDesk } from '../orders.ts'
 import type { SendingNode } from '../sender.ts'
+import { deliveryOf } from './delivery.ts'
 import { DraftSupply } from './supply.ts'
 
 const STEP_MS = 250
@@ -39,7 +40,6 @@ const MAX_WAITING = 200
 const PATIENCE_BLOCKS = 20
 /** The most filler of one call. */
 const MAX_FILLER = 1_000
-const NO_CONNECTION = /ECONNREFUSED/
 
 /** A written draft waits at most so many block intervals for the earlier ones, some of which may never be executed. */
 const IN_ORDER_BLOCKS = 3
@@ -75,7 +75,7 @@ interface WaitingDraft {
 }
 
 interface SignedDraft extends WaitingDraft, Extract<DraftStep, { kind: 'signed' }> {
-  /** An earlier try may have reached a node, so a refusal may only mean that the chain has it already. */
+  /** An earlier try may have reached a node. */
   readonly mayHaveArrived?: boolean
   /** The record notes only the first full mempool, so that the tries cannot flood it. */
   readonly hasMetFullPool?: boolean
@@ -294,21 +294,24 @@ export class GeneratedLoad {
     // Without an answer the node may have them, and the generator finds out.
     const answers = await wallet.submit(signed.map(({ raw }) => raw)).catch((): SendResult[] => [])
     const results: DraftResult[] = []
-    /** The accounts with a draft that must be sent again. A node may refuse their later ones only for that gap. */
+    /** The accounts with a draft that must be sent again. */
     const withGap = new Set<Draft['from']>()
     for (const [index, each] of signed.entries()) {
-      const { label, from } = each.draft
-      const { outcome, reason = 'no reason was given', isPoolFull } = answers[index] ?? {}
-      const fullPool = isPoolFull && !each.hasMetFullPool && { node, poolFullAt: this.#parts.now() }
-      const isUnreachable = NO_CONNECTION.test(reason)
-      const isTurnedDown = outcome === 'failed' && !isUnreachable && !isPoolFull && !withGap.has(from)
-      const isOwed = isWritten(each) && outcome !== 'ok' && !isTurnedDown
-      if (isOwed) {
+      const { draft, mayHaveArrived = false, hasMetFullPool = false } = each
+      const { label, from } = draft
+      const answer = answers[index]
+      const { outcome, reason = 'no reason was given', isPoolFull = false } = answer ?? {}
+      const fullPool = isPoolFull && !hasMetFullPool && { node, poolFullAt: this.#parts.now() }
+      const delivery = deliveryOf(answer, { isWritten: isWritten(each), mayHaveArrived, followsGap: withGap.has(from) })
+      if (delivery === 'owed') {
         withGap.add(from)
-        const mayHaveArrived = each.mayHaveArrived || (outcome !== 'failed' && !isUnreachable)
-        this.#undelivered.push({ ...each, mayHaveArrived, hasMetFullPool: Boolean(each.hasMetFullPool || isPoolFull) })
+        this.#undelivered.push({
+          ...each,
+          mayHaveArrived: mayHaveArrived || outcome !== 'failed',
+          hasMetFullPool: hasMetFullPool || isPoolFull,
+        })
       }
-      if (outcome === 'failed' && !isOwed && !each.mayHaveArrived) {
+      if (delivery === 'refused') {
         const refusal = { label, reason: recordedReason(reason) }
         this.#pending.delete(label)
         this.#refused.push(refusal)

@@ -20,7 +20,7 @@ export class DraftSupply {
   #due = 1
   #taken = 0
   /** The written drafts of the latest time that has had its turn. */
-  #last: { readonly atMs: number; readonly labels: number[] } = { atMs: -1, labels: [] }
+  #last = { atMs: -1, takenAt: -Infinity, labels: [] as number[] }
 
   constructor(order: DraftOrder, now: number) {
     this.order = order
@@ -43,7 +43,8 @@ export class DraftSupply {
 
   /**
    * Returns the next written drafts whose time has come. None is skipped, however late it is. Those of one time wait while one of the
-   * time before `isOpen`, so that they find it executed. They do so until they are `patienceMs` late.
+   * time before `isOpen`, so that they find it executed. They do so for `patienceMs` at most, from their own time
+   * or from when those were taken, whichever is later.
    */
   takeWritten(now: number, most: number, { isOpen, patienceMs }: WrittenOrder): Draft[] {
     const { source } = this.order
@@ -54,8 +55,8 @@ export class DraftSupply {
       if (lateMs < 0) break
       if (atMs > this.#last.atMs) {
         const follows = due.length > 0 || this.#last.labels.some(isOpen)
-        if (follows && lateMs < patienceMs) break
-        this.#last = { atMs, labels: [] }
+        if (follows && Math.min(lateMs, now - this.#last.takenAt) < patienceMs) break
+        this.#last = { atMs, takenAt: now, labels: [] }
       }
       this.#last.labels.push(draft.label)
       due.push(draft)

@@ -121,16 +121,22 @@ export class EthereumSender {
       if (method === 'eth_sendRawTransaction') this.#takesTips ??= true
       return { kind: 'send', outcome: 'ok', id }
     } catch (error) {
-      const { message: reason, code } = error as NodeJS.ErrnoException
-      const says = (words: RegExp): boolean => error instanceof EthereumError && words.test(reason)
-      const isRefused = code === 'ECONNREFUSED' || says(REFUSED) || says(POOL_FULL)
-      if (error instanceof EthereumError && !isRefused) this.#takesTips ??= false
-      return {
-        kind: 'send',
-        ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)),
-        ...((says(POOL_FULL) || says(OUTBID)) && { isPoolFull: true }),
-      }
+      const result = resultOfError(error, reason => REFUSED.test(reason) || POOL_FULL.test(reason))
+      if (error instanceof EthereumError && result.outcome !== 'failed') this.#takesTips ??= false
+      return result
     }
+  }
+}
+
+/** Returns the result of a call that was to send a transaction. `isRefusal` says which errors of the client are definite. */
+export function resultOfError(error: unknown, isRefusal: (reason: string) => boolean): SendResult {
+  const { message: reason, code } = error as NodeJS.ErrnoException
+  if (code === 'ECONNREFUSED') return { kind: 'send', outcome: 'failed', reason, isUnjudged: true }
+  if (!(error instanceof EthereumError)) return { kind: 'send', ...unknownAfter(error) }
+  return {
+    kind: 'send',
+    ...(isRefusal(reason) ? { outcome: 'failed', reason } : unknownAfter(error)),
+    ...((POOL_FULL.test(reason) || OUTBID.test(reason)) && { isPoolFull: true }),
   }
 }
 

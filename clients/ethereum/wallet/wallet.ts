@@ -4,7 +4,7 @@
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
 import type { BlockRef } from '../../../api/observation.ts'
-import { type SendResult, unknownAfter } from '../../../api/operations.ts'
+import type { SendResult } from '../../../api/operations.ts'
 import type {
   PreparationRequest,
   SendRequest,
@@ -21,12 +21,12 @@ import {
   type EthereumAccount,
   type EthereumAccounts,
 } from '../preset/accounts.ts'
-import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
+import { ethereumHash, unlessRefused } from '../rpc.ts'
 import { BatchingRpc } from './batches.ts'
 import { EthereumFunding } from './funding.ts'
 import { watchOverflow } from './overflow.ts'
 import { EthereumReader } from './reader.ts'
-import { EthereumSender, type GasOffer } from './sender.ts'
+import { EthereumSender, type GasOffer, resultOfError } from './sender.ts'
 
 const BATCH = 64
 const MAX_PENDING = 32
@@ -181,18 +181,12 @@ export class EthereumWallet implements Wallet {
     }
   }
 
+  /** Any error of the client counts as a refusal, because many generated transactions are meant to be refused. */
   async #submitOne(signed: string): Promise<SendResult> {
-    try {
-      return {
-        kind: 'send',
-        outcome: 'ok',
-        id: await this.#submissions.ask(ethereumHash, 'eth_sendRawTransaction', signed),
-      }
-    } catch (error) {
-      const { message: reason, code } = error as NodeJS.ErrnoException
-      const isRefused = error instanceof EthereumError || code === 'ECONNREFUSED'
-      return { kind: 'send', ...(isRefused ? { outcome: 'failed', reason } : unknownAfter(error)) }
-    }
+    return await this.#submissions.ask(ethereumHash, 'eth_sendRawTransaction', signed).then(
+      (id): SendResult => ({ kind: 'send', outcome: 'ok', id }),
+      error => resultOfError(error, () => true),
+    )
   }
 
   async #stateOf(account: EthereumAccount) {

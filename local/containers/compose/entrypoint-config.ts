@@ -4,6 +4,7 @@ import { type SidecarConfig, sidecarConfigSchema } from '../../../api/sidecar-co
 import { describeApi } from '../../../clients/families/specs.ts'
 import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
 import { alarmSettingsOf } from '../../../testnet/client-config.ts'
+import { variablesBeside } from '../../../testnet/differences.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
 interface WrittenEntrypoint
@@ -18,13 +19,15 @@ interface WrittenEntrypoint
   /** Whether it has a restart policy. */
   readonly restarts: boolean
   readonly tmpfs: readonly string[]
+  /** The names of the variables that the Compose file sets. A difference between the nodes replaces none of them. */
+  readonly variables: readonly string[]
   /** The IP address of each node, as far as they are known. */
   readonly hosts?: Readonly<Record<string, string>> | undefined
 }
 
 /** A running sidecar takes over the identities, weights and addresses of a later result. */
 export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
-  const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, hosts, ...place } = written
+  const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, variables, hosts, ...place } = written
   const { name, listen } = place
   const { genesis, nodes, services = [], watchWrites } = testnet
   const {
@@ -33,12 +36,12 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     region = '',
     peerId = name,
   } = [...nodes, ...services].find(it => it.name === name) ?? {}
-  const { exec, env = {} } = nodes.find(it => it.name === name)?.client?.settings ?? {}
+  const node = nodes.find(it => it.name === name)
+  const { exec } = node?.client?.settings ?? {}
   const alarms = alarmSettingsOf(exec)
   const { stored, cleanExitCodes, keep = [] } = exec ?? {}
   const { mayFinish = !observed, allowsExits } = services.find(it => it.name === name)?.settings ?? {}
-  const index = nodes.find(it => it.name === name)?.index
-  const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${index}`)
+  const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${node?.index}`)
   const url = observed && new URL(observed.speaks!.url!)
   const api = url && Number(url.port || (url.protocol === 'https:' ? 443 : 80))
   return sidecarConfigSchema.parse({
@@ -63,7 +66,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
       cleanExitCodes,
       stored: stored?.map(filled),
       entrypoint: { restarts, allowsExits, mayFinish, tmpfs },
-      env,
+      env: node ? variablesBeside(node, variables) : {},
       files: {},
       initial: {},
       processes: [],

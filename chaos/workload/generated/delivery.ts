@@ -1,0 +1,30 @@
+// Says what the answer of a node means for a signed draft. Pure.
+
+import type { SendResult } from '../../../api/operations.ts'
+
+/** What is known of a draft when the answer comes. */
+export interface DeliveryState {
+  /** It is from a list in the experiment, and not generated. */
+  readonly isWritten: boolean
+  /** An earlier try may have reached a node, so a refusal may only mean that the chain has it already. */
+  readonly mayHaveArrived: boolean
+  /** An earlier draft of its account must be sent again, so a node may refuse this one only for that gap. */
+  readonly followsGap: boolean
+}
+
+/**
+ * Returns what follows from the answer, which is undefined if none came.
+ * - `pending`: the chain may execute it, and the generator finds out.
+ * - `refused`: the chain will not execute it.
+ * - `owed`: it must be sent again. A written draft is owed until a node has taken it, or has turned it down for what it is.
+ */
+export function deliveryOf(
+  answer: Pick<SendResult, 'outcome' | 'isPoolFull' | 'isUnjudged'> | undefined,
+  { isWritten, mayHaveArrived, followsGap }: DeliveryState,
+): 'pending' | 'refused' | 'owed' {
+  if (answer?.outcome === 'ok') return 'pending'
+  const isRefused = answer?.outcome === 'failed'
+  const isTurnedDown = isRefused && !answer.isUnjudged && !answer.isPoolFull && !followsGap
+  if (isWritten && !isTurnedDown) return 'owed'
+  return isRefused && !mayHaveArrived ? 'refused' : 'pending'
+}
