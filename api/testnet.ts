@@ -3,7 +3,7 @@
 
 import { z } from 'zod'
 import { familyFields } from '../clients/families/specs.ts'
-import { listedNodesSchema, nodeCommandsSchema } from './attached.ts'
+import { isAttached, listedNodesSchema, nodeCommandsSchema } from './attached.ts'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { bridgeSchema, MAX_BRIDGES } from './bridge.ts'
 import { calendarSchema } from './calendar.ts'
@@ -373,6 +373,10 @@ export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joi
 
 export const nodeDifferences = ['timeZone', 'cores', 'cache'] as const
 export type NodeDifference = (typeof nodeDifferences)[number]
+
+/** Returns the kinds of differences that the nodes of a testnet can get. Those that somebody else has started get none. */
+export const possibleDifferences = (spec: Parameters<typeof isAttached>[0]): NodeDifference[] =>
+  isAttached(spec) ? [] : [...nodeDifferences]
 
 export const testnetSpecSchema = z.strictObject({
   seed: z

@@ -46,8 +46,8 @@ test('only the modules of faults ask for the kind of a fault; other code asks fo
   expect(lines.filter(line => asksForKind.test(line))).toEqual([])
 })
 
-/** Each stands for an event in the life of a chain. One fault causes it, and the judge and the search must know of it. */
-const lifeTraits = ['changesValidators', 'advancesTime']
+/** Each stands for an event in the life of a chain, or for its ordinary use. One fault causes it, and the judge and the search must know of it. */
+const lifeTraits = ['changesValidators', 'advancesTime', 'isOrdinaryLoad']
 
 test('at least two faults set each trait', () => {
   const all = [...read('chaos/model/traits.ts').matchAll(/^ {2}readonly (\w+)\?/gm)].map(([, name = '']) => name)

@@ -2,9 +2,7 @@
 // and generated transactions find more where the nodes differ.
 
 import type { z } from 'zod'
-import { isAttached } from '../../api/attached.ts'
-import { nodeDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
-
+import { possibleDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
 import { writtenTraits } from './table.ts'
 
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
@@ -21,10 +19,11 @@ export function testnetFor<Document extends StartedTestnet & { readonly others?:
   const { spec } = testnet
   const faults = experiments.flatMap(experiment => experiment.spec.faults ?? [])
   const losesPower = faults.some(fault => writtenTraits(fault).loses === 'unsynced-writes')
-  const mayDiffer = faults.some(fault => 'transactions' in fault) && !isAttached(spec)
+  const differences = faults.some(fault => 'transactions' in fault) ? possibleDifferences(spec) : []
+  const mayDiffer = differences.length > 0
   const defaults = {
     ...(losesPower && { watchWrites: true }),
-    ...(mayDiffer && { differences: [...nodeDifferences] }),
+    ...(mayDiffer && { differences }),
   }
   const others = testnet.others?.map(other => testnetFor(other, experiments))
   return {

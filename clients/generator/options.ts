@@ -12,14 +12,14 @@ export interface KnownType extends TransactionType {
 /** Returns whether the pattern matches the whole name, or its end after a dot: `MsgSend` matches `bank.v1.MsgSend`. */
 const matchesName = (pattern: string, name: string): boolean => matchesWildcards([pattern, `*.${pattern}`], name)
 
-export const isExcluded = ({ exclude = [] }: GeneratorOptions, name: string): boolean =>
+export const isTypeExcluded = ({ exclude = [] }: GeneratorOptions, name: string): boolean =>
   exclude.some(pattern => matchesName(pattern, name))
 
 /** Returns the types with the reason for each that is left out. `exclude` wins over `include`. */
 export function selectTypes(known: readonly KnownType[], options: GeneratorOptions): TransactionType[] {
   const { include = [] } = options
   return known.map(({ name, whyLeftOut, canBeIncluded }) => {
-    if (isExcluded(options, name)) return { name, whyLeftOut: 'the file excludes it' }
+    if (isTypeExcluded(options, name)) return { name, whyLeftOut: 'the file excludes it' }
     const isIncluded = canBeIncluded && include.some(pattern => matchesName(pattern, name))
     if (whyLeftOut === undefined || isIncluded) return { name }
     return { name, whyLeftOut }

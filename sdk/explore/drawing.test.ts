@@ -57,7 +57,8 @@ test('the first three runs have every kind of fault, each in a stage of its own,
   const { plan } = searchOf({ ...withTwins(miners(4)), chaos: { kernel: true } }, {}, 600_000)
   const first = [0, 1, 2].map(number => plan.draw(number)!)
   const leading = first.flatMap(({ faults }) => stagesOf(faults).map(([fault]) => searchKindOf(fault!)))
-  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack', ...lifeKinds]))
+  // The built-in node has no generator of transactions.
+  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack', 'transactions', ...lifeKinds]))
   expect(first.map(({ values }) => values)).toEqual([{}, {}, {}])
 })
 

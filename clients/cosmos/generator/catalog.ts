@@ -1,6 +1,6 @@
 // The messages and queries of a chain, and which of them are left out. Pure.
 import type { GeneratorOptions, TransactionType } from '../../../api/generator.ts'
-import { explainUnmatched, isExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
+import { explainUnmatched, isTypeExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
 import { ANY, type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
 import { atTopOf, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'
 
@@ -123,7 +123,7 @@ export function catalogOf(reflection: Reflection, options: GeneratorOptions, can
   })
   const modules = new Set(all.values().map(({ module }) => module))
   const queries = calls
-    .filter(call => isQuery(call.name) && modules.has(call.module) && !isExcluded(options, call.name))
+    .filter(call => isQuery(call.name) && modules.has(call.module) && !isTypeExcluded(options, call.name))
     .map(call => [call.name, call] as const)
   return { ...reflection, types, messages: new Map(messages), queries: new Map(queries) }
 }
