@@ -371,7 +371,7 @@ export const MAX_DEFAULT_SENDERS = 16
 export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joins'>): boolean =>
   role !== 'bootstrap' && role !== 'twin' && !joins
 
-export const nodeDifferences = ['timeZone', 'cores', 'cache'] as const
+const nodeDifferences = ['timeZone', 'cores', 'cache'] as const
 export type NodeDifference = (typeof nodeDifferences)[number]
 
 /** Returns the kinds of differences that the nodes of a testnet can get. Those that somebody else has started get none. */

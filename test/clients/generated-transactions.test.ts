@@ -4,10 +4,9 @@
 import { afterAll, expect, test } from 'vitest'
 import { API_VERSION } from '../../api/metadata.ts'
 import { recordedAsFault } from '../../chaos/faults/transactions/recorded.ts'
-import { followDrafts } from '../../chaos/history/drafts.ts'
-import type { RunRecord } from '../../chaos/journal/record.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict, runExperiment, withoutWaiting } from './experiment.ts'
+import { labelsThatSucceeded, typesThatSucceeded } from './generated.ts'
 import { hasClient } from './testnet.ts'
 
 const cli = commandLine()
@@ -24,9 +23,6 @@ const testnet = {
   },
 }
 
-const succeededIn = (record: RunRecord): number[] =>
-  followDrafts(record).flatMap(({ draft, result }) => (result === 'succeeded' ? draft.label : []))
-
 test.skipIf(!(await hasClient('btcd')))(
   'generated transactions run beside the transfers, and their written list succeeds again on a new chain',
   { timeout: 600_000 },
@@ -41,11 +37,11 @@ test.skipIf(!(await hasClient('btcd')))(
       succeeded: 0,
       whyLeftOut: 'the file excludes it',
     })
-    expect(first.exercised?.some(({ succeeded }) => succeeded > 0)).toBe(true)
+    expect(typesThatSucceeded(first)).toContain('payment')
 
     const written = { name: 'load', duration: '20s', ...recordedAsFault(first.record, 'load', Infinity) }
     const second = await runExperiment(cli, { ...withoutWaiting, faults: [written] }, on)
     expect(second.exercised).toBeUndefined()
-    expect(succeededIn(second.record)).toContain(succeededIn(first.record)[0])
+    expect(labelsThatSucceeded(second.record)).toContain(labelsThatSucceeded(first.record)[0])
   },
 )

@@ -10,6 +10,7 @@ import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectResult } from '../support/overload.ts'
+import { typesThatSucceeded } from './generated.ts'
 import { clientYaml, hasClient, settingsOf, skipped } from './testnet.ts'
 
 function ownCommandLine() {
@@ -50,7 +51,7 @@ test.skipIf(!(await hasClient('cosmos')))(
     const [command] = exampleOf('docs/guides/transactions.md').commands()
     const verdict: Verdict = JSON.parse((await cli.shell(`${command} -o json --record run.json`).ended).stdout)
     expectResult(verdict, 'passed')
-    expect(verdict.exercised?.filter(({ succeeded }) => succeeded > 0).length).toBeGreaterThan(10)
+    expect(typesThatSucceeded(verdict).length).toBeGreaterThan(10)
     expect(parseRunRecord(cli.read('run.json')).testnet.nodes.map(({ differences }) => differences)).toEqual([
       undefined,
       { 'time zone': 'Pacific/Chatham', cores: '1', cache: 'no fast nodes' },

@@ -1,8 +1,9 @@
 // CometBFT and a Cosmos SDK chain in pods, from images that contain nothing but the client. platform.test.ts has geth.
 // @module-tag full
 
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
+import { recordedAsFault } from '../../../chaos/faults/transactions/recorded.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { cosmos } from '../../../clients/cosmos/preset/cosmos.ts'
 import { clients } from '../../../clients/families/presets.ts'
@@ -11,6 +12,7 @@ import { METRICS_PATH_ANNOTATION } from '../../../operator/build/client-ports.ts
 import { podName } from '../../../operator/build/names.ts'
 import { attach } from '../../../sdk/library/index.ts'
 import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
+import { labelsThatSucceeded, typesThatSucceeded } from '../../clients/generated.ts'
 import { installed } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
 import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
@@ -107,17 +109,22 @@ const exampled = notOurMachines
   : await goProgram(cosmos.program, cosmos.module, console.error)
 if ('missing' in exampled) console.error(`Cosmos SDK chains in pods are skipped: ${exampled.missing}`)
 
-test.skipIf('missing' in exampled)(
-  'a Cosmos SDK chain makes one genesis in its pods, and takes a delegation',
-  async () => {
+describe.skipIf('missing' in exampled)('a Cosmos SDK chain in a cluster', () => {
+  let space: TestNamespace
+  let testnet: RunningTestnet
+
+  beforeAll(async () => {
     const image = 'trellis.test/exampled:built'
     await installed()
     await loadClient(exampled, cosmos.program, image)
-    const space = await TestNamespace.create('cosmos')
-    onTestFinished(() => space.remove())
-    const testnet = await space.testnet('cosmos', [validators], { chain: { protocol: 'cosmos' }, image })
+    space = await TestNamespace.create('cosmos')
+    const chaos = { differences: ['timeZone', 'cores', 'cache'] }
+    testnet = await space.testnet('cosmos', [validators], { chain: { protocol: 'cosmos' }, image, chaos })
     await testnet.untilReady(240_000)
+  })
+  afterAll(() => space?.remove())
 
+  test('makes one genesis in its pods, and takes a delegation', async () => {
     // As docs/guides/presets/cosmos.md does it.
     const { parameters } = await testnet.nodeStatus('validator-0')
     const inPod = ['exec', '-n', space.name, podName('cosmos', 'validator-0'), '-c', 'node', '--', '/usr/bin/exampled']
@@ -130,5 +137,19 @@ test.skipIf('missing' in exampled)(
     await testnet.until('validator-1 knows its new weight', 60_000, async () =>
       (await testnet.nodeStatus('validator-1')).validators?.members.some(({ weight }) => weight === 150),
     )
-  },
-)
+  })
+
+  test('executes generated transactions, and their written list again', async () => {
+    const experiments = new Experiments(testnet)
+    await experiments.apply('generate', { faults: [{ name: 'load', duration: '12s', transactions: { rate: 5 } }] })
+    const { phase, message } = await experiments.untilOver('generate', 300_000)
+    expect(phase, message).toBe('Passed')
+    const first = await experiments.record('generate')
+    expect(typesThatSucceeded(judge(first)).length).toBeGreaterThan(3)
+
+    // The API server must keep the content of a draft, which has no schema.
+    const written = { name: 'load', duration: '20s', ...recordedAsFault(first, 'load', Infinity) }
+    const second = await experiments.untilRecorded('again', { ...withoutWaiting, faults: [written] })
+    expect(labelsThatSucceeded(second).length).toBeGreaterThan(3)
+  })
+})
