@@ -117,7 +117,7 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   const checked = checkedOf(executor, find.candidate)
   yield* guesses(checked, find)
   // Only a disagreement shows that a block with its suspects is needed.
-  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [])
+  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [], find.refusedSteps)
   yield* withoutLists(checked)
   yield* simplifications(checked)
   yield* listsWithPauses(checked)

@@ -6,6 +6,7 @@ import { secondsText } from '../../../foundation/format.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
 import { followDrafts } from '../../history/drafts.ts'
+import type { RunRecord } from '../../journal/record.ts'
 import { writtenName } from '../../model/values.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { type CandidateCheck, checkedOf, type WrittenFault, withFaults } from '../candidate.ts'
@@ -34,6 +35,8 @@ export interface DraftClues {
   readonly suspects: readonly number[]
   /** Those that have succeeded. Queries and simulations count only if the node that has served them disagrees with the others. */
   readonly succeeded: readonly number[]
+  /** Those that have failed in their blocks. They change no state, but can leave a trace in a node's memory. */
+  readonly failed: readonly number[]
   /** The nodes that have failed. */
   readonly nodes: readonly string[]
   /** The nodes have executed a block in different ways. */
@@ -48,12 +51,15 @@ export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | 
   if (draftsIn(candidate).length === 0) return undefined
   const [{ nodes = [], disputedBlock } = {}] = failedFindings(verdict)
   const isDisputed = disputedBlock !== undefined
-  const succeeded = (record ? [record, ...(record.others ?? [])] : []).flatMap(chain => {
-    const counted =
-      isDisputed && nodes.some(node => node === chain.generator?.node) ? ['succeeded', 'answered'] : ['succeeded']
-    return followDrafts(chain).flatMap(({ draft, result = '' }) => (counted.includes(result) ? draft.label : []))
+  const chains = record ? [record, ...(record.others ?? [])] : []
+  const labelsWith = (chain: RunRecord, results: readonly string[]): number[] =>
+    followDrafts(chain).flatMap(({ draft, result = '' }) => (results.includes(result) ? draft.label : []))
+  const succeeded = chains.flatMap(chain => {
+    const servesQueries = isDisputed && nodes.some(node => node === chain.generator?.node)
+    return labelsWith(chain, servesQueries ? ['succeeded', 'answered'] : ['succeeded'])
   })
-  return { suspects: suspectsOf(verdict), succeeded, nodes, isDisputed }
+  const failed = chains.flatMap(chain => labelsWith(chain, ['failed']))
+  return { suspects: suspectsOf(verdict), succeeded, failed, nodes, isDisputed }
 }
 
 /**

@@ -40,6 +40,10 @@ const NONE: Labels = new Set()
 const GUESSED_SHARE = 0.75
 /** A hurry is worth its run if it takes less than this share of the time. */
 const HURRIED_SHARE = 0.6
+/** A part of a list has at most this share of its drafts, unless one object has more. */
+const PART_SHARE = 0.3
+/** A shorter list is only bisected. */
+const LEAST_DIVIDED = 32
 /** A bug such as the order of a map shows only in some runs, and the safest guess must not be lost to chance. */
 const RELATED_TRIES = 2
 
@@ -70,8 +74,8 @@ export function* guessedLists(
   const drafts = draftsIn(checked.candidate)
   if (drafts.length === 0 || !clues) return
   const references = new References(drafts)
-  const failed = onOneNode ? [] : clues.nodes
-  const joined = inOneStage(withoutLateNodes(checked.candidate, failed), likelyFaults(checked, failed))
+  const failedNodes = onOneNode ? [] : clues.nodes
+  const joined = inOneStage(withoutLateNodes(checked.candidate, failedNodes), likelyFaults(checked, failedNodes))
   const whole = onOneNode ? withOneNode(joined) : joined
   const stepOf = (what: string): string => `only ${what}${onOneNode ? ', on one node' : ''}`
   function* keeping(
@@ -112,6 +116,13 @@ export function* guessedLists(
     if (clues.isDisputed && !checked.faults.some(({ traits }) => skewsClocks(traits)))
       yield { step: `${guess.step}, with wrong clocks`, candidate: withSkewedClocks(checked, guess.candidate) }
   }
+  // Most failed drafts are about other objects, so only references count here, and no shared names.
+  const referring = references.withDependent(references.withNeeded(likely))
+  const executed = referring.intersection(succeeded.union(new Set(clues.failed)))
+  yield* keeping(`${which} and what their senders had executed`, likely.union(executed.intersection(ofSenders)), {
+    apart,
+  })
+  yield* keeping(`${which} and all that was executed about their objects`, likely.union(executed), { apart })
   // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
   if (onOneNode) yield* cheaper(effective)
   yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
@@ -143,7 +154,11 @@ function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly s
 }
 
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
-export function* shorterLists(checked: CheckedCandidate, suspects: readonly number[]): Generator<Simplification> {
+export function* shorterLists(
+  checked: CheckedCandidate,
+  suspects: readonly number[],
+  refusedSteps: readonly string[],
+): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
   if (drafts.length === 0) return
@@ -152,15 +167,16 @@ export function* shorterLists(checked: CheckedCandidate, suspects: readonly numb
     yield { step: 'only the transactions', candidate: shortened(checked, inOneStage(candidate), references.labels) }
   // A removal that takes all suspects will most likely be refused.
   const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
-  const changes = withFewerObjects(drafts).map(({ step, drafts: changed }) => ({
-    step,
-    changed,
-    left: new Set(changed.map(({ label }) => label)),
-  }))
-  const steps = [...removals(drafts, references).map(removal => ({ ...removal, changed: [] })), ...changes]
-  for (const { step, changed, left } of steps.sort(
-    (a, b) => keepsSuspect(b) - keepsSuspect(a) || a.left.size - b.left.size,
-  ))
+  const changes = withFewerObjects(drafts).map(
+    ({ step, drafts: changed }): ShorterList => ({
+      step,
+      changed,
+      left: new Set(changed.map(({ label }) => label)),
+    }),
+  )
+  const parts = singleParts(references, refusedSteps).sort((a, b) => b.left.size - a.left.size)
+  const others = [...removals(drafts, references), ...changes].sort((a, b) => a.left.size - b.left.size)
+  for (const { step, changed = [], left } of [...parts, ...others].sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
     yield { step, candidate: shortened(checked, withChangedDrafts(candidate, changed), left) }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
 }
@@ -185,13 +201,27 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
 }
 
 /**
+ * Divides the list into small parts with whole objects, and returns each. Most bugs need one object, and the parts run side by side, while
+ * the steps of a bisection follow each other. A part that has passed is not divided any further.
+ */
+function singleParts(references: References, refusedSteps: readonly string[]): ShorterList[] {
+  const [roots = []] = references.levels
+  const most = PART_SHARE * references.labels.size
+  function partsOf(range: LabelRange): ShorterList[] {
+    const step = `only the objects of the drafts from ${range.from} to ${range.to - 1}`
+    if (range.labels.length === 0 || refusedSteps.includes(step)) return []
+    const left = references.withNeeded(references.withDependent(range.labels))
+    if (left.size > most && range.labels.length > 1) return halvesOf(range).flatMap(partsOf)
+    return left.size < references.labels.size ? [{ step, left }] : []
+  }
+  return references.labels.size < LEAST_DIVIDED ? [] : partsOf({ from: 0, to: ALL_LABELS, labels: roots })
+}
+
+/**
  * Returns what is left without a type or a range of drafts and all that refer to them. A range has drafts
  * of one depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
  */
-function removals(
-  drafts: readonly WrittenDraft[],
-  references: References,
-): { readonly step: string; readonly left: Labels }[] {
+function removals(drafts: readonly WrittenDraft[], references: References): ShorterList[] {
   const types = [...Map.groupBy(drafts, ({ type }) => type)].map(([type, own]) => ({
     step: `no drafts of the type ${type}`,
     labels: own.map(({ label }) => label),
@@ -206,6 +236,13 @@ function removals(
   return [queries, ...types, ...ranges]
     .map(({ step, labels }) => ({ step, left: references.labels.difference(references.withDependent(labels)) }))
     .filter(({ left }) => left.size > 0 && left.size < drafts.length)
+}
+
+interface ShorterList {
+  readonly step: string
+  readonly left: Labels
+  /** These take the place of the drafts with their labels. */
+  readonly changed?: readonly WrittenDraft[]
 }
 
 interface LabelRange {
@@ -227,15 +264,19 @@ function labelRanges(all: readonly number[]): LabelRange[] {
   const whole = { from: 0, to: ALL_LABELS, labels: all }
   const found: LabelRange[] = [whole]
   const ranges: LabelRange[] = [whole]
-  for (const { from, to, labels } of ranges) {
-    if (labels.length < 2 || to - from < 2) continue
-    const middle = (from + to) / 2
-    const halves = [
-      { from, to: middle, labels: labels.filter(label => label < middle) },
-      { from: middle, to, labels: labels.filter(label => label >= middle) },
-    ]
+  for (const range of ranges) {
+    if (range.labels.length < 2) continue
+    const halves = halvesOf(range)
     if (halves.every(half => half.labels.length > 0)) found.push(...halves)
     ranges.push(...halves)
   }
   return found
+}
+
+function halvesOf({ from, to, labels }: LabelRange): LabelRange[] {
+  const middle = (from + to) / 2
+  return [
+    { from, to: middle, labels: labels.filter(label => label < middle) },
+    { from: middle, to, labels: labels.filter(label => label >= middle) },
+  ]
 }

@@ -20,6 +20,7 @@ import { withFewerObjects } from './fewer-objects.ts'
 import { inAHurry } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
 import { withSameNames } from './same-names.ts'
+import { guessedLists, shorterLists } from './shorter.ts'
 
 const START = 20_000
 const check = (candidate: Candidate) => planCandidate(candidate, { cluster: true })
@@ -419,4 +420,29 @@ test('nothing is cut after a failure that is dated by the beginning of a wait', 
   const lost = { id: 'transactions', value: '', passed: false, cause: 'promise', at: START + 2_000 }
   const verdict = { result: 'failed', findings: [lost] } as unknown as Verdict
   expect(draftsIn(asRecorded({ check }, { ...failedRun(rows, 0), verdict }).candidate)).toHaveLength(2)
+})
+
+/** Eight objects. Each has a first draft, and seven that refer to it. */
+const objects = readSearchOf(bitcoin).candidateWith([
+  listOf(
+    'first',
+    1,
+    Array.from({ length: 64 }, (_, index) => [index + 1, '1s', ...(index < 8 ? [] : [1 + (index % 8)])] as const),
+  ),
+])
+
+test('a long list is first tried in parts with whole objects, and a part that has passed is not divided', () => {
+  const firstSteps = (refused: string[]) =>
+    [...shorterLists(checkedOf({ check }, objects), [], refused)].filter(({ step }) =>
+      step.startsWith('only the objects'),
+    )
+  const parts = firstSteps([])
+  expect(parts.map(({ candidate }) => draftsIn(candidate).length)).toEqual([16, 16, 16, 8, 8])
+  expect(firstSteps(parts.map(({ step }) => step))).toEqual([])
+})
+
+test('a guess has the failed transactions about the objects of the suspect, which may have left a trace', () => {
+  const clues = { suspects: [57], succeeded: [1, 2, 9], failed: [17, 18], nodes: [], isDisputed: true }
+  const guesses = [...guessedLists(checkedOf({ check }, objects), clues, false)]
+  expect(guesses.map(({ candidate }) => draftsIn(candidate).map(({ label }) => label))).toContainEqual([1, 9, 17, 57])
 })

@@ -24,6 +24,8 @@ import type { ChainClock, KnownValue, Subject } from './subjects.ts'
 const MAX_FILLINGS = 300
 /** The weight of a value of an enum or a flag that was never tried. The first objects get many steps, so they should differ. */
 const UNTRIED_FACTOR = 10
+/** Once a message has worked, both bounds of each of its numbers get this weight for so many tries. Other fields may spoil some of them. */
+const UNTRIED_BOUND = { weight: 1, tries: 4 }
 /** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
 const KEPT_SHARE = { ofExample: 0.7, ofParameters: 0.85 }
 /** With other values of these, validators would lose their seats, or votes and transfers would stop. */
@@ -95,6 +97,8 @@ const isChoice = (slot: ValueSlot | undefined): boolean => slot?.form === 'enum'
 
 const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
 
+const isBound = ({ name }: ValueSource): boolean => name === 'zero' || name === 'the greatest'
+
 export const fillCall = (parts: FillerParts, chance: Chance, request: FillRequest): Attempt =>
   new Filler(parts, chance, request).fill()
 
@@ -148,13 +152,17 @@ class Filler {
     sources: readonly ValueSource[],
     about: Pick<Filling, 'slot' | 'list'> = {},
   ): DraftValue | undefined {
+    const { knowledge } = this.#parts
     const question = `${this.#request.call.name} ${place}`
     // Each value of an enum is a source of its own.
     const earlier = isChoice(about.slot) ? undefined : this.#decided.get(question)
     const chosen =
-      sources.find(({ name }) => name === earlier) ?? this.#parts.knowledge.odds.choose(this.#chance, question, sources)
+      sources.find(({ name }) => name === earlier) ?? knowledge.odds.choose(this.#chance, question, sources)
     if (!chosen) return undefined
-    const value = chosen.make()
+    const made = chosen.make()
+    const { slot } = about
+    const value =
+      slot && typeof made === 'string' ? knowledge.referenceToMaker(this.#request.call.module, slot, made) : made
     this.#decided.set(question, chosen.name)
     this.#fillings.push({
       question,
@@ -319,8 +327,11 @@ class Filler {
     const takesHints = !isMoment(slot) || namesSpan(slot.name)
     const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
     const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
+    const hasWorked = knowledge.examples.values(name).length > 0
+    const isDue = (each: ValueSource): boolean =>
+      hasWorked && isBound(each) && knowledge.odds.triesOf({ question, name: each.name }) < UNTRIED_BOUND.tries
     return [
-      ...inventionsFor(occasion),
+      ...inventionsFor(occasion).map(each => (isDue(each) ? { ...each, weight: UNTRIED_BOUND.weight } : each)),
       ...known,
       source('a hint', hints.length > 0 ? 1 : 0, () => chance.pick(hints)),
       source('near a hint', hints.length > 0 && slot.form === 'amount' ? 0.3 : 0, () =>

@@ -117,6 +117,7 @@ function edgesOf({ kind }: ProtoField): bigint[] {
 const edges = ({ chance, field }: Occasion): ValueSource[] => [
   source('zero', 0.15, () => '0'),
   source('huge', 0.1, () => String(chance.pick(edgesOf(field)))),
+  source('the greatest', 0.02, () => String(edgesOf(field).at(-1))),
   source('negative', /^(u|fixed)/.test(field.kind) ? 0 : 0.03, () => '-1'),
 ]
 

@@ -25,6 +25,9 @@ const MAX_NAMES_PER_MODULE = 96
 /** A longer value is no id, name or amount. */
 const MAX_VALUE_CHARS = 256
 const MAX_HINTS_PER_ERROR = 8
+const MAX_ID_REFERENCES = 10_000
+/** Names of one kind of id suit a field about equally well, as `id` and `shop_id` of a new shop do. */
+const SAME_KIND_SHARE = 0.9
 const ABOUT_SIGNER = /unauthori[sz]ed|permission|not (the |an? )?(owner|creator|admin|member)|only the /
 const LINKING_WORD = /^(\W*|or|and|an?|the|either|is|are|of|one|in|to|at|least|most|than|between|following|empty)$/
 
@@ -108,6 +111,10 @@ export class Knowledge {
   readonly #slots = new Map<string, RecentMap<string, ValueSlot>>()
   /** The same for the ids that transactions have shown. */
   readonly #shownIds = new Map<string, RecentMap<string, ValueSlot>>()
+  /** The id that each reference stands for in this run. */
+  readonly #referredIds = new RecentMap<string, string>(MAX_ID_REFERENCES)
+  /** By a module and a number, the first id with that number that a transaction has shown under each name. */
+  readonly #firstIds = new ValuePool<KnownValue>()
   /** The names that the generator has made up for the objects of each module. */
   readonly #chosenKeys = new ValuePool()
   readonly #placeholders: ReadonlyMap<string, string>
@@ -155,6 +162,17 @@ export class Knowledge {
     return slot.form === 'amount' || fit < 0.6 * this.#bestIdAffinity(module, slot) ? 0 : fit
   }
 
+  /**
+   * Returns the reference to the transaction that has made the object which this text names in the slot, or else the text. A simulation, a
+   * later step or an object of another kind may have shown the same number, but need not do so on a chain that gets fewer drafts.
+   */
+  referenceToMaker(module: string, slot: ValueSlot, text: string): string {
+    const id = this.#referredIds.get(text)
+    if (id === undefined || !this.hasIdsFor(module, slot)) return text
+    const least = SAME_KIND_SHARE * this.#bestIdAffinity(module, slot)
+    return this.#firstIds.values(`${module} ${id}`).find(first => affinity(slot, first) >= least)?.text ?? text
+  }
+
   #bestIdAffinity(module: string, slot: ValueSlot): number {
     const shown = [...(this.#shownIds.get(module) ?? [])]
     return Math.max(0, ...shown.map(([, seen]) => affinity(slot, seen)))
@@ -173,6 +191,7 @@ export class Knowledge {
     const given = this.givenBy(attempt, effect.filled)
     const isEcho = (value: SlotValue) => given.some(fact => fact.actual === value.text && namesAgree(fact, value))
     const shown = effect.shown.flatMap(value => (isEcho(value) ? [] : (this.#factOf(attempt, value, effect) ?? [])))
+    for (const { text, actual } of shown.filter(isSerial)) this.#referredIds.set(text, actual)
     if (undone !== 'asked') this.examples.add(call.name, fields)
     if (undone === undefined) this.#keepKeys(call.module, given, shown)
     // A height or a time of one object would make a draft about another one depend on it.
@@ -250,7 +269,12 @@ export class Knowledge {
     this.#keepValues(module, keys)
     for (const key of keys) if (key.text === key.actual && !isSerial(key)) this.#chosenKeys.add(module, key.text)
     const ids = this.#shownIds.getOrInsertComputed(module, () => new RecentMap(MAX_NAMES_PER_MODULE))
-    for (const fact of shown.filter(isSerial)) ids.set(qualifiedName(fact), fact)
+    for (const fact of shown.filter(isSerial)) {
+      const name = qualifiedName(fact)
+      const number = `${module} ${fact.actual}`
+      ids.set(name, fact)
+      if (!this.#firstIds.values(number).some(first => qualifiedName(first) === name)) this.#firstIds.add(number, fact)
+    }
   }
 
   #keepValues(module: string, facts: readonly KnownValue[]): void {

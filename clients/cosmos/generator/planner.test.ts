@@ -1,6 +1,6 @@
 // The planner against a model of a module that it knows nothing about: an auction house, names and shared payments.
 import { expect, test } from 'vitest'
-import { replacePlaceholders } from '../../../api/draft-placeholders.ts'
+import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
 import type { Draft, GeneratorOptions } from '../../../api/generator.ts'
 import { BANK_SEND, catalogOf, MESSAGE_INTERFACE } from './catalog.ts'
 import { asItems, isTyped, type MessageFields, ProtoCodec, textAt, valuesAt } from './codec.ts'
@@ -278,4 +278,18 @@ test('never guesses an id once a transaction has shown one, so that each draft s
   const ids = ['id', 'messages.id', 'messages.auction_id', 'messages.auction'].flatMap(path => valuesAt(later, path))
   expect(ids.length).toBeGreaterThan(100)
   expect(ids.filter(id => /^[1-9]\d{0,3}$/.test(String(id)))).toEqual([])
+})
+
+test('refers to the transaction that has made an object, and not to a simulation that showed the same id', () => {
+  const { drafts } = explore('e', 60)
+  const simulated = new Set(drafts.flatMap(({ label, action }) => (action === 'simulate' ? label : [])))
+  // This model executes each draft at once. The id of a simulation is a real one as soon as the next auction has been opened.
+  const openings = drafts.filter(({ action, type }) => !action && type.endsWith('MsgOpenAuction'))
+  const stale = drafts.flatMap(draft =>
+    labelsNeededBy(draft).filter(
+      label =>
+        simulated.has(label) && openings.filter(each => each.label > label && each.label < draft.label).length > 8,
+    ),
+  )
+  expect(stale).toEqual([])
 })
