@@ -427,7 +427,7 @@ const objects = readSearchOf(bitcoin).candidateWith([
   listOf(
     'first',
     1,
-    Array.from({ length: 64 }, (_, index) => [index + 1, '1s', ...(index < 8 ? [] : [1 + (index % 8)])] as const),
+    Array.from({ length: 64 }, (_, index) => [index + 1, '1s', index < 8 ? 0 : 1 + (index % 8)] as const),
   ),
 ])
 
