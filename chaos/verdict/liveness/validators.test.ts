@@ -103,6 +103,8 @@ describe('in a rotation', () =>
     ['no fault was injected', 'absent', '', stops(0), run => void run.windows.splice(0)],
     ['one is kept down by a fault', 'passed', '', stops(30), killedForGood(['d'])],
     ['one proposes but does not sign', 'promise', 'd signed none of the last 12', unsigned(58)],
+    ['another has the quorum alone', 'passed', '', validatorsFrom(0, [812, 1, 1, 1]), unsigned(58)],
+    ['it has the quorum alone', 'promise', 'd signed none', validatorsFrom(0, [1, 1, 1, 812]), unsigned(58)],
     ['it had missed one before the faults', 'promise', 'd signed none', unsigned(50, 1)],
     ['chance may explain twelve if it often missed some', 'too-short', '', unsigned(58, 5)],
     ['four are worth a longer look then too', 'too-short', 'd signed none', unsigned(66, 5)],

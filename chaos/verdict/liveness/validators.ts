@@ -34,7 +34,7 @@ import { moment } from '../../history/wording.ts'
 import { BOUNDARY_BLOCKS } from '../../model/calendar.ts'
 import { highestHead } from '../../model/convergence.ts'
 import { aimedAt } from '../../model/link-rules.ts'
-import { type Weights, weightIn } from '../../model/quorum.ts'
+import { hasQuorum, type Weights, weightIn } from '../../model/quorum.ts'
 import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'
@@ -274,7 +274,10 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
   return { from, made, count: made + empty.length }
 }
 
-/** A validator that was missing in most signatures before the faults may only be slow, and owes none. */
+/**
+ * A validator that was missing in most signatures before the faults may only be slow, and owes none. Neither does one beside a validator
+ * that has the quorum alone. That one commits its blocks before they reach the others, and a node that sees the commit first does not vote.
+ */
 function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
   const { events, blocks, began, injecting } = history
   /** Holds for each block those of `due` whose signature no node had. */
@@ -292,6 +295,8 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
   const pastAt = pastEventsAt(history)
+  const weights = validatorsAt(history)
+  const [sole] = [...weights].find(([, weight]) => hasQuorum(weight, weightIn(weights), history.record.testnet)) ?? []
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
@@ -303,7 +308,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
-    if (usualShare <= 1 / 2) return []
+    if (usualShare <= 1 / 2 || (sole !== undefined && sole !== name)) return []
     if (last >= 0 && count <= REPEATS)
       return from < pastAt ? [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }] : []
     if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]

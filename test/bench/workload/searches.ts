@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Verdict } from '../../../api/verdict.ts'
 import { debianClient } from '../../clients/debian.ts'
 import { marketProgram } from '../../clients/marketd.ts'
 import { marketBugs } from '../../mutants/market/bugs.ts'
@@ -18,12 +19,20 @@ const SEARCH_FOR = process.env.SEARCH_FOR ?? '10m'
 const SOUND_FOR = process.env.SEARCH_FOR ?? '12m'
 const MOST_TRANSACTIONS = 5
 
+/** A find of another kind is not the planted bug. */
+const showsSymptom = ({ findings }: Verdict, symptom: string): boolean =>
+  findings.some(
+    ({ id, passed, disputedBlock }) =>
+      passed === false &&
+      (symptom === 'block-panics' ? id === 'alarms' || id === 'crash' : disputedBlock !== undefined),
+  )
+
 export const marketRows: Bench = async options => {
   const rows: Row[] = []
   const counts = { found: 0, shrunk: 0 }
   for (const { name, symptom } of marketBugs.filter(({ name }) => options.only.test(`market-${name}`))) {
     const { report, foundAfterSeconds = 0 } = await searchMarket(name, options)
-    const [find] = report.finds
+    const find = report.finds.find(({ verdict }) => showsSymptom(verdict, symptom))
     const isShrunk = (find?.transactions ?? Infinity) <= MOST_TRANSACTIONS
     counts.found += Number(find !== undefined)
     counts.shrunk += Number(isShrunk)
