@@ -65,7 +65,7 @@ export const sendResultSchema = z.object({
   price: amount.optional(),
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
-  /** It has `failed` because the node could not be reached or was not ready. That says nothing about the transaction. */
+  /** The node could not be reached or was not ready, so it has not looked at the transaction. */
   isUnjudged: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
   height: height.optional(),
@@ -115,6 +115,10 @@ export const queryResultSchema = z.discriminatedUnion('kind', [
   readResultSchema,
   eventsResultSchema,
 ])
+
+/** Returns `isUnjudged` as a field if the error is a refused connection. */
+export const unjudgedAfter = (error: unknown): Pick<SendResult, 'isUnjudged'> =>
+  (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? { isUnjudged: true } : {}
 
 /** The node, and when the request began and ended, in milliseconds since the epoch on the runner's clock. */
 const placed = { node: word, start: z.number(), end: z.number() }

@@ -1,5 +1,5 @@
 // Passes signed transactions to a node, and says what its errors mean.
-import { type SendResult, unknownAfter } from '../../api/operations.ts'
+import { type SendResult, unjudgedAfter, unknownAfter } from '../../api/operations.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 
@@ -27,7 +27,7 @@ export async function submitInOrder(rpc: BitcoinDialect, all: readonly string[])
     try {
       results.push({ kind: 'send', outcome: 'ok', id: await rpc.ask(bitcoinHash, 'sendrawtransaction', raw) })
     } catch (error) {
-      results.push({ kind: 'send', ...outcomeOfError(error as Error, [REJECTED, UNVERIFIED]) })
+      results.push({ kind: 'send', ...outcomeOfError(error as Error, [REJECTED, UNVERIFIED]), ...unjudgedAfter(error) })
       if (!(error instanceof RpcError)) break
     }
   }

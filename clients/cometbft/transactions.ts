@@ -8,6 +8,7 @@ import {
   type Commitments,
   type QueryResult,
   type SendResult,
+  unjudgedAfter,
   unknownAfter,
 } from '../../api/operations.ts'
 import type { WalletQuery } from '../../api/wallet.ts'
@@ -42,7 +43,9 @@ function outcomeOfBroadcast(
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
   if (NOT_READY.test(reason)) return { outcome: 'failed', reason, isUnjudged: true }
   // After any other error, such as "tx already exists in cache", it may be pending or committed.
-  return !isError || TOO_LARGE.test(reason) ? { outcome: 'failed', reason } : unknownAfter(answer)
+  return !isError || TOO_LARGE.test(reason)
+    ? { outcome: 'failed', reason }
+    : { ...unknownAfter(answer), ...unjudgedAfter(answer) }
 }
 
 export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>

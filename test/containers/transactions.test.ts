@@ -45,7 +45,7 @@ describe.skipIf('missing' in programs)('generated transactions', { timeout: 600_
     }
     const testnet = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'net' }, spec }
     const run = await expectVerdict(cli, 'passed', experiment, '--on', cli.file('net.yaml', JSON.stringify(testnet)))
-    expect(typesThatSucceeded(run)).toContain('cosmos.bank.v1beta1.MsgSend')
+    expect([...typesThatSucceeded(run)].length).toBeGreaterThan(5)
     expect(run.record.testnet.nodes[1]?.differences).toMatchObject({ cores: '1' })
   })
 

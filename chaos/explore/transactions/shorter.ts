@@ -212,7 +212,7 @@ function singleParts(references: References, refusedSteps: readonly string[]): S
     if (range.labels.length === 0 || refusedSteps.includes(step)) return []
     const left = references.withNeeded(references.withDependent(range.labels))
     if (left.size > most && range.labels.length > 1) return halvesOf(range).flatMap(partsOf)
-    return left.size < references.labels.size ? [{ step, left }] : []
+    return left.size <= GUESSED_SHARE * references.labels.size ? [{ step, left }] : []
   }
   return references.labels.size < LEAST_DIVIDED ? [] : partsOf({ from: 0, to: ALL_LABELS, labels: roots })
 }

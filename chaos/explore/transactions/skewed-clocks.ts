@@ -1,6 +1,7 @@
 // A client that reads its wall clock in a transaction disagrees with its peers only if they execute the block on different sides of a
 // deadline. That happens by luck, so a shorter list rarely fails again. With wrong clocks it fails every time.
 
+import { canSpare } from '../../model/quorum.ts'
 import { type Candidate, type CheckedCandidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { isList } from './lists.ts'
 
@@ -9,7 +10,8 @@ const SKEW = '10s'
 
 /**
  * Returns the candidate, which must have one stage, with one clock ahead and another behind for as long as its list lasts.
- * The nodes that are no validators get them first, and the first node, which has the generator, never.
+ * The nodes that are no validators get them first, and the first node, which has the generator, never. Where the chain can spare only one
+ * node, only that one is ahead.
  */
 export function withSkewedClocks({ testnet }: CheckedCandidate, candidate: Candidate): Candidate {
   const nodes = testnet.nodes
@@ -18,9 +20,10 @@ export function withSkewedClocks({ testnet }: CheckedCandidate, candidate: Candi
     .toSorted((a, b) => a.weight - b.weight)
   const { faults } = candidate.experiment.spec
   const duration = faults.find(isList)?.duration
-  const skews = (['behind', 'ahead'] as const).flatMap((direction, index): WrittenFault[] => {
+  const skews = (['ahead', 'behind'] as const).flatMap((direction, index): WrittenFault[] => {
     const node = nodes[index]
-    if (!node || !duration) return []
+    const skewed = nodes.slice(0, index + 1).map(({ name }) => name)
+    if (!node || !duration || !canSpare(skewed, testnet)) return []
     return [{ name: `clock-${direction}`, duration, select: { names: [node.name] }, clock: { [direction]: SKEW } }]
   })
   return withFaults(candidate, [...faults, ...skews])

@@ -43,14 +43,21 @@ export function distinctionsOf(
       return version && `ran the version ${version}`
     }),
     ...separating(past => `ran the release \`${releaseOf(history, past)}\``),
-    ...[...settings].flatMap(name =>
-      separating(past => {
-        const value = settingsOf(past)[name]
-        return value === undefined ? `had the default for \`${name}\`` : `had \`${name}: ${value}\``
-      }),
-    ),
+    ...[...settings].flatMap(name => settingPhrase(name, own.map(settingsOf), rest.map(settingsOf)) ?? []),
     ...separating(({ node }) => `had the settings of the group \`${history.nodeOf(node)?.group}\``),
   ]
+}
+
+type Settings = Readonly<Record<string, string>>
+
+/** The odd nodes may also differ from each other, as two in different time zones do. */
+function settingPhrase(name: string, own: readonly Settings[], rest: readonly Settings[]): string | undefined {
+  const values = new Set(own.map(settings => settings[name]))
+  if (values.size === 0 || rest.some(settings => values.has(settings[name]))) return undefined
+  const texts = [...values].map(value =>
+    value === undefined ? `the default for \`${name}\`` : `\`${name}: ${value}\``,
+  )
+  return `had ${texts.join(' or ')}`
 }
 
 function restartPhrases(history: RunHistory, own: readonly Past[], rest: readonly Past[]): string[] {

@@ -135,6 +135,12 @@ describe('how the odd node differed', () => {
       have('a', { differences: { cores: '1' } }),
       have('b', { group: 'odd', differences: { 'time zone': 'Asia/Kathmandu', cores: '1' } }),
     ],
+    [
+      'unlike the others, b, d had `time zone: East` or `time zone: West`',
+      have('b', { differences: { 'time zone': 'East' } }),
+      have('d', { differences: { 'time zone': 'West' } }),
+      disagree({ sides: [side('ac'), side('b', { root: 'other' }), side('d', { root: 'third' })] }),
+    ],
     [unlike('had the default for `cache`'), have('acd', { differences: { cache: 'small' } })],
     [
       'unlike a, c, b, d had `cores: 1`; unlike b, d, a, c had the default for `cores`',

@@ -104,6 +104,13 @@ describe('in a rotation', () =>
     ['one is kept down by a fault', 'passed', '', stops(30), killedForGood(['d'])],
     ['one proposes but does not sign', 'promise', 'd signed none of the last 12', unsigned(58)],
     ['another has the quorum alone', 'passed', '', validatorsFrom(0, [812, 1, 1, 1]), unsigned(58)],
+    [
+      'beside that one, it has not signed since the heal',
+      'too-short',
+      'quorum alone',
+      validatorsFrom(0, [812, 1, 1, 1]),
+      unsigned(30),
+    ],
     ['it has the quorum alone', 'promise', 'd signed none', validatorsFrom(0, [1, 1, 1, 812]), unsigned(58)],
     ['it had missed one before the faults', 'promise', 'd signed none', unsigned(50, 1)],
     ['chance may explain twelve if it often missed some', 'too-short', '', unsigned(58, 5)],

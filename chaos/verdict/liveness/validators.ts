@@ -274,9 +274,15 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
   return { from, made, count: made + empty.length }
 }
 
+/** Returns the validator that has the quorum alone at the end, if there is one. */
+function soleValidator(history: RunHistory): string | undefined {
+  const weights = validatorsAt(history)
+  return [...weights].find(([, weight]) => hasQuorum(weight, weightIn(weights), history.record.testnet))?.[0]
+}
+
 /**
- * A validator that was missing in most signatures before the faults may only be slow, and owes none. Neither does one beside a validator
- * that has the quorum alone. That one commits its blocks before they reach the others, and a node that sees the commit first does not vote.
+ * A validator that was missing in most signatures before the faults may only be slow, and owes none. A validator that has the quorum alone
+ * commits its blocks before they reach the others, and a node that sees the commit first does not vote. So beside it one signature is enough.
  */
 function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
   const { events, blocks, began, injecting } = history
@@ -295,8 +301,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
   const pastAt = pastEventsAt(history)
-  const weights = validatorsAt(history)
-  const [sole] = [...weights].find(([, weight]) => hasQuorum(weight, weightIn(weights), history.record.testnet)) ?? []
+  const sole = soleValidator(history)
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
@@ -308,11 +313,13 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
-    if (usualShare <= 1 / 2 || (sole !== undefined && sole !== name)) return []
+    const isOutrun = sole !== undefined && sole !== name
+    if (usualShare <= 1 / 2 || (isOutrun && last >= 0)) return []
     if (last >= 0 && count <= REPEATS)
       return from < pastAt ? [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }] : []
     if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]
     const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0].height}`
+    if (isOutrun) return [doubts('too-short', `${text}, but ${sole} has the quorum alone and waits for no votes`)]
     return [missedCount(history, { from, node: name, count, limit }, text)]
   })
   return { answers: orPasses(answers, 'all sign again') }

@@ -300,14 +300,14 @@ export class GeneratedLoad {
       const { draft, mayHaveArrived = false, hasMetFullPool = false } = each
       const { label, from } = draft
       const answer = answers[index]
-      const { outcome, reason = 'no reason was given', isPoolFull = false } = answer ?? {}
+      const { outcome, reason = 'no reason was given', isPoolFull = false, isUnjudged } = answer ?? {}
       const fullPool = isPoolFull && !hasMetFullPool && { node, poolFullAt: this.#parts.now() }
       const delivery = deliveryOf(answer, { isWritten: isWritten(each), mayHaveArrived, followsGap: withGap.has(from) })
       if (delivery === 'owed') {
         withGap.add(from)
         this.#undelivered.push({
           ...each,
-          mayHaveArrived: mayHaveArrived || outcome !== 'failed',
+          mayHaveArrived: mayHaveArrived || (outcome !== 'failed' && !isUnjudged),
           hasMetFullPool: hasMetFullPool || isPoolFull,
         })
       }

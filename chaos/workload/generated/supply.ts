@@ -43,8 +43,8 @@ export class DraftSupply {
 
   /**
    * Returns the next written drafts whose time has come. None is skipped, however late it is. Those of one time wait while one of the
-   * time before `isOpen`, so that they find it executed. They do so for `patienceMs` at most, from their own time
-   * or from when those were taken, whichever is later.
+   * time before `isOpen`, so that they find it executed. They do so until they are `patienceMs` late. After a stall
+   * they still keep half of their written distance, so that the list catches up without landing in one block.
    */
   takeWritten(now: number, most: number, { isOpen, patienceMs }: WrittenOrder): Draft[] {
     const { source } = this.order
@@ -55,7 +55,8 @@ export class DraftSupply {
       if (lateMs < 0) break
       if (atMs > this.#last.atMs) {
         const follows = due.length > 0 || this.#last.labels.some(isOpen)
-        if (follows && Math.min(lateMs, now - this.#last.takenAt) < patienceMs) break
+        const isTooClose = now - this.#last.takenAt < (atMs - this.#last.atMs) / 2
+        if (follows && (lateMs < patienceMs || isTooClose)) break
         this.#last = { atMs, takenAt: now, labels: [] }
       }
       this.#last.labels.push(draft.label)
