@@ -65,9 +65,10 @@ async function trySteps(
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }
       : await confirm(executor, { ...find, candidate: run.candidate })
-  if ('run' in outcome) return adoptForm(executor, find, outcome)
-  find.refusedSteps.push(steps[index]!.step)
-  return undefined
+  const { step, changesDrafts } = steps[index]!
+  if (!('run' in outcome)) return void find.refusedSteps.push(step)
+  if (changesDrafts) find.refusedSteps = []
+  return adoptForm(executor, find, outcome)
 }
 
 /** Gives the find the form in which a run has failed, with the counts of that form. Returns the run. */

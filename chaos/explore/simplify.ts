@@ -26,6 +26,8 @@ import {
 } from './candidate.ts'
 
 export interface Simplification {
+  /** It changes what a draft needs, so the steps that were refused before may be possible after it. */
+  readonly changesDrafts?: boolean
   /** Names the step. It stays the same while other steps are taken. */
   readonly step: string
   readonly candidate: Candidate

@@ -4,20 +4,24 @@ import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placehol
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { References } from './lists.ts'
+import { namesIn } from './same-names.ts'
 
 /** Longer lists are cut down in other ways first. */
 const MOST_DRAFTS = 48
+/** A text that more drafts repeat is a denomination or the like. */
+const MOST_USERS = 2
 
 export interface ChangedList {
   readonly step: string
   readonly drafts: readonly WrittenDraft[]
 }
 
-/** Returns the lists in which one draft has fewer entries, or in which one draft stands in for another. Each is shorter than the given one. */
+/** Returns the lists in which one draft has fewer entries or names, or in which one draft stands in for another. Each is shorter than the given one. */
 export function withFewerObjects(drafts: readonly WrittenDraft[]): ChangedList[] {
   if (drafts.length > MOST_DRAFTS) return []
   return drafts.flatMap((draft, index) => [
     ...withFewerEntries(drafts, draft),
+    ...withFewerNames(drafts, draft),
     ...drafts.slice(0, index).flatMap(earlier => withStandIn(drafts, draft, earlier) ?? []),
   ])
 }
@@ -50,6 +54,30 @@ function withFewerEntries(drafts: readonly WrittenDraft[], draft: WrittenDraft):
     const gone = references.withDependent(freed)
     const step = `draft ${draft.label} without its entries about ${[...freed]}`
     return freed.size > 0 ? { step, drafts: changed.filter(({ label }) => !gone.has(label)) } : []
+  })
+}
+
+/** Returns the value without the fields that have this text. */
+function withoutText(value: DraftValue, text: string): DraftValue {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(each => withoutText(each, text))
+  const fields = Object.entries(value).filter(([, each]) => each !== text)
+  return Object.fromEntries(fields.map(([field, each]) => [field, withoutText(each, text)]))
+}
+
+/** An optional field may name what a draft of another type has made, such as a discount code. Without the field, that draft can go. */
+function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
+  const references = new References(drafts)
+  const needed = references.withNeeded([draft.label])
+  return [...new Set(namesIn(draft.content))].flatMap(name => {
+    const [maker, ...users] = drafts.filter(({ content }) => namesIn(content).includes(name))
+    if (!maker || maker.type === draft.type || needed.has(maker.label) || users.length > MOST_USERS) return []
+    const gone = references.withDependent(references.withNeeded([maker.label]).difference(needed))
+    const content = withoutText(draft.content, name) as WrittenDraft['content']
+    return {
+      step: `draft ${draft.label} without the name from ${maker.label}`,
+      drafts: drafts.flatMap(each => (gone.has(each.label) ? [] : each === draft ? { ...draft, content } : each)),
+    }
   })
 }
 

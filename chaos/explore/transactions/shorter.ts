@@ -177,7 +177,11 @@ export function* shorterLists(
   const parts = singleParts(references, refusedSteps).sort((a, b) => b.left.size - a.left.size)
   const others = [...removals(drafts, references), ...changes].sort((a, b) => a.left.size - b.left.size)
   for (const { step, changed = [], left } of [...parts, ...others].sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
-    yield { step, candidate: shortened(checked, withChangedDrafts(candidate, changed), left) }
+    yield {
+      step,
+      candidate: shortened(checked, withChangedDrafts(candidate, changed), left),
+      changesDrafts: changed.length > 0,
+    }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
 }
 

@@ -446,3 +446,14 @@ test('a guess has the failed transactions about the objects of the suspect, whic
   const guesses = [...guessedLists(checkedOf({ check }, objects), clues, false)]
   expect(guesses.map(({ candidate }) => draftsIn(candidate).map(({ label }) => label))).toContainEqual([1, 9, 17, 57])
 })
+
+test('a draft can lose a name, and the draft that has made it goes with what only that one needs', () => {
+  const drafts = [
+    { label: 1, type: 'Shop', content: {} },
+    { label: 2, type: 'Voucher', content: { shop: '{1.id}', code: 'spring' } },
+    { label: 3, type: 'Buy', content: { cart: { code: 'spring', count: '2' } } },
+  ]
+  expect(withFewerObjects(drafts).map(each => each.drafts)).toEqual([
+    [{ ...drafts[2], content: { cart: { count: '2' } } }],
+  ])
+})
