@@ -8,7 +8,7 @@ import type { Confirmed } from './state.ts'
 import { errorWords, failsLike, isDisagreement } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { draftsIn, hasLongList } from './transactions/lists.ts'
-import { guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
+import { commonList, guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
 import { failuresOf, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
@@ -21,7 +21,7 @@ const QUEUED_PER_JOB = 3
 /** A step of a list that fails in half of its runs is then refused wrongly once in eight times. */
 const FLAKY_TRIES = 3
 
-/** Tries as many simplifications as the executor runs at a time, and takes the first that fails twice. Returns its run. */
+/** Tries as many simplifications as the executor runs at a time, and takes the shortest or first that fails twice. Returns its run. */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
   const steps = nextSteps(executor, find, allSteps(executor, find))
   find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
@@ -43,11 +43,14 @@ async function trySteps(
   steps: readonly Simplification[],
 ): Promise<TrialRun | undefined> {
   const tries = steps.map(step => ({ step, size: draftsIn(step.candidate).length, cancel: new AbortController() }))
+  // The tries on one node all run at once, so each that fails comes for free, and shows more drafts that can go.
+  const keepsAll = checkedOf(executor, find.candidate).testnet.nodes.length === 1
   const runs = await Promise.all(
     tries.map(async ({ step, size, cancel }, index) => {
       const run = await attempt(executor, find, step, cancel.signal)
       // A run that passes takes longest, and a list has many steps. So a failure ends all tries but the earlier and shorter ones.
-      const needless = run && find.clues ? tries.filter((other, at) => at > index || other.size >= size) : []
+      const needless =
+        run && find.clues && !keepsAll ? tries.filter((other, at) => at > index || other.size >= size) : []
       for (const other of needless) other.cancel.abort()
       return run ?? (cancel.signal.aborted ? 'cancelled' : 'refused')
     }),
@@ -55,9 +58,14 @@ async function trySteps(
   const refused = steps.filter((_, index) => runs[index] === 'refused')
   find.refusedSteps.push(...refused.map(({ step }) => step))
   formsOf(find)?.refused.push(...refused.map(({ candidate }) => digestOf(candidate)))
-  const index = runs.findIndex(run => typeof run === 'object')
-  const run = runs[index]
-  if (typeof run !== 'object') return undefined
+  const failures = tries.flatMap((each, index) => {
+    const run = runs[index]
+    return typeof run === 'object' ? { ...each, run } : []
+  })
+  const [shortest] = failures.toSorted((a, b) => a.size - b.size)
+  if (!shortest) return undefined
+  const { run } = shortest
+  const { step, changesDrafts } = shortest.step
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
   // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug.
   const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))
@@ -65,9 +73,12 @@ async function trySteps(
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }
       : await confirm(executor, { ...find, candidate: run.candidate })
-  const { step, changesDrafts } = steps[index]!
   if (!('run' in outcome)) return void find.refusedSteps.push(step)
   if (changesDrafts) find.refusedSteps = []
+  if (find.clues) {
+    const lists = failures.map(each => new Set(draftsIn(each.run.candidate).map(({ label }) => label)))
+    find.commonDrafts = [...lists.reduce((common, list) => common.intersection(list))]
+  }
   return adoptForm(executor, find, outcome)
 }
 
@@ -116,6 +127,7 @@ function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplif
 /** A shorter list makes all later tries faster, so those steps come first. */
 function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplification> {
   const checked = checkedOf(executor, find.candidate)
+  yield* commonList(checked, find.commonDrafts)
   yield* guesses(checked, find)
   // Only a disagreement shows that a block with its suspects is needed.
   yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [], find.refusedSteps)

@@ -28,6 +28,8 @@ export interface Confirmed extends UnconfirmedFailure {
   readonly triggers: string[][]
   /** Present while it has a list of transactions. */
   clues?: DraftClues | undefined
+  /** The labels of the drafts that were in all the lists that failed in its last step. */
+  commonDrafts?: number[]
   /** The simplifications after which it did not fail. */
   refusedSteps: string[]
   /** Digests of the forms with a list that it has had, and of those that did not fail. Several steps can lead to the same form. */

@@ -42,6 +42,8 @@ const GUESSED_SHARE = 0.75
 const HURRIED_SHARE = 0.6
 /** A part of a list has at most this share of its drafts, unless one object has more. */
 const PART_SHARE = 0.3
+/** A bug needs about so many drafts of which none refers to another. */
+const USUALLY_NEEDED = 2
 /** A shorter list is only bisected. */
 const LEAST_DIVIDED = 32
 /** A bug such as the order of a map shows only in some runs, and the safest guess must not be lost to chance. */
@@ -125,6 +127,11 @@ export function* guessedLists(
   yield* keeping(`${which} and all that was executed about their objects`, likely.union(executed), { apart })
   // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
   if (onOneNode) yield* cheaper(effective)
+  if (onOneNode && checked.testnet.nodes.length > 1) {
+    const kept = references.withNeeded(effective)
+    const ofSuccesses = new References(drafts.filter(({ label }) => kept.has(label)))
+    for (const { step, left } of singleParts(ofSuccesses, [])) yield* keeping(`the successes of ${step}`, left)
+  }
   yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping(`${which} and those of their senders`, likely.union(earlierSteps.intersection(ofSenders)), { apart })
   yield* keeping(which, likely, { apart })
@@ -153,6 +160,14 @@ function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly s
   return { testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }
 }
 
+/** Yields the form with only those drafts that were in all the lists that have failed side by side. */
+export function* commonList(checked: CheckedCandidate, common: readonly number[] = []): Generator<Simplification> {
+  const references = new References(draftsIn(checked.candidate))
+  const kept = references.withNeeded(common)
+  if (kept.size > 0 && kept.size < references.labels.size)
+    yield { step: `only the common drafts ${[...kept]}`, candidate: shortened(checked, checked.candidate, kept) }
+}
+
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
 export function* shorterLists(
   checked: CheckedCandidate,
@@ -174,8 +189,11 @@ export function* shorterLists(
       left: new Set(changed.map(({ label }) => label)),
     }),
   )
-  const parts = singleParts(references, refusedSteps).sort((a, b) => b.left.size - a.left.size)
-  const others = [...removals(drafts, references), ...changes].sort((a, b) => a.left.size - b.left.size)
+  const parts = singleParts(references, refusedSteps)
+  // Without a suspect, the more a step removes, the less likely it leaves the few drafts that are needed.
+  const gainOf = ({ left }: ShorterList): number =>
+    (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
+  const others = [...removals(drafts, references), ...changes].sort((a, b) => gainOf(b) - gainOf(a))
   for (const { step, changed = [], left } of [...parts, ...others].sort((a, b) => keepsSuspect(b) - keepsSuspect(a)))
     yield {
       step,
@@ -205,20 +223,22 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
 }
 
 /**
- * Divides the list into small parts with whole objects, and returns each. Most bugs need one object, and the parts run side by side, while
+ * Divides the list into small parts with whole objects, and returns each, the largest first. Most bugs need one object, and the parts run side by side, while
  * the steps of a bisection follow each other. A part that has passed is not divided any further.
  */
 function singleParts(references: References, refusedSteps: readonly string[]): ShorterList[] {
   const [roots = []] = references.levels
   const most = PART_SHARE * references.labels.size
   function partsOf(range: LabelRange): ShorterList[] {
-    const step = `only the objects of the drafts from ${range.from} to ${range.to - 1}`
+    const step = `the objects of the drafts from ${range.from} to ${range.to - 1}`
     if (range.labels.length === 0 || refusedSteps.includes(step)) return []
     const left = references.withNeeded(references.withDependent(range.labels))
     if (left.size > most && range.labels.length > 1) return halvesOf(range).flatMap(partsOf)
     return left.size <= GUESSED_SHARE * references.labels.size ? [{ step, left }] : []
   }
-  return references.labels.size < LEAST_DIVIDED ? [] : partsOf({ from: 0, to: ALL_LABELS, labels: roots })
+  return references.labels.size < LEAST_DIVIDED
+    ? []
+    : partsOf({ from: 0, to: ALL_LABELS, labels: roots }).sort((a, b) => b.left.size - a.left.size)
 }
 
 /**

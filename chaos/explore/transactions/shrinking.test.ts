@@ -13,9 +13,10 @@ import { readSearchOf } from '../../../test/fixtures/search.ts'
 import { generates, listedDrafts, type WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Candidate, checkedOf, stagesIn } from '../candidate.ts'
 import { search } from '../search.ts'
+import { shrinkOnce } from '../shrink.ts'
 import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
-import { asRecorded } from './as-recorded.ts'
+import { asRecorded, cluesOf } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
 import { inAHurry } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
@@ -433,9 +434,7 @@ const objects = readSearchOf(bitcoin).candidateWith([
 
 test('a long list is first tried in parts with whole objects, and a part that has passed is not divided', () => {
   const firstSteps = (refused: string[]) =>
-    [...shorterLists(checkedOf({ check }, objects), [], refused)].filter(({ step }) =>
-      step.startsWith('only the objects'),
-    )
+    [...shorterLists(checkedOf({ check }, objects), [], refused)].filter(({ step }) => step.startsWith('the objects'))
   const parts = firstSteps([])
   expect(parts.map(({ candidate }) => draftsIn(candidate).length)).toEqual([16, 16, 16, 8, 8])
   expect(firstSteps(parts.map(({ step }) => step))).toEqual([])
@@ -456,4 +455,37 @@ test('a draft can lose a name, and the draft that has made it goes with what onl
   expect(withFewerObjects(drafts).map(each => each.drafts)).toEqual([
     [{ ...drafts[2], content: { cart: { count: '2' } } }],
   ])
+})
+
+test('on one node, the drafts that all failed tries have in common are tried next', async () => {
+  const single = { ...bitcoin, groups: [{ name: 'miner', role: 'miner', count: 1 }] }
+  const drafts = Array.from({ length: 8 }, (_, index) => [index + 1, '1s'] as const)
+  const candidate = readSearchOf(single).candidateWith([listOf('first', 1, drafts)])
+  const labelsOf = (each: Candidate): number[] => draftsIn(each).map(({ label }) => label)
+  const executor: SearchExecutor = {
+    jobs: () => 8,
+    isDeterministic: false,
+    check,
+    hasTimeFor: () => true,
+    hasTimeToDraw: () => true,
+    run: async each => {
+      const fails = [1, 4, 6].every(label => labelsOf(each).includes(label))
+      return { candidate: each, tookMs: 1_000, verdict: verdictOf(fails ? START : undefined) }
+    },
+  }
+  const run = await executor.run(candidate)
+  const counts = { fails: 1, of: 1, seen: 1, isShrunk: false }
+  const find = {
+    ...run,
+    ...counts,
+    name: '1',
+    finding: 'crash',
+    values: {},
+    triggers: [],
+    refusedSteps: [],
+    clues: cluesOf(run),
+  }
+  await shrinkOnce(executor, find)
+  await shrinkOnce(executor, find)
+  expect(labelsOf(find.candidate)).toEqual([1, 4, 6])
 })
