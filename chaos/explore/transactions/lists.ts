@@ -45,8 +45,8 @@ export class References {
   readonly #needs: ReadonlyMap<number, readonly number[]>
   readonly #neededBy = new Map<number, number[]>()
 
-  constructor(drafts: readonly WrittenDraft[]) {
-    this.#needs = new Map(drafts.map(draft => [draft.label, labelsNeededBy(draft)]))
+  constructor(drafts: readonly WrittenDraft[], needsOf: (draft: WrittenDraft) => number[] = labelsNeededBy) {
+    this.#needs = new Map(drafts.map(draft => [draft.label, needsOf(draft)]))
     this.labels = new Set(this.#needs.keys())
     for (const [label, needed] of this.#needs)
       for (const other of needed) this.#neededBy.getOrInsert(other, []).push(label)

@@ -24,7 +24,7 @@ import {
   withShortPauses,
   writtenMs,
 } from './lists.ts'
-import { withSameNames } from './same-names.ts'
+import { referencesWithNames, withSameNames } from './same-names.ts'
 import { withSkewedClocks } from './skewed-clocks.ts'
 
 /** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
@@ -76,6 +76,7 @@ export function* guessedLists(
   const drafts = draftsIn(checked.candidate)
   if (drafts.length === 0 || !clues) return
   const references = new References(drafts)
+  const withNames = referencesWithNames(drafts)
   const failedNodes = onOneNode ? [] : clues.nodes
   const joined = inOneStage(withoutLateNodes(checked.candidate, failedNodes), likelyFaults(checked, failedNodes))
   const whole = onOneNode ? withOneNode(joined) : joined
@@ -85,7 +86,7 @@ export function* guessedLists(
     chosen: Iterable<number>,
     { tries = 1, apart = NONE } = {},
   ): Generator<Simplification> {
-    const kept = references.withNeeded(chosen)
+    const kept = withNames.withNeeded(chosen)
     if (kept.size === 0 || kept.size > GUESSED_SHARE * drafts.length) return
     const candidate = withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
     yield { step: stepOf(what), candidate, tries }
@@ -129,7 +130,7 @@ export function* guessedLists(
   if (onOneNode) yield* cheaper(effective)
   if (onOneNode && checked.testnet.nodes.length > 1) {
     const kept = references.withNeeded(effective)
-    const ofSuccesses = new References(drafts.filter(({ label }) => kept.has(label)))
+    const ofSuccesses = drafts.filter(({ label }) => kept.has(label))
     for (const { step, left } of singleParts(ofSuccesses, [])) yield* keeping(`the successes of ${step}`, left)
   }
   yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
@@ -189,7 +190,7 @@ export function* shorterLists(
       left: new Set(changed.map(({ label }) => label)),
     }),
   )
-  const parts = singleParts(references, refusedSteps)
+  const parts = singleParts(drafts, refusedSteps)
   // Without a suspect, the more a step removes, the less likely it leaves the few drafts that are needed.
   const gainOf = ({ left }: ShorterList): number =>
     (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
@@ -226,13 +227,15 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
  * Divides the list into small parts with whole objects, and returns each, the largest first. Most bugs need one object, and the parts run side by side, while
  * the steps of a bisection follow each other. A part that has passed is not divided any further.
  */
-function singleParts(references: References, refusedSteps: readonly string[]): ShorterList[] {
+function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly string[]): ShorterList[] {
+  const references = new References(drafts)
+  const withNames = referencesWithNames(drafts)
   const [roots = []] = references.levels
   const most = PART_SHARE * references.labels.size
   function partsOf(range: LabelRange): ShorterList[] {
     const step = `the objects of the drafts from ${range.from} to ${range.to - 1}`
     if (range.labels.length === 0 || refusedSteps.includes(step)) return []
-    const left = references.withNeeded(references.withDependent(range.labels))
+    const left = withNames.withNeeded(references.withDependent(range.labels))
     if (left.size > most && range.labels.length > 1) return halvesOf(range).flatMap(partsOf)
     return left.size <= GUESSED_SHARE * references.labels.size ? [{ step, left }] : []
   }

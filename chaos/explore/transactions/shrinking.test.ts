@@ -20,7 +20,7 @@ import { asRecorded, cluesOf } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
 import { inAHurry } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
-import { withSameNames } from './same-names.ts'
+import { referencesWithNames, withSameNames } from './same-names.ts'
 import { guessedLists, shorterLists } from './shorter.ts'
 
 const START = 20_000
@@ -447,7 +447,7 @@ test('a guess has the failed transactions about the objects of the suspect, whic
 })
 
 test('a draft can lose a name, and the draft that has made it goes with what only that one needs', () => {
-  const drafts = [
+  const drafts: WrittenDraft[] = [
     { label: 1, type: 'Shop', content: {} },
     { label: 2, type: 'Voucher', content: { shop: '{1.id}', code: 'spring' } },
     { label: 3, type: 'Buy', content: { cart: { code: 'spring', count: '2' } } },
@@ -488,4 +488,15 @@ test('on one node, the drafts that all failed tries have in common are tried nex
   await shrinkOnce(executor, find)
   await shrinkOnce(executor, find)
   expect(labelsOf(find.candidate)).toEqual([1, 4, 6])
+})
+
+test('a draft that uses a name keeps the one that has made it, but not one that has the text in another field', () => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Shop', content: { title: 'spring' } },
+    { label: 2, type: 'Shop', content: {} },
+    { label: 3, type: 'Voucher', content: { shop: '{2.id}', code: 'spring' } },
+    { label: 4, type: 'Buy', content: { voucher_code: 'spring' } },
+    { label: 5, type: 'Buy', content: { voucher_code: 'spring' } },
+  ]
+  expect([...referencesWithNames(drafts).withNeeded([5])].toSorted()).toEqual([2, 3, 5])
 })
