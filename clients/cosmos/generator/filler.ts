@@ -4,7 +4,15 @@ import type { Chance } from '../../../foundation/chance.ts'
 import { givenValues } from '../../generator/options.ts'
 import { type Catalog, type ChainCall, MAX_FIELD_DEPTH, typesOfAny } from './catalog.ts'
 import { asItems, isFields, isTyped, type MessageFields, textAt } from './codec.ts'
-import { anyAccount, type ChainOverview, inventionsFor, limitedTo, source, type ValueSource } from './inventions.ts'
+import {
+  anyAccount,
+  boundsOf,
+  type ChainOverview,
+  inventionsFor,
+  limitedTo,
+  source,
+  type ValueSource,
+} from './inventions.ts'
 import { ANYBODY, type Attempt, type Correction, type Filling, type Knowledge, SIGNER } from './knowledge.ts'
 import { ANY, type ProtoField, type ProtoShape } from './schema.ts'
 import {
@@ -24,8 +32,6 @@ import type { ChainClock, KnownValue, Subject } from './subjects.ts'
 const MAX_FILLINGS = 300
 /** The weight of a value of an enum or a flag that was never tried. The first objects get many steps, so they should differ. */
 const UNTRIED_FACTOR = 10
-/** Once a message has worked, both bounds of each of its numbers get this weight for so many tries. Other fields may spoil some of them. */
-const UNTRIED_BOUND = { weight: 1, tries: 4 }
 /** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
 const KEPT_SHARE = { ofExample: 0.7, ofParameters: 0.85 }
 /** With other values of these, validators would lose their seats, or votes and transfers would stop. */
@@ -96,8 +102,6 @@ const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
 const isChoice = (slot: ValueSlot | undefined): boolean => slot?.form === 'enum' || slot?.form === 'flag'
 
 const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
-
-const isBound = ({ name }: ValueSource): boolean => name === 'zero' || name === 'the greatest'
 
 export const fillCall = (parts: FillerParts, chance: Chance, request: FillRequest): Attempt =>
   new Filler(parts, chance, request).fill()
@@ -256,6 +260,7 @@ class Filler {
     const { call, correction } = this.#request
     const corrected = correction?.amounts.get(`${call.name} ${path}`)
     if (corrected) return this.#decide(path, this.#corrections(corrected), { slot })
+    if (correction?.atBound === `${call.name} ${path}`) return this.#decide(path, boundsOf(field), { slot })
     // The keys of an example belong to another subject, and so does whatever a draft has shown.
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
@@ -327,11 +332,8 @@ class Filler {
     const takesHints = !isMoment(slot) || namesSpan(slot.name)
     const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
     const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
-    const hasWorked = knowledge.examples.values(name).length > 0
-    const isDue = (each: ValueSource): boolean =>
-      hasWorked && isBound(each) && knowledge.odds.triesOf({ question, name: each.name }) < UNTRIED_BOUND.tries
     return [
-      ...inventionsFor(occasion).map(each => (isDue(each) ? { ...each, weight: UNTRIED_BOUND.weight } : each)),
+      ...inventionsFor(occasion),
       ...known,
       source('a hint', hints.length > 0 ? 1 : 0, () => chance.pick(hints)),
       source('near a hint', hints.length > 0 && slot.form === 'amount' ? 0.3 : 0, () =>

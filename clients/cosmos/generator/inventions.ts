@@ -114,10 +114,15 @@ function edgesOf({ kind }: ProtoField): bigint[] {
   return limits.flatMap((limit, index) => (index < limits.length - 1 ? [limit - 1n, limit] : [limit - 1n]))
 }
 
+/** Returns the sources of the least and the greatest number of a field. An overflow needs more luck with the other fields than a zero. */
+export const boundsOf = (field: ProtoField): ValueSource[] => [
+  source('the least', 1, () => '0'),
+  source('the greatest', 3, () => String(edgesOf(field).at(-1))),
+]
+
 const edges = ({ chance, field }: Occasion): ValueSource[] => [
   source('zero', 0.15, () => '0'),
   source('huge', 0.1, () => String(chance.pick(edgesOf(field)))),
-  source('the greatest', 0.02, () => String(edgesOf(field).at(-1))),
   source('negative', /^(u|fixed)/.test(field.kind) ? 0 : 0.03, () => '-1'),
 ]
 

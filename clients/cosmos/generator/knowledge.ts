@@ -64,12 +64,14 @@ interface Effect {
   readonly undone?: Deed['undone']
 }
 
-/** What an error suggests for a second try of the same message. */
+/** What is changed for a second try of the same message. */
 export interface Correction {
   /** The account that the error names, if the signer was wrong. */
   readonly signer?: number | undefined
   /** The numbers that it names, by the questions of the amounts that may have been wrong. */
   readonly amounts: ReadonlyMap<string, readonly string[]>
+  /** The question of a number that shall be at one of its bounds. */
+  readonly atBound?: string
 }
 
 /** Returns the numbers, denominations and listed words of an error, which often say what would have been right. */

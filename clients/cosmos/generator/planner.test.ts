@@ -1,7 +1,7 @@
 // The planner against a model of a module that it knows nothing about: an auction house, names and shared payments.
 import { expect, test } from 'vitest'
 import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
-import type { Draft, GeneratorOptions } from '../../../api/generator.ts'
+import type { Draft, DraftValue, GeneratorOptions } from '../../../api/generator.ts'
 import { BANK_SEND, catalogOf, MESSAGE_INTERFACE } from './catalog.ts'
 import { asItems, isTyped, type MessageFields, ProtoCodec, textAt, valuesAt } from './codec.ts'
 import { MessagePlanner } from './planner.ts'
@@ -292,4 +292,13 @@ test('refers to the transaction that has made an object, and not to a simulation
     ),
   )
   expect(stale).toEqual([])
+})
+
+test('soon sends a message that has worked again with a number at its bound', () => {
+  const { drafts } = explore('f', 20)
+  const messages = drafts.flatMap(({ content }) => asItems(content.messages))
+  const atBound = messages.filter(message => textAt(message, 'duration') === String(2n ** 64n - 1n))
+  const withoutDuration = (message: DraftValue) => JSON.stringify({ ...(message as MessageFields), duration: '' })
+  const others = new Set(messages.filter(message => !atBound.includes(message)).map(withoutDuration))
+  expect(atBound.filter(message => others.has(withoutDuration(message))).length).toBeGreaterThan(1)
 })

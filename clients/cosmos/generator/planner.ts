@@ -1,7 +1,7 @@
 // Decides which transactions, simulations and queries come next, and learns from what became of them. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import type { Draft, ProposalRequest } from '../../../api/generator.ts'
-import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { dropOldest, RecentMap } from '../../../foundation/bounded-map.ts'
 import { Chance } from '../../../foundation/chance.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
@@ -45,6 +45,8 @@ const FOLLOWED_SHARE = { ofSuccesses: 0.95, ofFailures: 0.2 }
 const OBSERVED_SHARE = 0.5
 /** The share of the failures that are sent again as their error suggests. */
 const CORRECTED_SHARE = 0.6
+/** So many messages that have worked are sent again for each of their numbers, with that number at a bound. */
+const BOUND_TRIES = 6
 /** So often a message is tried although no object is known for its id. */
 const BLIND_SHARE = 0.15
 /** For each transaction there are so many of these besides. */
@@ -84,7 +86,7 @@ interface Plan {
   readonly attempts: readonly Attempt[]
   /** Whether a last message is added that fails, so that the others are rolled back. */
   readonly isRolledBack?: boolean
-  /** Whether it repeats a message that has failed. It is not corrected again. */
+  /** Whether it repeats a message with a change. It is not changed again. */
   readonly isCorrection?: boolean
   /** The fields of the draft beside its messages. */
   readonly settings?: MessageFields
@@ -126,6 +128,8 @@ export class MessagePlanner {
   readonly #open = new Map<number, Plan>()
   readonly #gas = new Map<string, number>()
   readonly #successes = new Map<string, number>()
+  /** How often each number was tried at a bound, by its question. */
+  readonly #boundTries = new RecentMap<string, number>(MAX_OPEN_PLANS)
   /** The messages whose last success has made an object without a parent. They are seldom a next step for another one. */
   readonly #creators = new Set<string>()
   #refunds: Typed[] = []
@@ -216,8 +220,20 @@ export class MessagePlanner {
       this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
     }
     if (plan.script || plan.settings) return
+    if (!plan.isCorrection) this.#planAtBound(first)
     if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
     if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
+  }
+
+  /** Sends a message that has worked again, with one number at a bound. Nothing else can then be the reason for a refusal. */
+  #planAtBound({ call, subject, signer, fields: example, fillings }: Attempt): void {
+    const numbers = fillings.filter(({ slot }) => slot && !slot.isKey && ['amount', 'integer'].includes(slot.form))
+    const due = numbers.filter(({ question }) => (this.#boundTries.get(question) ?? 0) < BOUND_TRIES)
+    const atBound = this.#chance.pick(due)?.question
+    if (atBound === undefined) return
+    this.#boundTries.set(atBound, (this.#boundTries.get(atBound) ?? 0) + 1)
+    const correction = { amounts: new Map(), atBound }
+    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), isCorrection: true })
   }
 
   /** Sends some of what a simulation has shown to work. The id that it showed lets a transaction use an object that it makes. */
