@@ -4,12 +4,14 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
-import { draftsOf, isList, withList, withTime, writtenMs } from './lists.ts'
+import { draftsIn, draftsOf, isList, withList, withTime, writtenMs } from './lists.ts'
 
 /** One node takes so many drafts a second without falling behind. */
 const DRAFTS_PER_SECOND = 50
 /** What a draft has scheduled has less time to come about, so the list lasts so many pauses longer. */
 const TAIL_PAUSES = 15
+/** It is beyond the usual terms of auctions, escrows and unbondings. The list then lasts so many pauses longer. */
+const JUMP = { by: '30d', pauses: 5 }
 
 /**
  * Returns the candidate, which has one stage and one list, with each draft as early as it can be: a pause after those that it refers to,
@@ -47,4 +49,15 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const sorted = drafts.sort((a, b) => writtenMs(a.at) - writtenMs(b.at))
   const hurried = withList({ ...list, duration: tenthsText(lastMs + TAIL_PAUSES * pauseMs) }, sorted)
   return withFaults(candidate, [hurried, ...others])
+}
+
+/**
+ * Returns the candidate, which has one stage and one list, with a jump of the time after its last draft. What the drafts have scheduled is
+ * then due at once, so that no try has to wait for it.
+ */
+export function withJumpAtEnd(candidate: Candidate, pauseMs: number): Candidate {
+  const atMs = 2 * pauseMs + Math.max(0, ...draftsIn(candidate).map(({ at }) => writtenMs(at)))
+  const duration = tenthsText(atMs + JUMP.pauses * pauseMs)
+  const faults = candidate.experiment.spec.faults.map(fault => (isList(fault) ? { ...fault, duration } : fault))
+  return withFaults(candidate, [...faults, { name: 'time-jump', at: tenthsText(atMs), timeJump: { by: JUMP.by } }])
 }

@@ -11,7 +11,7 @@ import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
-import { inAHurry } from './hurry.ts'
+import { inAHurry, withJumpAtEnd } from './hurry.ts'
 import {
   draftsIn,
   inOneStage,
@@ -94,8 +94,12 @@ export function* guessedLists(
   /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
   function* cheaper(chosen: Labels): Generator<Simplification> {
     const hurried = inAHurry(withOnlyDrafts(whole, references.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
-    if (draftsIn(hurried).length > 0 && lastDraftMs(hurried) < HURRIED_SHARE * lastDraftMs(whole))
-      yield { step: stepOf('the successes, in a hurry'), candidate: hurried }
+    if (draftsIn(hurried).length > 0 && lastDraftMs(hurried) < HURRIED_SHARE * lastDraftMs(whole)) {
+      const step = stepOf('the successes, in a hurry')
+      if (onOneNode && !checked.faults.some(({ traits }) => traits.advancesTime))
+        yield { step: `${step}, with a jump`, candidate: withJumpAtEnd(hurried, PAUSE_BLOCKS * intervalOf(checked)) }
+      yield { step, candidate: hurried }
+    }
     if (onOneNode && checked.testnet.nodes.length > 1)
       yield { step: stepOf('the transactions'), candidate: shortened(checked, whole, references.labels) }
   }
@@ -112,6 +116,8 @@ export function* guessedLists(
   // Several suspects differ from run to run, and what did not help once is not tried again with the next ones.
   const which = likely.size === 1 ? `draft ${[...likely]}` : 'the suspects'
   const effective = suspects.union(succeeded)
+  // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
+  if (onOneNode) yield* cheaper(effective)
   for (const guess of keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), {
     apart,
   })) {
@@ -126,8 +132,6 @@ export function* guessedLists(
     apart,
   })
   yield* keeping(`${which} and all that was executed about their objects`, likely.union(executed), { apart })
-  // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
-  if (onOneNode) yield* cheaper(effective)
   if (onOneNode && checked.testnet.nodes.length > 1) {
     const kept = references.withNeeded(effective)
     const ofSuccesses = drafts.filter(({ label }) => kept.has(label))

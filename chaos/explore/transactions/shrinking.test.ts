@@ -18,7 +18,7 @@ import { newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded, cluesOf } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
-import { inAHurry } from './hurry.ts'
+import { inAHurry, withJumpAtEnd } from './hurry.ts'
 import { draftsIn, draftsOf, inOneStage, withShortPauses } from './lists.ts'
 import { referencesWithNames, withSameNames } from './same-names.ts'
 import { guessedLists, shorterLists } from './shorter.ts'
@@ -499,4 +499,10 @@ test('a draft that uses a name keeps the one that has made it, but not one that 
     { label: 5, type: 'Buy', content: { voucher_code: 'spring' } },
   ]
   expect([...referencesWithNames(drafts).withNeeded([5])].toSorted()).toEqual([2, 3, 5])
+})
+
+test('a jump of the time comes after the last draft, and the list outlasts it', () => {
+  const list = listOf('first', 1, [[1, '3s']])
+  const { faults } = withJumpAtEnd(readSearchOf(bitcoin).candidateWith([list]), 2_000).experiment.spec
+  expect(faults).toMatchObject([{ duration: '17s' }, { at: '7s', timeJump: { by: '30d' } }])
 })
