@@ -16,12 +16,13 @@ export interface ChangedList {
   readonly drafts: readonly WrittenDraft[]
 }
 
-/** Returns the lists in which one draft has fewer entries or names, or in which one draft stands in for another. Each is shorter than the given one. */
+/** Returns the lists in which one draft has fewer entries or names, or in which one draft or account stands in for another. Each is shorter than the given one. */
 export function withFewerObjects(drafts: readonly WrittenDraft[]): ChangedList[] {
   if (drafts.length > MOST_DRAFTS) return []
   return drafts.flatMap((draft, index) => [
     ...withFewerEntries(drafts, draft),
     ...withFewerNames(drafts, draft),
+    ...withoutHandover(drafts, draft),
     ...drafts.slice(0, index).flatMap(earlier => withStandIn(drafts, draft, earlier) ?? []),
   ])
 }
@@ -79,6 +80,40 @@ function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): C
       drafts: drafts.flatMap(each => (gone.has(each.label) ? [] : each === draft ? { ...draft, content } : each)),
     }
   })
+}
+
+/** Returns the accounts that a draft names besides its sender. */
+function otherAccountsIn({ content, from }: WrittenDraft): Set<number> {
+  const accounts = new Set<number>()
+  replacePlaceholders(content, (placeholder, text) => {
+    if (placeholder.kind === 'item' && placeholder.list === 'account') accounts.add(placeholder.index)
+    return text
+  })
+  return accounts.difference(new Set([from]))
+}
+
+/**
+ * A draft about an object that names another account may hand the object over. If a later user of the object takes the place of this
+ * sender in all drafts, then those of this type can go.
+ */
+function withoutHandover(drafts: readonly WrittenDraft[], handover: WrittenDraft): ChangedList[] {
+  const { from: old, type } = handover
+  const [maker] = drafts.filter(({ label, from }) => from === old && labelsNeededBy(handover).includes(label))
+  if (!maker || otherAccountsIn(handover).size === 0) return []
+  const references = new References(drafts)
+  const gone = references.withDependent(drafts.flatMap(each => (each.type === type ? each.label : [])))
+  const left = drafts.filter(({ label }) => !gone.has(label))
+  const users = new Set(left.flatMap(each => (labelsNeededBy(each).includes(maker.label) ? (each.from ?? []) : [])))
+  return [...users.difference(new Set([old]))].map(user => ({
+    step: `account ${user} in the place of ${old}, without ${type}`,
+    drafts: left.map(each => ({
+      ...each,
+      ...(each.from === old && { from: user }),
+      content: replacePlaceholders(each.content, (_, text) =>
+        text === `{account.${old}}` ? `{account.${user}}` : text,
+      ),
+    })),
+  }))
 }
 
 /** Returns the list in which all that referred to the draft refer to an earlier one of the same type and sender; undefined if it is none. */

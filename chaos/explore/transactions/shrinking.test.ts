@@ -506,3 +506,15 @@ test('a jump of the time comes after the last draft, and the list outlasts it', 
   const { faults } = withJumpAtEnd(readSearchOf(bitcoin).candidateWith([list]), 2_000).experiment.spec
   expect(faults).toMatchObject([{ duration: '17s' }, { at: '7s', timeJump: { by: '30d' } }])
 })
+
+test('an object that was handed over can be made by its later user', () => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Open', from: 8, content: { owner: '{account.8}' } },
+    { label: 2, type: 'Give', from: 8, content: { id: '{1.id}', to: '{account.9}' } },
+    { label: 3, type: 'Give', from: 9, content: { id: '{1.id}', to: '{account.6}' } },
+    { label: 4, type: 'Sell', from: 6, content: { id: '{1.id}' } },
+  ]
+  expect(withFewerObjects(drafts).map(each => each.drafts)).toEqual([
+    [{ label: 1, type: 'Open', from: 6, content: { owner: '{account.6}' } }, drafts[3]],
+  ])
+})
