@@ -4,7 +4,7 @@ import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placehol
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { References } from './lists.ts'
-import { namesIn } from './same-names.ts'
+import { wordsInDraft } from './same-names.ts'
 
 /** Longer lists are cut down in other ways first. */
 const MOST_DRAFTS = 48
@@ -70,8 +70,8 @@ function withoutText(value: DraftValue, text: string): DraftValue {
 function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
   const references = new References(drafts)
   const needed = references.withNeeded([draft.label])
-  return [...new Set(namesIn(draft.content))].flatMap(name => {
-    const [maker, ...users] = drafts.filter(({ content }) => namesIn(content).includes(name))
+  return [...new Set(wordsInDraft(draft.content))].flatMap(name => {
+    const [maker, ...users] = drafts.filter(({ content }) => wordsInDraft(content).includes(name))
     if (!maker || maker.type === draft.type || needed.has(maker.label) || users.length > MOST_USERS) return []
     const gone = references.withDependent(references.withNeeded([maker.label]).difference(needed))
     const content = withoutText(draft.content, name) as WrittenDraft['content']

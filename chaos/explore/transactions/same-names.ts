@@ -13,9 +13,9 @@ const NAME_FIELD = /(?:^|_)(name|code|key|symbol|handle|slug)s?$/
 const MOST_MAKERS = 2
 
 /** Returns the texts in a value that begin with a letter, and so are no amount, duration or placeholder. */
-export function namesIn(value: DraftValue): string[] {
+export function wordsInDraft(value: DraftValue): string[] {
   if (typeof value === 'string') return /^\p{L}/u.test(value) ? [value] : []
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(namesIn) : []
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(wordsInDraft) : []
 }
 
 /** Returns these labels, and those of the drafts that share the rarest shared text of one of them. */
@@ -23,7 +23,7 @@ export function withSameNames(drafts: readonly WrittenDraft[], labels: Labels): 
   const types = new Set(drafts.map(({ type }) => type))
   const holders = new Map<string, Set<number>>()
   for (const { label, content } of drafts)
-    for (const word of namesIn(content)) if (!types.has(word)) holders.getOrInsert(word, new Set()).add(label)
+    for (const word of wordsInDraft(content)) if (!types.has(word)) holders.getOrInsert(word, new Set()).add(label)
   const shared = [...holders.values()]
     .filter(({ size }) => size > 1 && size <= RARE_SHARE * drafts.length)
     .sort((a, b) => a.size - b.size)
