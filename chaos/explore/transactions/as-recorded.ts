@@ -3,6 +3,7 @@
 import { milliseconds } from '../../../api/units.ts'
 import type { Verdict } from '../../../api/verdict.ts'
 import { secondsText } from '../../../foundation/format.ts'
+import { tenthsText } from '../../faults/choices.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
 import { followDrafts } from '../../history/drafts.ts'
@@ -20,10 +21,13 @@ import {
   withList,
   withOnlyDrafts,
   withScaledDrafts,
+  writtenMs,
 } from './lists.ts'
 
 /** A halt is dated by the last block, and its cause may have been sent only for the next one. */
 const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
+/** A list lasts so long after its last draft is due, so that it is sent. */
+const LAST_DRAFT_MS = 500
 /** With its indentation, the file of a find must stay below the limit on an input. */
 const MAX_WRITTEN_CHARS = 300_000
 /** Where a file has no room for all drafts, it reaches so many times as far back for those that have changed the state. */
@@ -89,7 +93,7 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     const duration = isCut && { duration: secondsText(Math.ceil((scale * lastedMs) / 1_000) * 1_000) }
     const shorter = { ...written, ...duration }
     const recorded = withScaledDrafts({ ...shorter, ...fields }, scale)
-    if (!isList(written)) return recorded
+    if (!isList(written)) return lastingForAll(recorded)
     // A list has failed with its written times, and other ones have never run.
     const sent = new Set(draftsOf(recorded).map(({ label }) => label))
     return withList(
@@ -110,6 +114,13 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
   )
   const checked = executor.check(withOnlyDrafts(listed, labelsThatFit({ ...run, candidate: listed })))
   return typeof checked === 'string' ? run : { ...run, candidate: checked.candidate }
+}
+
+/** A draft is due shortly before its block, which may have come after the end of the fault. */
+function lastingForAll(list: WrittenFault): WrittenFault {
+  const lastMs = Math.max(0, ...draftsOf(list).map(({ at }) => writtenMs(at)))
+  const endMs = lastMs + LAST_DRAFT_MS
+  return list.duration && endMs > writtenMs(list.duration) ? { ...list, duration: tenthsText(endMs) } : list
 }
 
 /** Returns the labels of as many drafts as a file has room for: the suspects, the newest, and all that these refer to. */

@@ -518,3 +518,12 @@ test('an object that was handed over can be made by its later user', () => {
     [{ label: 1, type: 'Open', from: 6, content: { owner: '{account.6}' } }, drafts[3]],
   ])
 })
+
+test('a list lasts until its last draft, whose block may have come after the end of the fault', () => {
+  const rows: DraftRow[] = [{ at: START + 4_900, result: 'succeeded', height: 30 }]
+  const candidate = readSearchOf(bitcoin).candidateWith([{ name: 'fault-1', duration: '5s', transactions: {} }])
+  const record = runWith(grows(), generating(START, START + 5_000), drafted(rows))
+  const run = asRecorded({ check }, { ...failedRun(rows, START + 20_000), candidate, record })
+  expect(draftsIn(run.candidate)).toHaveLength(1)
+  expect(checkedOf({ check }, run.candidate)).toMatchObject({ warnings: [] })
+})

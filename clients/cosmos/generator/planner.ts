@@ -88,6 +88,8 @@ interface Plan {
   readonly isRolledBack?: boolean
   /** Whether it repeats a message with a change. It is not changed again. */
   readonly isCorrection?: boolean
+  /** Whether that change puts a number at a bound. */
+  readonly isAtBound?: boolean
   /** The fields of the draft beside its messages. */
   readonly settings?: MessageFields
   readonly script?: { readonly steps: MessageScript; readonly account: number; readonly triesLeft: number }
@@ -220,20 +222,23 @@ export class MessagePlanner {
       this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
     }
     if (plan.script || plan.settings) return
-    if (!plan.isCorrection) this.#planAtBound(first)
+    // A next step could undo a number at its bound before the end of a block has worked with it.
+    const isProbed = !plan.isCorrection && this.#planAtBound(first) && subject === first.subject
+    if (isProbed || plan.isAtBound) return
     if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
     if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
   }
 
-  /** Sends a message that has worked again, with one number at a bound. Nothing else can then be the reason for a refusal. */
-  #planAtBound({ call, subject, signer, fields: example, fillings }: Attempt): void {
+  /** Sends a message that has worked again with one number at a bound, so that only this can be refused. Returns false if none is due. */
+  #planAtBound({ call, subject, signer, fields: example, fillings }: Attempt): boolean {
     const numbers = fillings.filter(({ slot }) => slot && !slot.isKey && ['amount', 'integer'].includes(slot.form))
     const due = numbers.filter(({ question }) => (this.#boundTries.get(question) ?? 0) < BOUND_TRIES)
     const atBound = this.#chance.pick(due)?.question
-    if (atBound === undefined) return
+    if (atBound === undefined) return false
     this.#boundTries.set(atBound, (this.#boundTries.get(atBound) ?? 0) + 1)
-    const correction = { amounts: new Map(), atBound }
-    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), isCorrection: true })
+    const attempt = this.#attempt(call, { subject, example, signer, correction: { amounts: new Map(), atBound } })
+    this.#enqueue({ ...alone(attempt), isCorrection: true, isAtBound: true })
+    return true
   }
 
   /** Sends some of what a simulation has shown to work. The id that it showed lets a transaction use an object that it makes. */
