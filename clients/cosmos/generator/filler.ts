@@ -163,10 +163,7 @@ class Filler {
     const chosen =
       sources.find(({ name }) => name === earlier) ?? knowledge.odds.choose(this.#chance, question, sources)
     if (!chosen) return undefined
-    const made = chosen.make()
-    const { slot } = about
-    const value =
-      slot && typeof made === 'string' ? knowledge.referenceToMaker(this.#request.call.module, slot, made) : made
+    const value = this.#withMaker(about.slot, chosen.make())
     this.#decided.set(question, chosen.name)
     this.#fillings.push({
       question,
@@ -175,6 +172,11 @@ class Filler {
       text: value === undefined ? undefined : String(value),
     })
     return value
+  }
+
+  #withMaker(slot: ValueSlot | undefined, value: DraftValue | undefined): DraftValue | undefined {
+    if (!slot || typeof value !== 'string') return value
+    return this.#parts.knowledge.referenceToMaker(this.#request.call.module, slot, value)
   }
 
   #message(shape: ProtoShape, position: Position, example: MessageFields | undefined): MessageFields {
@@ -266,7 +268,9 @@ class Filler {
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
     const isVaried = !correction && !position.isParameter && isChoice(slot) && this.#chance.is(0.5)
     const isKept = model && !isForeign && !isVaried && this.#keeps(position)
-    const value = isKept ? model.value : this.#decide(path, this.#sources(field, slot, position), { slot })
+    const value = isKept
+      ? this.#withMaker(slot, model.value)
+      : this.#decide(path, this.#sources(field, slot, position), { slot })
     if (slot.form === 'denom' && typeof value === 'string') this.#denom = value
     return value
   }

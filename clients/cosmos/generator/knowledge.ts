@@ -165,12 +165,12 @@ export class Knowledge {
   }
 
   /**
-   * Returns the reference to the transaction that has made the object which this text names in the slot, or else the text. A simulation, a
-   * later step or an object of another kind may have shown the same number, but need not do so on a chain that gets fewer drafts.
+   * Returns the reference to the transaction that has made the object which this text names in the slot, or else the text. A guess, a simulation,
+   * a later step or an object of another kind may have given the same number, but need not do so on a chain that gets fewer drafts.
    */
   referenceToMaker(module: string, slot: ValueSlot, text: string): string {
-    const id = this.#referredIds.get(text)
-    if (id === undefined || !this.hasIdsFor(module, slot)) return text
+    if (!this.hasIdsFor(module, slot)) return text
+    const id = this.#referredIds.get(text) ?? text
     const least = SAME_KIND_SHARE * this.#bestIdAffinity(module, slot)
     return this.#firstIds.values(`${module} ${id}`).find(first => affinity(slot, first) >= least)?.text ?? text
   }
