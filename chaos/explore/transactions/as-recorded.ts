@@ -17,6 +17,7 @@ import {
   draftsOf,
   isList,
   type Labels,
+  lastDraftMs,
   References,
   withList,
   withOnlyDrafts,
@@ -118,8 +119,7 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
 
 /** A draft is due shortly before its block, which may have come after the end of the fault. */
 function lastingForAll(list: WrittenFault): WrittenFault {
-  const lastMs = Math.max(0, ...draftsOf(list).map(({ at }) => writtenMs(at)))
-  const endMs = lastMs + LAST_DRAFT_MS
+  const endMs = lastDraftMs(draftsOf(list)) + LAST_DRAFT_MS
   return list.duration && endMs > writtenMs(list.duration) ? { ...list, duration: tenthsText(endMs) } : list
 }
 

@@ -4,7 +4,7 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
-import { draftsIn, draftsOf, isList, withList, withTime, writtenMs } from './lists.ts'
+import { draftsIn, draftsOf, isList, lastDraftMs, withList, withTime, writtenMs } from './lists.ts'
 
 /** One node takes so many drafts a second without falling behind. */
 const DRAFTS_PER_SECOND = 50
@@ -56,7 +56,7 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
  * then due at once, so that no try has to wait for it.
  */
 export function withJumpAtEnd(candidate: Candidate, pauseMs: number): Candidate {
-  const atMs = 2 * pauseMs + Math.max(0, ...draftsIn(candidate).map(({ at }) => writtenMs(at)))
+  const atMs = 2 * pauseMs + lastDraftMs(draftsIn(candidate))
   const duration = tenthsText(atMs + JUMP.pauses * pauseMs)
   const faults = candidate.experiment.spec.faults.map(fault => (isList(fault) ? { ...fault, duration } : fault))
   return withFaults(candidate, [...faults, { name: 'time-jump', at: tenthsText(atMs), timeJump: { by: JUMP.by } }])

@@ -114,6 +114,10 @@ export function withChangedDrafts(candidate: Candidate, changed: readonly Writte
 
 export const writtenMs = (time = '0s'): number => milliseconds(time)
 
+/** Returns when the last of these drafts is due, in milliseconds after the start of its list; 0 if there is none. */
+export const lastDraftMs = (drafts: readonly WrittenDraft[]): number =>
+  Math.max(0, ...drafts.map(({ at }) => writtenMs(at)))
+
 /** Returns the item with this time, which a file leaves out if it is 0. */
 export function withTime<Item extends { readonly at?: string | undefined }>(item: Item, ms: number): Item {
   const { at: _, ...rest } = item

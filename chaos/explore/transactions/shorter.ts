@@ -17,12 +17,12 @@ import {
   inOneStage,
   isList,
   type Labels,
+  lastDraftMs,
   References,
   withChangedDrafts,
   withOnlyDrafts,
   withPausesBefore,
   withShortPauses,
-  writtenMs,
 } from './lists.ts'
 import { referencesWithNames, withSameNames } from './same-names.ts'
 import { withSkewedClocks } from './skewed-clocks.ts'
@@ -94,7 +94,7 @@ export function* guessedLists(
   /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
   function* cheaper(chosen: Labels): Generator<Simplification> {
     const hurried = inAHurry(withOnlyDrafts(whole, references.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
-    if (draftsIn(hurried).length > 0 && lastDraftMs(hurried) < HURRIED_SHARE * lastDraftMs(whole)) {
+    if (draftsIn(hurried).length > 0 && lastDraftMs(draftsIn(hurried)) < HURRIED_SHARE * lastDraftMs(draftsIn(whole))) {
       const step = stepOf('the successes, in a hurry')
       if (onOneNode && !checked.faults.some(({ traits }) => traits.advancesTime))
         yield { step: `${step}, with a jump`, candidate: withJumpAtEnd(hurried, PAUSE_BLOCKS * intervalOf(checked)) }
@@ -144,8 +144,6 @@ export function* guessedLists(
   if (!onOneNode) yield* cheaper(effective)
   yield* keeping('the successes', effective)
 }
-
-const lastDraftMs = (candidate: Candidate): number => Math.max(0, ...draftsIn(candidate).map(({ at }) => writtenMs(at)))
 
 /** Returns the names of the faults that change the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
 function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): string[] {
