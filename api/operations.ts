@@ -65,7 +65,10 @@ export const sendResultSchema = z.object({
   price: amount.optional(),
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
-  /** The node could not be reached or was not ready, so it has not looked at the transaction. */
+  /**
+   * The node has neither taken the transaction nor looked at it, whatever `outcome` says. It could not be reached, was not ready, or
+   * lacked an earlier transaction of the account.
+   */
   isUnjudged: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */
   height: height.optional(),

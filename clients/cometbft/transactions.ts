@@ -20,6 +20,7 @@ import type { CometbftAnswer, CometbftTxResult } from './rpc.ts'
 
 const POOL_FULL = /mempool is full|considered as full|pool reached max tx capacity/
 const NOT_READY = /closed while node is catching up/i
+const WRONG_SEQUENCE = /account sequence mismatch, expected (\d+), got (\d+)/
 const TOO_LARGE = /tx too large|tx size is too big/i
 
 export const cometbftTransactionId = (transaction: Uint8Array): string => hash('sha256', transaction)
@@ -34,14 +35,20 @@ export async function broadcast(calls: CometbftCalls, transactions: readonly Uin
   }))
 }
 
-function outcomeOfBroadcast(
+/** Returns whether the node lacks an earlier transaction of the account, and so has not looked at the content of this one. */
+function lacksEarlier(reason: string): boolean {
+  const [, expected, got] = WRONG_SEQUENCE.exec(reason) ?? []
+  return Number(expected) < Number(got)
+}
+
+export function outcomeOfBroadcast(
   answer: CometbftAnswer<'broadcast_tx_sync'> | Error,
 ): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull' | 'isUnjudged'> {
   const isError = answer instanceof Error
   if (!isError && answer.code === 0) return { outcome: 'ok' }
   const reason = isError ? answer.message : applicationRefusal(answer)
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
-  if (NOT_READY.test(reason)) return { outcome: 'failed', reason, isUnjudged: true }
+  if (NOT_READY.test(reason) || lacksEarlier(reason)) return { outcome: 'failed', reason, isUnjudged: true }
   // After any other error, such as "tx already exists in cache", it may be pending or committed.
   return !isError || TOO_LARGE.test(reason)
     ? { outcome: 'failed', reason }

@@ -181,6 +181,15 @@ test('a written draft that a node may have got does not count as refused when it
   await eventually(() => expect(results()).toEqual(['sent', 'succeeded']))
 })
 
+test('a written draft that no node ever judges is sent again, and never counts as refused', async () => {
+  const { send, results, mishaps } = await start()
+  const gap: SendResult = { kind: 'send', outcome: 'failed', isUnjudged: true }
+  mishaps.push(...Array.from({ length: 1_000 }, () => gap))
+  send({ drafts: [{ atMs: 0, draft: note(1, 'first') }] }, ['a'])
+  await eventually(() => expect(mishaps.length).toBeLessThan(998))
+  expect(results()).toEqual(['sent'])
+})
+
 test('the next node gets the generator if the best one never shows up', async () => {
   const { nodes } = await start()
   const opening = new GeneratorOpening({
