@@ -13,18 +13,23 @@ export interface DeliveryState {
 }
 
 /**
- * Returns what follows from the answer, which is undefined if none came.
  * - `pending`: the chain may execute it, and the generator finds out.
  * - `refused`: the chain will not execute it.
  * - `owed`: it must be sent again. A written draft is owed until a node has taken it, or has turned it down for what it is.
  */
+type Delivery =
+  | { readonly kind: 'pending' | 'refused' }
+  | ({ readonly kind: 'owed' } & Pick<DeliveryState, 'mayHaveArrived'>)
+
+/** Returns what follows from the answer, which is undefined if none came. */
 export function deliveryOf(
   answer: Pick<SendResult, 'outcome' | 'isPoolFull' | 'isUnjudged'> | undefined,
-  { isWritten, mayHaveArrived, followsGap }: DeliveryState,
-): 'pending' | 'refused' | 'owed' {
-  if (answer?.outcome === 'ok') return 'pending'
-  const isRefused = answer?.outcome === 'failed'
-  const isTurnedDown = isRefused && !answer.isUnjudged && !answer.isPoolFull && !followsGap
-  if (isWritten && !isTurnedDown) return 'owed'
-  return isRefused && !mayHaveArrived ? 'refused' : 'pending'
+  state: DeliveryState,
+): Delivery {
+  const { outcome = 'unknown', isPoolFull, isUnjudged } = answer ?? {}
+  if (outcome === 'ok') return { kind: 'pending' }
+  const mayHaveArrived = state.mayHaveArrived || (outcome === 'unknown' && !isUnjudged)
+  const isTurnedDown = outcome === 'failed' && !isUnjudged && !isPoolFull && !state.followsGap
+  if (state.isWritten && !isTurnedDown) return { kind: 'owed', mayHaveArrived }
+  return { kind: mayHaveArrived ? 'pending' : 'refused' }
 }

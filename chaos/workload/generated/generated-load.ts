@@ -300,18 +300,18 @@ export class GeneratedLoad {
       const { draft, mayHaveArrived = false, hasMetFullPool = false } = each
       const { label, from } = draft
       const answer = answers[index]
-      const { outcome, reason = 'no reason was given', isPoolFull = false, isUnjudged } = answer ?? {}
+      const { reason = 'no reason was given', isPoolFull = false } = answer ?? {}
       const fullPool = isPoolFull && !hasMetFullPool && { node, poolFullAt: this.#parts.now() }
       const delivery = deliveryOf(answer, { isWritten: isWritten(each), mayHaveArrived, followsGap: withGap.has(from) })
-      if (delivery === 'owed') {
+      if (delivery.kind === 'owed') {
         withGap.add(from)
         this.#undelivered.push({
           ...each,
-          mayHaveArrived: mayHaveArrived || (outcome !== 'failed' && !isUnjudged),
+          mayHaveArrived: delivery.mayHaveArrived,
           hasMetFullPool: hasMetFullPool || isPoolFull,
         })
       }
-      if (delivery === 'refused') {
+      if (delivery.kind === 'refused') {
         const refusal = { label, reason: recordedReason(reason) }
         this.#pending.delete(label)
         this.#refused.push(refusal)

@@ -58,7 +58,8 @@ const SCRIPTS = [validatorLife, localChannel, imaginaryCounterparty, clientSetti
 const SCRIPT_SHARE = 0.004
 const SCRIPT_TRIES = 3
 /** The errors that say nothing about the fields of a message. */
-const UNRELATED_ERROR = /account sequence mismatch|signature verification failed|mempool is full|insufficient fee/
+const UNRELATED_ERROR =
+  /account sequence mismatch|signature verification failed|mempool is full|insufficient fee|ECONNREFUSED/
 /** The node has refused an earlier transaction of the account, so this one has not had its try. */
 const WRONG_SEQUENCE = /account sequence mismatch/
 const FAILED_MESSAGE = /message index: (\d+)/

@@ -3,7 +3,7 @@
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
-import { type SendResult, unknownAfter } from '../../../api/operations.ts'
+import { type SendResult, unjudgedAfter, unknownAfter } from '../../../api/operations.ts'
 import type { EthereumAccount } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
@@ -130,8 +130,9 @@ export class EthereumSender {
 
 /** Returns the result of a call that was to send a transaction. `isRefusal` says which errors of the client are definite. */
 export function resultOfError(error: unknown, isRefusal: (reason: string) => boolean): SendResult {
-  const { message: reason, code } = error as NodeJS.ErrnoException
-  if (code === 'ECONNREFUSED') return { kind: 'send', outcome: 'failed', reason, isUnjudged: true }
+  const { message: reason } = error as Error
+  const { isUnjudged } = unjudgedAfter(error)
+  if (isUnjudged) return { kind: 'send', outcome: 'failed', reason, isUnjudged }
   if (!(error instanceof EthereumError)) return { kind: 'send', ...unknownAfter(error) }
   return {
     kind: 'send',
