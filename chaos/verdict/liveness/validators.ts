@@ -28,6 +28,7 @@ import {
   validatorSetsIn,
   validatorSince,
   validatorsAt,
+  validatorsOfHeight,
   validatorsWithoutNode,
 } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
@@ -274,15 +275,20 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
   return { from, made, count: made + empty.length }
 }
 
-/** Returns the validator that has the quorum alone at the end, if there is one. */
-function soleValidator(history: RunHistory): string | undefined {
-  const weights = validatorsAt(history)
-  return [...weights].find(([, weight]) => hasQuorum(weight, weightIn(weights), history.record.testnet))?.[0]
+/** Returns the validators that may have had the quorum alone for this block. */
+function soleValidators(history: RunHistory, { height, madeAt }: BlockFacts): string[] {
+  const known = validatorsOfHeight(history, height)
+  const sets = known ? [known] : validatorSetsIn(history, { from: madeAt - POLL_MS, to: madeAt })
+  return sets.flatMap(weights => {
+    const total = weightIn(weights)
+    return [...weights].flatMap(([name, weight]) => (hasQuorum(weight, total, history.record.testnet) ? name : []))
+  })
 }
 
 /**
  * A validator that was missing in most signatures before the faults may only be slow, and owes none. A validator that has the quorum alone
- * commits its blocks before they reach the others, and a node that sees the commit first does not vote. So beside it one signature is enough.
+ * commits its blocks before they reach the others, and a node that sees the commit first does not vote. So the others may miss those blocks,
+ * but each still owes one signature.
  */
 function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
   const { events, blocks, began, injecting } = history
@@ -301,7 +307,6 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
   const pastAt = pastEventsAt(history)
-  const sole = soleValidator(history)
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)
@@ -309,17 +314,22 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const usualShare = owed.length > 0 ? owed.filter(isSigned).length / owed.length : 1
     const later = recent.filter(({ madeAt }) => madeAt >= joinedAt)
     const last = later.findIndex(isSigned)
-    const count = last < 0 ? later.length : last
+    const missed = last < 0 ? later : later.slice(0, last)
+    const outrunBy = missed.flatMap(block => soleValidators(history, block).find(sole => sole !== name) ?? [])
+    const count = missed.length - outrunBy.length
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // One that is often late is missing in longer runs.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
-    const isOutrun = sole !== undefined && sole !== name
-    if (usualShare <= 1 / 2 || (isOutrun && last >= 0)) return []
-    if (last >= 0 && count <= REPEATS)
-      return from < pastAt ? [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }] : []
+    if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS && from >= pastAt)) return []
+    if (last >= 0 && missed.length <= REPEATS)
+      return [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }]
     if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]
-    const text = `${name} signed none of the last ${plural(count, 'block')}, up to height ${later[0].height}`
-    if (isOutrun) return [doubts('too-short', `${text}, but ${sole} has the quorum alone and waits for no votes`)]
+    const absence = `${name} signed none of the last ${plural(missed.length, 'block')}, up to height ${later[0].height}`
+    const [sole] = outrunBy
+    const text = sole
+      ? `${absence}; in ${outrunBy.length} of them ${sole} had the quorum alone and waited for no votes`
+      : absence
+    if (sole && count <= REPEATS) return [doubts('too-short', text)]
     return [missedCount(history, { from, node: name, count, limit }, text)]
   })
   return { answers: orPasses(answers, 'all sign again') }
