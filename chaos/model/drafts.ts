@@ -9,6 +9,9 @@ export const MAX_RECORDED_DRAFT_CHARS = 64 * 1_024 * 1_024
 /** It sends no more filler once it has so many reports about that, which come at most four times a second. */
 export const MAX_RECORDED_FILLINGS = 100_000
 
+/** A written draft waits at most so many block intervals for the earlier ones, some of which may never be executed. */
+export const IN_ORDER_BLOCKS = 3
+
 /** A draft with its time, in milliseconds after the start of its fault. */
 export interface TimedDraft {
   readonly atMs: number

@@ -6,8 +6,10 @@ import { secondsText } from '../../../foundation/format.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
+import { type Labels, References } from '../../faults/transactions/references.ts'
 import { followDrafts } from '../../history/drafts.ts'
 import type { RunRecord } from '../../journal/record.ts'
+import { IN_ORDER_BLOCKS } from '../../model/drafts.ts'
 import { writtenName } from '../../model/values.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { type CandidateCheck, checkedOf, type WrittenFault, withFaults } from '../candidate.ts'
@@ -16,9 +18,7 @@ import {
   draftsIn,
   draftsOf,
   isList,
-  type Labels,
   lastDraftMs,
-  References,
   withList,
   withOnlyDrafts,
   withScaledDrafts,
@@ -27,8 +27,8 @@ import {
 
 /** A halt is dated by the last block, and its cause may have been sent only for the next one. */
 const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
-/** A list lasts so long after its last draft is due, so that it is sent. */
-const LAST_DRAFT_MS = 500
+/** A list lasts so many block intervals after its last draft is due, because that draft may wait for the earlier ones. */
+const LAST_DRAFT_BLOCKS = IN_ORDER_BLOCKS + 1
 /** With its indentation, the file of a find must stay below the limit on an input. */
 const MAX_WRITTEN_CHARS = 300_000
 /** Where a file has no room for all drafts, it reaches so many times as far back for those that have changed the state. */
@@ -94,13 +94,15 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     const duration = isCut && { duration: secondsText(Math.ceil((scale * lastedMs) / 1_000) * 1_000) }
     const shorter = { ...written, ...duration }
     const recorded = withScaledDrafts({ ...shorter, ...fields }, scale)
-    if (!isList(written)) return lastingForAll(recorded)
+    const marginMs = scale * LAST_DRAFT_BLOCKS * blockIntervalMs
+    if (!isList(written)) return lastingForAll(recorded, marginMs)
     // A list has failed with its written times, and other ones have never run.
     const sent = new Set(draftsOf(recorded).map(({ label }) => label))
-    return withList(
+    const list = withList(
       shorter,
       draftsOf(written).filter(({ label }) => sent.has(label)),
     )
+    return isCut ? lastingForAll(list, marginMs) : list
   })
   const { faults: before } = candidate.experiment.spec
   if (faults.length === before.length && faults.every((fault, index) => fault === before[index])) return run
@@ -118,8 +120,8 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
 }
 
 /** A draft is due shortly before its block, which may have come after the end of the fault. */
-function lastingForAll(list: WrittenFault): WrittenFault {
-  const endMs = lastDraftMs(draftsOf(list)) + LAST_DRAFT_MS
+function lastingForAll(list: WrittenFault, marginMs: number): WrittenFault {
+  const endMs = lastDraftMs(draftsOf(list)) + marginMs
   return list.duration && endMs > writtenMs(list.duration) ? { ...list, duration: tenthsText(endMs) } : list
 }
 

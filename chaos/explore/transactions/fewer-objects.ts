@@ -3,7 +3,7 @@
 import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
-import { References } from './lists.ts'
+import { References } from '../../faults/transactions/references.ts'
 import { wordsInDraft } from './same-names.ts'
 
 /** Longer lists are cut down in other ways first. */

@@ -1,13 +1,11 @@
 // The written lists of transactions in an experiment, taken as one: a draft may refer to one of an earlier stage.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import type { Labels } from '../../faults/transactions/references.ts'
 import type { LoadShape } from '../../model/shapes.ts'
 import { type Candidate, stagesIn, type WrittenFault, withFaults, withStages } from '../candidate.ts'
-
-export type Labels = ReadonlySet<number>
 
 /** A person can read a list of so many drafts. */
 const SHORT_LIST = 8
@@ -37,51 +35,6 @@ export const withList = (fault: WrittenFault, drafts: readonly WrittenDraft[]): 
 function withoutDrafts(fault: WrittenFault): WrittenFault[] {
   const shape = shapeField(fault)
   return shape ? [{ ...fault, transactions: { ...shape, rate: 0 } }] : []
-}
-
-/** Which drafts refer to which. */
-export class References {
-  readonly labels: Labels
-  readonly #needs: ReadonlyMap<number, readonly number[]>
-  readonly #neededBy = new Map<number, number[]>()
-
-  constructor(drafts: readonly WrittenDraft[], needsOf: (draft: WrittenDraft) => number[] = labelsNeededBy) {
-    this.#needs = new Map(drafts.map(draft => [draft.label, needsOf(draft)]))
-    this.labels = new Set(this.#needs.keys())
-    for (const [label, needed] of this.#needs)
-      for (const other of needed) this.#neededBy.getOrInsert(other, []).push(label)
-  }
-
-  /** Returns these labels, and those of all drafts that they refer to, directly or not. */
-  withNeeded(labels: Iterable<number>): Labels {
-    return follow(labels, this.#needs).intersection(this.labels)
-  }
-
-  /** Returns these labels, and those of all drafts that refer to them, directly or not. */
-  withDependent(labels: Iterable<number>): Labels {
-    return follow(labels, this.#neededBy)
-  }
-
-  /** Returns the labels of the drafts that lack none to which they refer. */
-  get complete(): Labels {
-    return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
-  }
-
-  /** Returns the labels by their depth: first those that refer to no draft, then those that refer only to these, and so on. */
-  get levels(): number[][] {
-    const depths = new Map<number, number>()
-    for (const [label, needed] of this.#needs)
-      depths.set(label, Math.max(-1, ...needed.map(other => depths.get(other) ?? 0)) + 1)
-    const byDepth = Map.groupBy(this.labels, label => depths.get(label) ?? 0)
-    return [...byDepth].sort(([a], [b]) => a - b).map(([, labels]) => labels)
-  }
-}
-
-function follow(start: Iterable<number>, links: ReadonlyMap<number, readonly number[]>): Set<number> {
-  const reached = new Set(start)
-  // The loop also visits what it adds.
-  for (const label of reached) for (const next of links.get(label) ?? []) reached.add(next)
-  return reached
 }
 
 /** Returns the candidate with only these drafts. A list that has none of them goes unless it has a shape, and so does a stage that has nothing else. */

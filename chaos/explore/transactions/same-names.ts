@@ -3,7 +3,7 @@
 import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
-import { type Labels, References } from './lists.ts'
+import { type Labels, References } from '../../faults/transactions/references.ts'
 
 /** A text in a larger share of the drafts is a denomination or the like, and not the name of one object. */
 const RARE_SHARE = 0.25

@@ -3,6 +3,7 @@
 
 import { isProducer } from '../../../api/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
+import { type Labels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'
 import { WRITTEN_INTERVAL_MS } from '../../model/run-length.ts'
 import { endsProcess, skewsClocks } from '../../model/traits.ts'
@@ -16,9 +17,7 @@ import {
   draftsIn,
   inOneStage,
   isList,
-  type Labels,
   lastDraftMs,
-  References,
   withChangedDrafts,
   withOnlyDrafts,
   withPausesBefore,

@@ -11,6 +11,7 @@ import { grows } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { lastWindow, runWith } from '../../../test/fixtures/chaos/record-changes.ts'
 import { readSearchOf } from '../../../test/fixtures/search.ts'
 import { generates, listedDrafts, type WrittenDraft } from '../../faults/transactions/action.ts'
+import { recordedAsFault } from '../../faults/transactions/recorded.ts'
 import { type Candidate, checkedOf, stagesIn } from '../candidate.ts'
 import { search } from '../search.ts'
 import { shrinkOnce } from '../shrink.ts'
@@ -54,7 +55,7 @@ test('the written form has what reached a node until shortly after the failure, 
   expect(asRecorded({ check }, failedRun(rows, START + 10_000)).candidate.experiment.spec.faults).toEqual([
     {
       name: 'fault-1',
-      duration: '14s',
+      duration: '16s',
       transactions: {
         drafts: [
           { label: 1, at: '1.2s', type: 'Send', content: {} },
@@ -524,6 +525,17 @@ test('a list lasts until its last draft, whose block may have come after the end
   const candidate = readSearchOf(bitcoin).candidateWith([{ name: 'fault-1', duration: '5s', transactions: {} }])
   const record = runWith(grows(), generating(START, START + 5_000), drafted(rows))
   const run = asRecorded({ check }, { ...failedRun(rows, START + 20_000), candidate, record })
-  expect(draftsIn(run.candidate)).toHaveLength(1)
+  expect(timesOf(run.candidate)).toEqual(['fault-1 0s+13s: 9s'])
   expect(checkedOf({ check }, run.candidate)).toMatchObject({ warnings: [] })
+})
+
+test.each<[DraftRow['result'], number[]]>([
+  ['succeeded', [1, 2, 3]],
+  ['impossible', []],
+])('after a first draft that was %s, the recorded list of those that wait for it has %j', (result, labels) => {
+  const rows: DraftRow[] = [{ result }, { content: { id: '{1.id}' } }, { content: { id: '{2.id}' } }]
+  const record = runWith(generating(START, START + 5_000), drafted(rows))
+  expect(recordedAsFault(record, 'fault-1', Infinity)).toMatchObject({
+    transactions: { drafts: labels.map(label => ({ label })) },
+  })
 })

@@ -5,6 +5,7 @@ import { followDrafts } from '../../history/drafts.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import type { WrittenAction } from '../choices.ts'
 import { writtenDrafts } from './action.ts'
+import { References } from './references.ts'
 
 /** A transaction that is sent so many block intervals before a block is seen is in that block. */
 const LEAD_BLOCKS = 1.5
@@ -26,9 +27,10 @@ export function recordedAsFault(record: RunRecord, name: string, until: number):
       ({ sides, injectedAt, liftedAt }) => sides.length > 1 && (injectedAt ?? to) < to && (liftedAt ?? to) > from,
     )
   const dueAt = new Map<number, number>()
-  const sent = followDrafts(record).filter(
-    ({ fault, at, result }) => fault === name && at <= until && result !== 'impossible',
-  )
+  const possible = followDrafts(record).filter(({ at, result }) => at <= until && result !== 'impossible')
+  // A draft may refer to one of another fault.
+  const { complete } = new References(possible.map(({ draft }) => draft))
+  const sent = possible.filter(({ fault, draft }) => fault === name && complete.has(draft.label))
   const drafts = sent.map(({ at, draft, height }, index) => {
     const later = sent.slice(index, index + NEAR_DRAFTS).flatMap(other => other.height ?? [])
     const blockAt = seenAt.get(height ?? Math.min(...later))

@@ -19,6 +19,7 @@ import type { JournalEntry } from '../../journal/entries.ts'
 import type { GeneratorFacts } from '../../journal/record.ts'
 import {
   type DraftOrder,
+  IN_ORDER_BLOCKS,
   MAX_RECORDED_DRAFT_CHARS,
   MAX_RECORDED_DRAFTS,
   MAX_RECORDED_FILLINGS,
@@ -40,9 +41,6 @@ const MAX_WAITING = 200
 const PATIENCE_BLOCKS = 20
 /** The most filler of one call. */
 const MAX_FILLER = 1_000
-
-/** A written draft waits at most so many block intervals for the earlier ones, some of which may never be executed. */
-const IN_ORDER_BLOCKS = 3
 
 export interface GeneratingNode extends SendingNode {
   readonly chain: { readonly height: number }

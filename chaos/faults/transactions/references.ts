@@ -1,0 +1,51 @@
+// Follows the references between drafts. Pure.
+
+import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import type { WrittenDraft } from './action.ts'
+
+export type Labels = ReadonlySet<number>
+
+/** Which drafts refer to which. */
+export class References {
+  readonly labels: Labels
+  readonly #needs: ReadonlyMap<number, readonly number[]>
+  readonly #neededBy = new Map<number, number[]>()
+
+  constructor(drafts: readonly WrittenDraft[], needsOf: (draft: WrittenDraft) => number[] = labelsNeededBy) {
+    this.#needs = new Map(drafts.map(draft => [draft.label, needsOf(draft)]))
+    this.labels = new Set(this.#needs.keys())
+    for (const [label, needed] of this.#needs)
+      for (const other of needed) this.#neededBy.getOrInsert(other, []).push(label)
+  }
+
+  /** Returns these labels, and those of all drafts that they refer to, directly or not. */
+  withNeeded(labels: Iterable<number>): Labels {
+    return follow(labels, this.#needs).intersection(this.labels)
+  }
+
+  /** Returns these labels, and those of all drafts that refer to them, directly or not. */
+  withDependent(labels: Iterable<number>): Labels {
+    return follow(labels, this.#neededBy)
+  }
+
+  /** Returns the labels of the drafts that lack none to which they refer. */
+  get complete(): Labels {
+    return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
+  }
+
+  /** Returns the labels by their depth: first those that refer to no draft, then those that refer only to these, and so on. */
+  get levels(): number[][] {
+    const depths = new Map<number, number>()
+    for (const [label, needed] of this.#needs)
+      depths.set(label, Math.max(-1, ...needed.map(other => depths.get(other) ?? 0)) + 1)
+    const byDepth = Map.groupBy(this.labels, label => depths.get(label) ?? 0)
+    return [...byDepth].sort(([a], [b]) => a - b).map(([, labels]) => labels)
+  }
+}
+
+function follow(start: Iterable<number>, links: ReadonlyMap<number, readonly number[]>): Set<number> {
+  const reached = new Set(start)
+  // The loop also visits what it adds.
+  for (const label of reached) for (const next of links.get(label) ?? []) reached.add(next)
+  return reached
+}
