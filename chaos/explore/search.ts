@@ -154,8 +154,8 @@ export async function search(
 }
 
 /** Hundreds of transactions tell nobody what the bug is, and most further runs would end with it. So such a find gets all the time. */
-const isUrgent = ({ candidate, parent, isRepeatable, isShrunk, refusedSteps }: Confirmed): boolean =>
-  !parent && isRepeatable !== false && !isShrunk && refusedSteps.length < MAX_URGENT_REFUSALS && hasLongList(candidate)
+const isUrgent = ({ candidate, parent, isRepeatable, isShrunk, refusals }: Confirmed): boolean =>
+  !parent && isRepeatable !== false && !isShrunk && refusals < MAX_URGENT_REFUSALS && hasLongList(candidate)
 
 const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
   passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
@@ -276,6 +276,8 @@ function addFind(
     clues: cluesOf(run),
     triggers: [kindsOf(checkedOf(executor, run.candidate))],
     refusedSteps: [],
+    refusedListSteps: [],
+    refusals: 0,
     isShrunk: false,
     seen: 1,
   }

@@ -9,7 +9,7 @@ import { errorWords, failsLike, isDisagreement } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { draftsIn, hasLongList } from './transactions/lists.ts'
 import { commonList, guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
-import { failuresOf, type SearchExecutor, type TrialRun } from './trial.ts'
+import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Ends the shrinking of an experiment with very many faults. */
@@ -21,10 +21,17 @@ const QUEUED_PER_JOB = 3
 /** A step of a list that fails in half of its runs is then refused wrongly once in eight times. */
 const FLAKY_TRIES = 3
 
-/** Tries as many simplifications as the executor runs at a time, and takes the shortest or first that fails twice. Returns its run. */
+interface RunnableStep extends Simplification {
+  readonly isOnOneNode: boolean
+}
+
+/**
+ * Tries the next simplifications side by side. Of those that fail, it chooses the one with the fewest drafts, or the first of equal ones.
+ * Once that failure is confirmed, the find takes its form. Returns its run.
+ */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
   const steps = nextSteps(executor, find, allSteps(executor, find))
-  find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
+  find.isShrunk = steps.length === 0 || find.refusals >= MAX_REFUSED_STEPS
   return find.isShrunk ? undefined : await trySteps(executor, find, steps)
 }
 
@@ -40,23 +47,23 @@ export async function tryGuesses(executor: SearchExecutor, find: Confirmed): Pro
 async function trySteps(
   executor: SearchExecutor,
   find: Confirmed,
-  steps: readonly Simplification[],
+  steps: readonly RunnableStep[],
 ): Promise<TrialRun | undefined> {
   const tries = steps.map(step => ({ step, size: draftsIn(step.candidate).length, cancel: new AbortController() }))
-  // The tries on one node all run at once, so each that fails comes for free, and shows more drafts that can go.
-  const keepsAll = checkedOf(executor, find.candidate).testnet.nodes.length === 1
+  // Many tries on one node run at once, so one that has begun costs little more, and its failure shows more drafts that can go.
+  const spared = new Set<RunnableStep>()
   const runs = await Promise.all(
     tries.map(async ({ step, size, cancel }, index) => {
-      const run = await attempt(executor, find, step, cancel.signal)
+      const onStart = step.isOnOneNode ? () => void spared.add(step) : undefined
+      const run = await attempt(executor, find, step, { cancel: cancel.signal, onStart })
       // A run that passes takes longest, and a list has many steps. So a failure ends all tries but the earlier and shorter ones.
-      const needless =
-        run && find.clues && !keepsAll ? tries.filter((other, at) => at > index || other.size >= size) : []
-      for (const other of needless) other.cancel.abort()
+      const needless = run && find.clues ? tries.filter((other, at) => at > index || other.size >= size) : []
+      for (const other of needless) if (!spared.has(other.step)) other.cancel.abort()
       return run ?? (cancel.signal.aborted ? 'cancelled' : 'refused')
     }),
   )
   const refused = steps.filter((_, index) => runs[index] === 'refused')
-  find.refusedSteps.push(...refused.map(({ step }) => step))
+  for (const step of refused) noteRefusal(find, step)
   formsOf(find)?.refused.push(...refused.map(({ candidate }) => digestOf(candidate)))
   const failures = tries.flatMap((each, index) => {
     const run = runs[index]
@@ -64,8 +71,7 @@ async function trySteps(
   })
   const [shortest] = failures.toSorted((a, b) => a.size - b.size)
   if (!shortest) return undefined
-  const { run } = shortest
-  const { step, changesDrafts } = shortest.step
+  const { run, step } = shortest
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
   // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug.
   const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))
@@ -73,13 +79,19 @@ async function trySteps(
     executor.isDeterministic || needsOneRun
       ? { run, fails: 1, of: 1 }
       : await confirm(executor, { ...find, candidate: run.candidate })
-  if (!('run' in outcome)) return void find.refusedSteps.push(step)
-  if (changesDrafts) find.refusedSteps = []
+  if (!('run' in outcome)) return void noteRefusal(find, step)
+  if (step.changesDrafts) find.refusedListSteps = []
   if (find.clues) {
     const lists = failures.map(each => new Set(draftsIn(each.run.candidate).map(({ label }) => label)))
     find.commonDrafts = [...lists.reduce((common, list) => common.intersection(list))]
   }
   return adoptForm(executor, find, outcome)
+}
+
+function noteRefusal(find: Confirmed, { step, isOfList }: Simplification): void {
+  find.refusals++
+  const steps = isOfList ? find.refusedListSteps : find.refusedSteps
+  steps.push(step)
 }
 
 /** Gives the find the form in which a run has failed, with the counts of that form. Returns the run. */
@@ -111,7 +123,7 @@ function formsOf(find: Confirmed): Confirmed['forms'] {
 /** Chance may have refused the steps of a list so far, so each gets further tries. */
 function noteFlaky(find: Confirmed): void {
   if (!find.clues || find.isFlaky) return
-  Object.assign(find, { isFlaky: true, isShrunk: false, refusedSteps: [] })
+  Object.assign(find, { isFlaky: true, isShrunk: false, refusedSteps: [], refusedListSteps: [], refusals: 0 })
   if (find.forms) find.forms.refused = []
 }
 
@@ -130,22 +142,24 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   yield* commonList(checked, find.commonDrafts)
   yield* guesses(checked, find)
   // Only a disagreement shows that a block with its suspects is needed.
-  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [], find.refusedSteps)
+  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [], find.refusedListSteps)
   yield* withoutLists(checked)
   yield* simplifications(checked)
   yield* listsWithPauses(checked)
 }
 
 /** Returns the first steps that can run and were not refused, as many as the executor shall get at a time. */
-function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simplification>): Simplification[] {
+function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simplification>): RunnableStep[] {
   const { had = [], refused = [] } = find.forms ?? {}
   const known = new Set([digestOf(find.candidate), ...had, ...refused])
-  const steps = new Map<string, Simplification>()
+  const refusedSteps = new Set([...find.refusedSteps, ...find.refusedListSteps])
+  const steps = new Map<string, RunnableStep>()
   for (const simpler of all) {
-    const checked = find.refusedSteps.includes(simpler.step) ? '' : executor.check(simpler.candidate)
+    const checked = refusedSteps.has(simpler.step) ? '' : executor.check(simpler.candidate)
     if (typeof checked === 'string') continue
     const digest = digestOf(checked.candidate)
-    if (!known.has(digest)) steps.getOrInsert(digest, { ...simpler, candidate: checked.candidate })
+    const isOnOneNode = checked.testnet.nodes.length === 1
+    if (!known.has(digest)) steps.getOrInsert(digest, { ...simpler, candidate: checked.candidate, isOnOneNode })
     if (steps.size === executor.jobs() * (find.clues ? QUEUED_PER_JOB : 1)) break
   }
   return [...steps.values()]
@@ -156,15 +170,15 @@ async function attempt(
   executor: SearchExecutor,
   find: Confirmed,
   { candidate, isOfTime, tries: least = 1 }: Simplification,
-  cancel: AbortSignal,
+  terms: RunTerms,
 ) {
   // A shorter time that fails only with luck would make the find worse.
   const realTries = find.isFlaky ? FLAKY_TRIES : Math.max(least, find.fails < find.of ? 2 : 1)
   const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : realTries
-  for (let count = 0; count < tries && !cancel.aborted; count++) {
+  for (let count = 0; count < tries && !terms.cancel?.aborted; count++) {
     const run = await executor.run(
-      count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
-      { cancel },
+      count === 0 ? candidate : another(executor, candidate, `${find.refusals}.${count}`),
+      terms,
     )
     if (!failsLike(run, find)) continue
     if (count > 0) noteFlaky(find)

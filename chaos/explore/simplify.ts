@@ -26,13 +26,15 @@ import {
 } from './candidate.ts'
 
 export interface Simplification {
-  /** It changes what a draft needs, so the steps that were refused before may be possible after it. */
-  readonly changesDrafts?: boolean
   /** Names the step. It stays the same while other steps are taken. */
   readonly step: string
   readonly candidate: Candidate
   /** True when it only changes a time. */
   readonly isOfTime?: boolean
+  /** It leaves out drafts of a list. */
+  readonly isOfList?: boolean
+  /** It changes what a draft needs, so the steps of the list that were refused before may be possible after it. */
+  readonly changesDrafts?: boolean
   /** The least number of real runs after which the step is refused. */
   readonly tries?: number
 }

@@ -30,8 +30,12 @@ export interface Confirmed extends UnconfirmedFailure {
   clues?: DraftClues | undefined
   /** The labels of the drafts that were in all the lists that failed in its last step. */
   commonDrafts?: number[]
-  /** The simplifications after which it did not fail. */
+  /** The simplifications after which it did not fail, except those of its list. */
   refusedSteps: string[]
+  /** The refused simplifications of its list. They are forgotten when a step changes what a draft needs. */
+  refusedListSteps: string[]
+  /** How many steps were refused, including the forgotten ones. */
+  refusals: number
   /** Digests of the forms with a list that it has had, and of those that did not fail. Several steps can lead to the same form. */
   forms?: { readonly had: string[]; refused: string[] }
   /** Whether a form with a list has failed in one run and not in another. */

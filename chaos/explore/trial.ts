@@ -29,6 +29,8 @@ export interface RunTerms {
   readonly isDrawn?: boolean
   /** Ends the run early. It is then inconclusive, and has no record. */
   readonly cancel?: AbortSignal | undefined
+  /** Called when the run has left the queue and begun. */
+  readonly onStart?: (() => void) | undefined
 }
 
 export interface SearchExecutor {

@@ -129,12 +129,14 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Candidate, { isDrawn, cancel }: RunTerms = {}): Promise<TrialRun> => {
+  const run = (candidate: Candidate, { isDrawn, cancel, onStart }: RunTerms = {}): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
       if (cancel?.aborted) return cancelledRun(candidate)
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
+      // The failure that has made room for this run must get to cancel it first.
+      if (onStart) setImmediate(onStart)
       const startedAt = performance.now()
       const end = concurrency.begin(performance.now(), runningNodes(planned.documents.testnet))
       const terms = { endsBy: Date.now() + leftMs(), onState: (now: TrialState) => void drawn.set(planned, now) }

@@ -88,7 +88,7 @@ export function* guessedLists(
     const kept = withNames.withNeeded(chosen)
     if (kept.size === 0 || kept.size > GUESSED_SHARE * drafts.length) return
     const candidate = withPausesBefore(shortened(checked, whole, kept), apart, APART_BLOCKS * intervalOf(checked))
-    yield { step: stepOf(what), candidate, tries }
+    yield { step: stepOf(what), candidate, tries, isOfList: true }
   }
   /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
   function* cheaper(chosen: Labels): Generator<Simplification> {
@@ -167,7 +167,11 @@ export function* commonList(checked: CheckedCandidate, common: readonly number[]
   const references = new References(draftsIn(checked.candidate))
   const kept = references.withNeeded(common)
   if (kept.size > 0 && kept.size < references.labels.size)
-    yield { step: `only the common drafts ${[...kept]}`, candidate: shortened(checked, checked.candidate, kept) }
+    yield {
+      step: `only the common drafts ${[...kept]}`,
+      candidate: shortened(checked, checked.candidate, kept),
+      isOfList: true,
+    }
 }
 
 /** Yields the other simpler forms of an experiment with a list, those that save the most runs first. */
@@ -200,6 +204,7 @@ export function* shorterLists(
     yield {
       step,
       candidate: shortened(checked, withChangedDrafts(candidate, changed), left),
+      isOfList: true,
       changesDrafts: changed.length > 0,
     }
   yield { step: 'short pauses', candidate: shortened(checked, candidate, references.labels) }
@@ -213,7 +218,7 @@ export function* listsWithPauses(checked: CheckedCandidate): Generator<Simplific
     const left = references.labels.difference(references.withDependent([label]))
     const paused = withOnlyDrafts(candidate, left)
     if (left.size > 0 && JSON.stringify(paused) !== JSON.stringify(shortened(checked, candidate, left)))
-      yield { step: `a pause for draft ${label}`, candidate: paused }
+      yield { step: `a pause for draft ${label}`, candidate: paused, isOfList: true }
   }
 }
 

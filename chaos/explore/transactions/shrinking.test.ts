@@ -15,7 +15,7 @@ import { recordedAsFault } from '../../faults/transactions/recorded.ts'
 import { type Candidate, checkedOf, stagesIn } from '../candidate.ts'
 import { search } from '../search.ts'
 import { shrinkOnce } from '../shrink.ts'
-import { newSearch } from '../state.ts'
+import { type Confirmed, newSearch } from '../state.ts'
 import type { SearchExecutor, TrialRun } from '../trial.ts'
 import { asRecorded, cluesOf } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
@@ -458,37 +458,77 @@ test('a draft can lose a name, and the draft that has made it goes with what onl
   ])
 })
 
-test('on one node, the drafts that all failed tries have in common are tried next', async () => {
-  const single = { ...bitcoin, groups: [{ name: 'miner', role: 'miner', count: 1 }] }
-  const drafts = Array.from({ length: 8 }, (_, index) => [index + 1, '1s'] as const)
-  const candidate = readSearchOf(single).candidateWith([listOf('first', 1, drafts)])
-  const labelsOf = (each: Candidate): number[] => draftsIn(each).map(({ label }) => label)
+const labelsIn = (candidate: Candidate): number[] => draftsIn(candidate).map(({ label }) => label)
+
+/** Returns a find on so many nodes whose bug needs these drafts, and an executor in which only the first `started` tries leave the queue. */
+function findWith(nodes: number, drafts: readonly WrittenDraft[], needed: readonly number[], started = Infinity) {
+  const testnet = { ...bitcoin, groups: [{ name: 'miner', role: 'miner', count: nodes }] }
+  const candidate = readSearchOf(testnet).candidateWith([
+    { name: 'first', duration: '30s', transactions: { drafts: [...drafts] } },
+  ])
+  const runOf = (each: Candidate): TrialRun => {
+    const fails = needed.every(label => labelsIn(each).includes(label))
+    return { candidate: each, tookMs: 1_000, verdict: verdictOf(fails ? START : undefined) }
+  }
+  const ends: string[] = []
+  let count = 0
   const executor: SearchExecutor = {
     jobs: () => 8,
     isDeterministic: false,
     check,
     hasTimeFor: () => true,
     hasTimeToDraw: () => true,
-    run: async each => {
-      const fails = [1, 4, 6].every(label => labelsOf(each).includes(label))
-      return { candidate: each, tookMs: 1_000, verdict: verdictOf(fails ? START : undefined) }
+    run: async (each, { cancel, onStart } = {}) => {
+      if (count++ < started) onStart?.()
+      await setImmediate()
+      ends.push(cancel?.aborted ? 'cancelled' : 'ran')
+      return cancel?.aborted ? cancelledRun(each) : runOf(each)
     },
   }
-  const run = await executor.run(candidate)
-  const counts = { fails: 1, of: 1, seen: 1, isShrunk: false }
-  const find = {
-    ...run,
-    ...counts,
-    name: '1',
-    finding: 'crash',
-    values: {},
-    triggers: [],
-    refusedSteps: [],
-    clues: cluesOf(run),
-  }
+  const run = runOf(candidate)
+  const counts = { fails: 1, of: 1, seen: 1, refusals: 0, isShrunk: false }
+  const lists = { triggers: [], refusedSteps: [], refusedListSteps: [] }
+  const find: Confirmed = { ...run, ...counts, ...lists, name: '1', finding: 'crash', values: {}, clues: cluesOf(run) }
+  return { executor, find, ends }
+}
+
+const eightDrafts = draftsOf(
+  listOf(
+    'first',
+    1,
+    Array.from({ length: 8 }, (_, index) => [index + 1, '1s'] as const),
+  ),
+)
+
+test('on one node, the drafts that all failed tries have in common are tried next', async () => {
+  const { executor, find } = findWith(1, eightDrafts, [1, 4, 6])
   await shrinkOnce(executor, find)
   await shrinkOnce(executor, find)
-  expect(labelsOf(find.candidate)).toEqual([1, 4, 6])
+  expect(labelsIn(find.candidate)).toEqual([1, 4, 6])
+})
+
+test.each([
+  { nodes: 1, ran: 3 },
+  { nodes: 3, ran: 1 },
+])('on $nodes nodes, $ran of three started tries run to their end when the first fails', async ({ nodes, ran }) => {
+  const { executor, find, ends } = findWith(nodes, eightDrafts, [], 3)
+  await shrinkOnce(executor, find)
+  expect(ends.filter(end => end === 'ran')).toHaveLength(ran)
+  expect(ends).toContain('cancelled')
+})
+
+test('a changed draft lets only the refused steps of the list be tried again, and they still count', async () => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Open', from: 0, content: {} },
+    { label: 2, type: 'Open', from: 0, content: {} },
+    { label: 3, type: 'Close', from: 0, content: { id: '{2.id}' } },
+  ]
+  const { executor, find } = findWith(1, drafts, [1, 3])
+  Object.assign(find, { refusedSteps: ['a fault'], refusedListSteps: ['a range'], refusals: 30 })
+  await shrinkOnce(executor, find)
+  expect(labelsIn(find.candidate)).toEqual([1, 3])
+  expect(find).toMatchObject({ refusedSteps: expect.arrayContaining(['a fault']), refusedListSteps: [] })
+  expect(find.refusals).toBeGreaterThan(30)
 })
 
 test('a draft that uses a name keeps the one that has made it, but not one that has the text in another field', () => {
