@@ -142,7 +142,8 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   yield* commonList(checked, find.commonDrafts)
   yield* guesses(checked, find)
   // Only a disagreement shows that a block with its suspects is needed.
-  yield* shorterLists(checked, isDisagreement(find) ? (find.clues?.suspects ?? []) : [], find.refusedListSteps)
+  const suspects = isDisagreement(find) ? (find.clues?.suspects ?? []) : []
+  yield* shorterLists(checked, suspects, find.refusedListSteps, new Set(find.clues?.failed))
   yield* withoutLists(checked)
   yield* simplifications(checked)
   yield* listsWithPauses(checked)

@@ -4,12 +4,12 @@ import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placehol
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { References } from '../../faults/transactions/references.ts'
-import { wordsInDraft } from './same-names.ts'
+import { usedNames, withoutName } from './same-names.ts'
 
 /** Longer lists are cut down in other ways first. */
 const MOST_DRAFTS = 48
-/** A text that more drafts repeat is a denomination or the like. */
-const MOST_USERS = 2
+/** The lists of placeholders that have an address for each account. */
+const ACCOUNT_LISTS = ['account', 'operator']
 
 export interface ChangedList {
   readonly step: string
@@ -58,25 +58,16 @@ function withFewerEntries(drafts: readonly WrittenDraft[], draft: WrittenDraft):
   })
 }
 
-/** Returns the value without the fields that have this text. */
-function withoutText(value: DraftValue, text: string): DraftValue {
-  if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(each => withoutText(each, text))
-  const fields = Object.entries(value).filter(([, each]) => each !== text)
-  return Object.fromEntries(fields.map(([field, each]) => [field, withoutText(each, text)]))
-}
-
 /** An optional field may name what a draft of another type has made, such as a discount code. Without the field, that draft can go. */
 function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
   const references = new References(drafts)
   const needed = references.withNeeded([draft.label])
-  return [...new Set(wordsInDraft(draft.content))].flatMap(name => {
-    const [maker, ...users] = drafts.filter(({ content }) => wordsInDraft(content).includes(name))
-    if (!maker || maker.type === draft.type || needed.has(maker.label) || users.length > MOST_USERS) return []
-    const gone = references.withDependent(references.withNeeded([maker.label]).difference(needed))
-    const content = withoutText(draft.content, name) as WrittenDraft['content']
+  return (usedNames(drafts).get(draft.label) ?? []).flatMap(({ name, makers }) => {
+    if (makers.some(label => needed.has(label))) return []
+    const gone = references.withDependent(references.withNeeded(makers).difference(needed))
+    const content = withoutName(draft.content, name) as WrittenDraft['content']
     return {
-      step: `draft ${draft.label} without the name from ${maker.label}`,
+      step: `draft ${draft.label} without the ${name}`,
       drafts: drafts.flatMap(each => (gone.has(each.label) ? [] : each === draft ? { ...draft, content } : each)),
     }
   })
@@ -86,33 +77,39 @@ function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): C
 function otherAccountsIn({ content, from }: WrittenDraft): Set<number> {
   const accounts = new Set<number>()
   replacePlaceholders(content, (placeholder, text) => {
-    if (placeholder.kind === 'item' && placeholder.list === 'account') accounts.add(placeholder.index)
+    if (placeholder.kind === 'item' && ACCOUNT_LISTS.includes(placeholder.list)) accounts.add(placeholder.index)
     return text
   })
   return accounts.difference(new Set([from]))
 }
 
+/** Returns the draft in which each of two accounts has taken the place of the other. */
+function withSwappedAccounts(draft: WrittenDraft, one: number, other: number): WrittenDraft {
+  const swapped = (index: number): number => (index === one ? other : index === other ? one : index)
+  const content = replacePlaceholders(draft.content, (placeholder, text) =>
+    placeholder.kind === 'item' && ACCOUNT_LISTS.includes(placeholder.list)
+      ? `{${placeholder.list}.${swapped(placeholder.index)}}`
+      : text,
+  )
+  return { ...draft, ...(draft.from !== undefined && { from: swapped(draft.from) }), content }
+}
+
 /**
- * A draft about an object that names another account may hand the object over. If a later user of the object takes the place of this
- * sender in all drafts, then those of this type can go.
+ * A draft about an object that names another account may hand the object over. If its sender and a later user of the object swap places
+ * in the drafts before it, that user owns the object from the start. All drafts with the type of the handover can then go.
  */
 function withoutHandover(drafts: readonly WrittenDraft[], handover: WrittenDraft): ChangedList[] {
   const { from: old, type } = handover
   const [maker] = drafts.filter(({ label, from }) => from === old && labelsNeededBy(handover).includes(label))
-  if (!maker || otherAccountsIn(handover).size === 0) return []
+  if (old === undefined || !maker || otherAccountsIn(handover).size === 0) return []
   const references = new References(drafts)
   const gone = references.withDependent(drafts.flatMap(each => (each.type === type ? each.label : [])))
   const left = drafts.filter(({ label }) => !gone.has(label))
   const users = new Set(left.flatMap(each => (labelsNeededBy(each).includes(maker.label) ? (each.from ?? []) : [])))
+  const earlier = new Set(drafts.slice(0, drafts.indexOf(handover)))
   return [...users.difference(new Set([old]))].map(user => ({
-    step: `account ${user} in the place of ${old}, without ${type}`,
-    drafts: left.map(each => ({
-      ...each,
-      ...(each.from === old && { from: user }),
-      content: replacePlaceholders(each.content, (_, text) =>
-        text === `{account.${old}}` ? `{account.${user}}` : text,
-      ),
-    })),
+    step: `account ${user} in the place of ${old} before draft ${handover.label}, without ${type}`,
+    drafts: left.map(each => (earlier.has(each) ? withSwappedAccounts(each, old, user) : each)),
   }))
 }
 

@@ -1,10 +1,10 @@
 // Sends a long list in a few blocks. Most of its drafts are about different objects, and need not wait for each other.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { draftsIn, draftsOf, isList, lastDraftMs, withList, withTime, writtenMs } from './lists.ts'
+import { referencesWithNames } from './same-names.ts'
 
 /** One node takes so many drafts a second without falling behind. */
 const DRAFTS_PER_SECOND = 50
@@ -14,14 +14,15 @@ const TAIL_PAUSES = 15
 const JUMP = { by: '30d', pauses: 5 }
 
 /**
- * Returns the candidate, which has one stage and one list, with each draft as early as it can be: a pause after those that it refers to,
- * and not before an earlier one that refers to the same. No draft passes another fault.
+ * Returns the candidate, which has one stage and one list, with each draft as early as it can be: a pause after those that it refers to
+ * or whose names it uses, and not before an earlier one that refers to the same. No draft passes another fault.
  */
 export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const { faults } = candidate.experiment.spec
   const list = faults.find(isList)
   if (!list) return candidate
   const waiting = faults.filter(fault => fault !== list).sort((a, b) => writtenMs(a.at) - writtenMs(b.at))
+  const references = referencesWithNames(draftsOf(list))
   const others: WrittenFault[] = []
   const drafts: WrittenDraft[] = []
   /** For each label, the earliest time of the next draft that refers to it. */
@@ -37,7 +38,7 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   }
   for (const draft of draftsOf(list)) {
     placeFaultsUntil(writtenMs(draft.at))
-    const needed = labelsNeededBy(draft)
+    const needed = references.needsOf(draft.label)
     const atMs = Math.max(earliestMs, ...needed.map(label => readyAt.get(label) ?? 0))
     for (const label of needed) readyAt.set(label, atMs)
     readyAt.set(draft.label, atMs + pauseMs)

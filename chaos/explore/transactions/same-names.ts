@@ -4,54 +4,81 @@ import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Labels, References } from '../../faults/transactions/references.ts'
+import { isSent } from '../../model/drafts.ts'
 
-/** A text in a larger share of the drafts is a denomination or the like, and not the name of one object. */
+/** A name in a larger share of the drafts does not tell those of one object from the others. */
 const RARE_SHARE = 0.25
 /** The last word of a field that has the name of an object. */
 const NAME_FIELD = /(?:^|_)(name|code|key|symbol|handle|slug)s?$/
 /** An object may be made again, and its first making may have failed. */
 const MOST_MAKERS = 2
 
-/** Returns the texts in a value that begin with a letter, and so are no amount, duration or placeholder. */
-export function wordsInDraft(value: DraftValue): string[] {
-  if (typeof value === 'string') return /^\p{L}/u.test(value) ? [value] : []
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(wordsInDraft) : []
+/**
+ * Returns the name that a value is in this field, if it is one. The name begins with its kind, so `spring` gives `code spring` both in
+ * `code` and in `voucher_codes`.
+ */
+function nameAt(field: string, value: DraftValue): string | undefined {
+  const [, kind] = NAME_FIELD.exec(field) ?? []
+  const isLiteral = typeof value === 'string' && value !== '' && !value.startsWith('{')
+  return kind && isLiteral ? `${kind} ${value}` : undefined
 }
 
-/** Returns these labels, and those of the drafts that share the rarest shared text of one of them. */
+function namesIn(value: DraftValue, field = ''): string[] {
+  if (Array.isArray(value)) return value.flatMap(each => namesIn(each, field))
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([inner, each]) => namesIn(each, inner))
+  const name = nameAt(field, value)
+  return name === undefined ? [] : [name]
+}
+
+/** Returns the value without the fields and the entries of lists that have this name. */
+export function withoutName(value: DraftValue, name: string, field = ''): DraftValue {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value))
+    return value.filter(each => nameAt(field, each) !== name).map(each => withoutName(each, name, field))
+  const fields = Object.entries(value).filter(([inner, each]) => nameAt(inner, each) !== name)
+  return Object.fromEntries(fields.map(([inner, each]) => [inner, withoutName(each, name, inner)]))
+}
+
+/** Returns these labels, and those of the drafts that share the rarest shared name of one of them. */
 export function withSameNames(drafts: readonly WrittenDraft[], labels: Labels): Labels {
-  const types = new Set(drafts.map(({ type }) => type))
   const holders = new Map<string, Set<number>>()
   for (const { label, content } of drafts)
-    for (const word of wordsInDraft(content)) if (!types.has(word)) holders.getOrInsert(word, new Set()).add(label)
+    for (const name of namesIn(content)) holders.getOrInsert(name, new Set()).add(label)
   const shared = [...holders.values()]
     .filter(({ size }) => size > 1 && size <= RARE_SHARE * drafts.length)
     .sort((a, b) => a.size - b.size)
   return new Set([...labels].flatMap(label => [label, ...(shared.find(some => some.has(label)) ?? [])]))
 }
 
-/** Returns the texts in fields such as `voucher_code`, each after the last word of its field. */
-function objectNamesIn(value: DraftValue, field = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap(each => objectNamesIn(each, field))
-  if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([name, each]) => objectNamesIn(each, name))
-  const [, kind] = NAME_FIELD.exec(field) ?? []
-  return kind ? [`${kind} ${value}`] : []
+interface UsedName {
+  readonly name: string
+  /** The labels of the last drafts that have made it before this use. */
+  readonly makers: readonly number[]
 }
 
 /**
- * Returns the references between the drafts, and also those from a draft that uses a name to the last ones before it that have made that
- * name. The type that has a name first is taken to make it. That is a guess, so use it to keep drafts, and never to remove any.
+ * Returns by label the names that each draft uses and others have made. This is a guess: the type of the first transaction that has a
+ * name is taken to make it. Queries, simulations and the `failed` transactions make none.
  */
-export function referencesWithNames(drafts: readonly WrittenDraft[]): References {
+export function usedNames(drafts: readonly WrittenDraft[], failed: Labels = new Set()): Map<number, UsedName[]> {
   const makers = new Map<string, WrittenDraft[]>()
-  return new References(drafts, draft => {
-    const named = objectNamesIn(draft.content).flatMap(name => {
+  const used = new Map<number, UsedName[]>()
+  for (const draft of drafts)
+    for (const name of new Set(namesIn(draft.content))) {
       const own = makers.getOrInsert(name, [])
-      if (own.some(({ type }) => type !== draft.type)) return own.slice(-MOST_MAKERS).map(({ label }) => label)
-      own.push(draft)
-      return []
-    })
-    return [...labelsNeededBy(draft), ...named]
-  })
+      if (own.some(({ type }) => type !== draft.type))
+        used.getOrInsert(draft.label, []).push({ name, makers: own.slice(-MOST_MAKERS).map(({ label }) => label) })
+      else if (isSent(draft) && !failed.has(draft.label)) own.push(draft)
+    }
+  return used
+}
+
+/** Returns the references between the drafts, and also those from a draft that uses a name to its makers. */
+export function referencesWithNames(drafts: readonly WrittenDraft[], failed?: Labels): References {
+  const used = usedNames(drafts, failed)
+  return new References(drafts, draft => [
+    ...labelsNeededBy(draft),
+    ...(used.get(draft.label) ?? []).flatMap(({ makers }) => makers),
+  ])
 }

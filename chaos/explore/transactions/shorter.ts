@@ -75,7 +75,8 @@ export function* guessedLists(
   const drafts = draftsIn(checked.candidate)
   if (drafts.length === 0 || !clues) return
   const references = new References(drafts)
-  const withNames = referencesWithNames(drafts)
+  const failed = new Set(clues.failed)
+  const withNames = referencesWithNames(drafts, failed)
   const failedNodes = onOneNode ? [] : clues.nodes
   const joined = inOneStage(withoutLateNodes(checked.candidate, failedNodes), likelyFaults(checked, failedNodes))
   const whole = onOneNode ? withOneNode(joined) : joined
@@ -92,7 +93,7 @@ export function* guessedLists(
   }
   /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
   function* cheaper(chosen: Labels): Generator<Simplification> {
-    const hurried = inAHurry(withOnlyDrafts(whole, references.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
+    const hurried = inAHurry(withOnlyDrafts(whole, withNames.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
     if (draftsIn(hurried).length > 0 && lastDraftMs(draftsIn(hurried)) < HURRIED_SHARE * lastDraftMs(draftsIn(whole))) {
       const step = stepOf('the successes, in a hurry')
       if (onOneNode && !checked.faults.some(({ traits }) => traits.advancesTime))
@@ -126,7 +127,7 @@ export function* guessedLists(
   }
   // Most failed drafts are about other objects, so only references count here, and no shared names.
   const referring = references.withDependent(references.withNeeded(likely))
-  const executed = referring.intersection(succeeded.union(new Set(clues.failed)))
+  const executed = referring.intersection(succeeded.union(failed))
   yield* keeping(`${which} and what their senders had executed`, likely.union(executed.intersection(ofSenders)), {
     apart,
   })
@@ -134,7 +135,7 @@ export function* guessedLists(
   if (onOneNode && checked.testnet.nodes.length > 1) {
     const kept = references.withNeeded(effective)
     const ofSuccesses = drafts.filter(({ label }) => kept.has(label))
-    for (const { step, left } of singleParts(ofSuccesses, [])) yield* keeping(`the successes of ${step}`, left)
+    for (const { step, left } of singleParts(ofSuccesses, [], failed)) yield* keeping(`the successes of ${step}`, left)
   }
   yield* keeping(`all about the objects of ${which}`, related, { tries: RELATED_TRIES })
   yield* keeping(`${which} and those of their senders`, likely.union(earlierSteps.intersection(ofSenders)), { apart })
@@ -179,6 +180,7 @@ export function* shorterLists(
   checked: CheckedCandidate,
   suspects: readonly number[],
   refusedSteps: readonly string[],
+  failed: Labels = NONE,
 ): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
@@ -195,7 +197,7 @@ export function* shorterLists(
       left: new Set(changed.map(({ label }) => label)),
     }),
   )
-  const parts = singleParts(drafts, refusedSteps)
+  const parts = singleParts(drafts, refusedSteps, failed)
   // Without a suspect, the more a step removes, the less likely it leaves the few drafts that are needed.
   const gainOf = ({ left }: ShorterList): number =>
     (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
@@ -233,9 +235,9 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
  * Divides the list into small parts with whole objects, and returns each, the largest first. Most bugs need one object, and the parts run side by side, while
  * the steps of a bisection follow each other. A part that has passed is not divided any further.
  */
-function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly string[]): ShorterList[] {
+function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly string[], failed: Labels): ShorterList[] {
   const references = new References(drafts)
-  const withNames = referencesWithNames(drafts)
+  const withNames = referencesWithNames(drafts, failed)
   const [roots = []] = references.levels
   const most = PART_SHARE * references.labels.size
   function partsOf(range: LabelRange): ShorterList[] {

@@ -579,3 +579,48 @@ test.each<[DraftRow['result'], number[]]>([
     transactions: { drafts: labels.map(label => ({ label })) },
   })
 })
+
+const withCode = (label: number, type: string): WrittenDraft => ({ label, type, content: { code: 'x' } })
+
+test.each<[string, Partial<WrittenDraft>, number[]]>([
+  ['a query', { action: 'query' }, []],
+  ['a simulation', { action: 'simulate' }, []],
+  ['a failed transaction', {}, [1]],
+])('%s makes no name', (_, first, failed) => {
+  const drafts = [{ ...withCode(1, 'Check'), ...first }, withCode(2, 'Voucher'), withCode(3, 'Buy')]
+  expect([...referencesWithNames(drafts, new Set(failed)).withNeeded([3])].toSorted()).toEqual([2, 3])
+})
+
+test.each<[WrittenDraft['content'], Record<string, object>]>([
+  [{ '@type': 'Coin', denom: 'stake' }, {}],
+  [{ codes: ['x', 'y'] }, { 'code x': { codes: ['y'] } }],
+  [
+    { code: 'x', name: 'x' },
+    { 'code x': { name: 'x' }, 'name x': { code: 'x' } },
+  ],
+])('a draft with %j can lose only its names, each in a step of its own', (content, expected) => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Voucher', content: { '@type': 'Coin', denom: 'stake', code: 'x', name: 'x' } },
+    { label: 2, type: 'Buy', content },
+  ]
+  expect(withFewerObjects(drafts).map(({ step, drafts: [left] }) => [step, left?.content])).toEqual(
+    Object.entries(expected).map(([name, left]) => [`draft 2 without the ${name}`, left]),
+  )
+})
+
+test('in a hurry, a draft waits for the one that has made its name', () => {
+  const drafts = [withCode(1, 'Voucher'), { ...withCode(2, 'Buy'), at: '9s' }]
+  const candidate = readSearchOf(bitcoin).candidateWith([{ name: 'first', duration: '30s', transactions: { drafts } }])
+  expect(timesOf(inAHurry(candidate, 1_000))).toEqual(['first 0s+16s: 0s,1s'])
+})
+
+test('without a handover, the two accounts swap places before it, and stay different ones after it', () => {
+  const drafts: WrittenDraft[] = [
+    { label: 1, type: 'Open', from: 8, content: { by: '{operator.8}', agent: '{account.6}' } },
+    { label: 2, type: 'Give', from: 8, content: { id: '{1.id}', to: '{account.6}' } },
+    { label: 3, type: 'Sell', from: 6, content: { id: '{1.id}', buyer: '{account.8}' } },
+  ]
+  expect(withFewerObjects(drafts).map(each => each.drafts)).toEqual([
+    [{ label: 1, type: 'Open', from: 6, content: { by: '{operator.6}', agent: '{account.8}' } }, drafts[2]],
+  ])
+})

@@ -18,6 +18,11 @@ export class References {
       for (const other of needed) this.#neededBy.getOrInsert(other, []).push(label)
   }
 
+  /** Returns the labels of the drafts that this one refers to directly. */
+  needsOf(label: number): readonly number[] {
+    return this.#needs.get(label) ?? []
+  }
+
   /** Returns these labels, and those of all drafts that they refer to, directly or not. */
   withNeeded(labels: Iterable<number>): Labels {
     return follow(labels, this.#needs).intersection(this.labels)
