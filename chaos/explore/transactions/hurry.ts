@@ -10,7 +10,7 @@ import { referencesWithNames } from './same-names.ts'
 const DRAFTS_PER_SECOND = 50
 /** What a draft has scheduled has less time to come about, so the list lasts so many pauses longer. */
 const TAIL_PAUSES = 15
-/** It is beyond the usual terms of auctions, escrows and unbondings. The list then lasts so many pauses longer. */
+/** The jump is longer than auctions, escrows and unbondings usually take. The list ends so many pauses after it. */
 const JUMP = { by: '30d', pauses: 5 }
 
 /**
@@ -61,4 +61,13 @@ export function withJumpAtEnd(candidate: Candidate, pauseMs: number): Candidate 
   const duration = tenthsText(atMs + JUMP.pauses * pauseMs)
   const faults = candidate.experiment.spec.faults.map(fault => (isList(fault) ? { ...fault, duration } : fault))
   return withFaults(candidate, [...faults, { name: 'time-jump', at: tenthsText(atMs), timeJump: { by: JUMP.by } }])
+}
+
+/** Returns the candidate with lists that last at least as long after their last drafts as one in a hurry does. */
+export function withLongTail(candidate: Candidate, pauseMs: number): Candidate {
+  const faults = candidate.experiment.spec.faults.map(fault => {
+    const endMs = lastDraftMs(draftsOf(fault)) + TAIL_PAUSES * pauseMs
+    return isList(fault) && endMs > writtenMs(fault.duration) ? { ...fault, duration: tenthsText(endMs) } : fault
+  })
+  return withFaults(candidate, faults)
 }

@@ -12,7 +12,7 @@ import type { Candidate, CheckedCandidate } from '../candidate.ts'
 import type { Simplification } from '../simplify.ts'
 import type { DraftClues } from './as-recorded.ts'
 import { withFewerObjects } from './fewer-objects.ts'
-import { inAHurry, withJumpAtEnd } from './hurry.ts'
+import { inAHurry, withJumpAtEnd, withLongTail } from './hurry.ts'
 import {
   draftsIn,
   inOneStage,
@@ -51,6 +51,8 @@ const RELATED_TRIES = 2
 /** Returns the block interval in the unit of the experiment's times. */
 const intervalOf = ({ candidate, testnet }: CheckedCandidate): number =>
   Math.min(testnet.blockIntervalMs, candidate.experiment.spec.portable ? WRITTEN_INTERVAL_MS : Infinity)
+
+const hasJump = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.advancesTime)
 
 /** Returns the candidate with only these drafts, and without the pauses that the others leave. */
 const shortened = (checked: CheckedCandidate, candidate: Candidate, kept: Labels): Candidate =>
@@ -96,9 +98,10 @@ export function* guessedLists(
     const hurried = inAHurry(withOnlyDrafts(whole, withNames.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
     if (draftsIn(hurried).length > 0 && lastDraftMs(draftsIn(hurried)) < HURRIED_SHARE * lastDraftMs(draftsIn(whole))) {
       const step = stepOf('the successes, in a hurry')
-      if (onOneNode && !checked.faults.some(({ traits }) => traits.advancesTime))
-        yield { step: `${step}, with a jump`, candidate: withJumpAtEnd(hurried, PAUSE_BLOCKS * intervalOf(checked)) }
+      // The earlier try wins if both fail, and a needless jump would mislead the reader.
       yield { step, candidate: hurried }
+      if (onOneNode && !hasJump(checked))
+        yield { step: `${step}, with a jump`, candidate: withJumpAtEnd(hurried, PAUSE_BLOCKS * intervalOf(checked)) }
     }
     if (onOneNode && checked.testnet.nodes.length > 1)
       yield { step: stepOf('the transactions'), candidate: shortened(checked, whole, references.labels) }
@@ -186,8 +189,12 @@ export function* shorterLists(
   const drafts = draftsIn(candidate)
   if (drafts.length === 0) return
   const references = new References(drafts)
-  if (!candidate.experiment.spec.faults.every(isList))
-    yield { step: 'only the transactions', candidate: shortened(checked, inOneStage(candidate), references.labels) }
+  if (!candidate.experiment.spec.faults.every(isList)) {
+    const alone = shortened(checked, inOneStage(candidate), references.labels)
+    // Without the jump, what the drafts have scheduled needs time to come about.
+    const lasting = hasJump(checked) ? withLongTail(alone, PAUSE_BLOCKS * intervalOf(checked)) : alone
+    yield { step: 'only the transactions', candidate: lasting }
+  }
   // A removal that takes all suspects will most likely be refused.
   const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
   const changes = withFewerObjects(drafts).map(
@@ -198,7 +205,8 @@ export function* shorterLists(
     }),
   )
   const parts = singleParts(drafts, refusedSteps, failed)
-  // Without a suspect, the more a step removes, the less likely it leaves the few drafts that are needed.
+  // The gain is the number of drafts that go, weighted by the chance that the needed ones stay. Suspects show that by themselves.
+  // Without one, each needed draft stays with a chance in proportion to `left.size`, so that is a factor once for each of them.
   const gainOf = ({ left }: ShorterList): number =>
     (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
   const others = [...removals(drafts, references), ...changes].sort((a, b) => gainOf(b) - gainOf(a))
@@ -287,7 +295,7 @@ interface LabelRange {
   readonly labels: readonly number[]
 }
 
-/** Labels have at most nine digits. */
+/** Labels have at most nine digits. This is the next power of two, so that each half of a range has whole bounds. */
 const ALL_LABELS = 2 ** 30
 
 /**

@@ -624,3 +624,16 @@ test('without a handover, the two accounts swap places before it, and stay diffe
     [{ label: 1, type: 'Open', from: 6, content: { by: '{operator.6}', agent: '{account.8}' } }, drafts[2]],
   ])
 })
+
+test('a hurry is tried without a jump first, and gets its time back when the jump goes', () => {
+  const cosmos = {
+    chain: { protocol: 'cosmos', blockInterval: '1s' },
+    groups: [{ name: 'node', role: 'validator', count: 1 }],
+  }
+  const candidate = readSearchOf(cosmos).candidateWith([listOf('first', 1, [[1, '20s']])])
+  const clues = { suspects: [], succeeded: [1], failed: [], nodes: [], isDisputed: false }
+  const hurries = [...guessedLists(checkedOf({ check }, candidate), clues, true)].map(each => each.candidate)
+  expect(hurries.map(timesOf)).toEqual([['first 0s+30s: 0s'], ['first 0s+14s: 0s', 'time-jump 4s+undefined: ']])
+  const [withoutJump] = hurries.slice(1).flatMap(each => [...shorterLists(checkedOf({ check }, each), [], [])])
+  expect(withoutJump && timesOf(withoutJump.candidate)).toEqual(['first 0s+30s: 0s'])
+})
