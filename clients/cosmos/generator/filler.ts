@@ -10,6 +10,7 @@ import {
   type ChainOverview,
   inventionsFor,
   limitedTo,
+  newWord,
   source,
   type ValueSource,
 } from './inventions.ts'
@@ -260,9 +261,11 @@ class Filler {
     const slot = slotOf(shape, field, position)
     const path = position.prefix + field.name
     const { call, correction } = this.#request
-    const corrected = correction?.amounts.get(`${call.name} ${path}`)
+    const question = `${call.name} ${path}`
+    const corrected = correction?.amounts.get(question)
     if (corrected) return this.#decide(path, this.#corrections(corrected), { slot })
-    if (correction?.atBound === `${call.name} ${path}`) return this.#decide(path, boundsOf(field), { slot })
+    if (correction?.atBound === question) return this.#decide(path, boundsOf(field), { slot })
+    if (correction?.newKeys?.includes(question)) return this.#decide(path, [newWord(this.#chance)], { slot })
     // The keys of an example belong to another subject, and so does whatever a draft has shown.
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))

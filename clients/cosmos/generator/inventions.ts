@@ -3,6 +3,7 @@ import type { Coin } from '@cosmjs/proto-signing'
 import { bech32 } from '@scure/base'
 import type { DraftValue } from '../../../api/generator.ts'
 import type { Chance } from '../../../foundation/chance.ts'
+import { isIntegerKind } from './codec.ts'
 import type { WeightedOption } from './odds.ts'
 import type { ProtoField } from './schema.ts'
 import { namesHeight, namesMoment, namesSpan, type ValueForm, type ValueSlot } from './slots.ts'
@@ -81,9 +82,15 @@ function validators({ chance, view, signer }: Occasion): ValueSource[] {
   ]
 }
 
+export const newWord = (chance: Chance): ValueSource =>
+  source('a new word', 0.7, () => `${chance.pick(WORDS)}${chance.whole(1, 9_999)}`)
+
+/** Returns whether the source of this name makes up a word. */
+export const makesUpWord = (name: string): boolean => /^a (new |similar )?word$/.test(name)
+
 const words = ({ chance }: Occasion): ValueSource[] => [
   source('a word', 0.7, () => chance.pick(WORDS)),
-  source('a new word', 0.7, () => `${chance.pick(WORDS)}${chance.whole(1, 9_999)}`),
+  newWord(chance),
   source('a similar word', 0.08, () => {
     const word = chance.pick(WORDS)
     return chance.pick([
@@ -107,23 +114,33 @@ const denoms = (occasion: Occasion): ValueSource[] => {
   ]
 }
 
+const isUnsigned = ({ kind }: ProtoField): boolean => /^(u|fixed)/.test(kind)
+
 /** Returns the greatest numbers of the field's type, and of the narrower types to which a module may convert it. */
-function edgesOf({ kind }: ProtoField): bigint[] {
-  const width = Number(/\d+/.exec(kind)?.[0] ?? 257) - (/^(u|fixed)/.test(kind) ? 0 : 1)
+function edgesOf(field: ProtoField): bigint[] {
+  const width = Number(/\d+/.exec(field.kind)?.[0] ?? 257) - (isUnsigned(field) ? 0 : 1)
   const limits = [31, 32, 63, 64, 128, 255, 256].filter(bits => bits <= width).map(bits => 2n ** BigInt(bits))
   return limits.flatMap((limit, index) => (index < limits.length - 1 ? [limit - 1n, limit] : [limit - 1n]))
 }
 
-/** Returns the sources of the least and the greatest number of a field. An overflow needs more luck with the other fields than a zero. */
-export const boundsOf = (field: ProtoField): ValueSource[] => [
-  source('the least', 1, () => '0'),
-  source('the greatest', 3, () => String(edgesOf(field).at(-1))),
-]
+/**
+ * Returns the sources of zero and of the bounds of a field's type. An overflow needs more luck with the other fields than a zero.
+ * An amount that is written as a text gets no negative bound, because nearly all modules refuse any negative one.
+ */
+export function boundsOf(field: ProtoField): ValueSource[] {
+  const greatest = edgesOf(field).at(-1) ?? 0n
+  const isSigned = isIntegerKind(field.kind) && !isUnsigned(field)
+  return [
+    source('zero', 1, () => '0'),
+    ...(isSigned ? [source('the least', 1, () => String(-greatest - 1n))] : []),
+    source('the greatest', 3, () => String(greatest)),
+  ]
+}
 
 const edges = ({ chance, field }: Occasion): ValueSource[] => [
   source('zero', 0.15, () => '0'),
   source('huge', 0.1, () => String(chance.pick(edgesOf(field)))),
-  source('negative', /^(u|fixed)/.test(field.kind) ? 0 : 0.03, () => '-1'),
+  source('negative', isUnsigned(field) ? 0 : 0.03, () => '-1'),
 ]
 
 /** Equal parts of a whole, for a list whose weights must add up. */

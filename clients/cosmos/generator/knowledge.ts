@@ -72,6 +72,8 @@ export interface Correction {
   readonly amounts: ReadonlyMap<string, readonly string[]>
   /** The question of a number that shall be at one of its bounds. */
   readonly atBound?: string
+  /** The questions of the keys that get new words, because the first try has taken its own. */
+  readonly newKeys?: readonly string[]
 }
 
 /** Returns the numbers, denominations and listed words of an error, which often say what would have been right. */
@@ -87,7 +89,7 @@ function hintsIn(error: string): string[] {
 }
 
 /** Returns whether an error names the field or its value. */
-function isBlamed({ question, slot, list, text = '' }: Filling, error: string): boolean {
+export function isBlamed({ question, slot, list, text = '' }: Filling, error: string): boolean {
   if (question.endsWith(SIGNER)) return ABOUT_SIGNER.test(error)
   const name = slot?.name ?? list
   if (name === undefined) return false
@@ -170,7 +172,9 @@ export class Knowledge {
    */
   referenceToMaker(module: string, slot: ValueSlot, text: string): string {
     if (!this.hasIdsFor(module, slot)) return text
-    const id = this.#referredIds.get(text) ?? text
+    const id = this.#referredIds.get(text) ?? (slot.isKey ? text : undefined)
+    // A number in any other slot may be a count, as in `tickets`.
+    if (id === undefined) return text
     const least = SAME_KIND_SHARE * this.#bestIdAffinity(module, slot)
     return this.#firstIds.values(`${module} ${id}`).find(first => affinity(slot, first) >= least)?.text ?? text
   }

@@ -1,16 +1,17 @@
 // Decides which transactions, simulations and queries come next, and learns from what became of them. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import type { Draft, ProposalRequest } from '../../../api/generator.ts'
-import { dropOldest, RecentMap } from '../../../foundation/bounded-map.ts'
+import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { Chance } from '../../../foundation/chance.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
+import { BoundTries } from './bound-tries.ts'
 import { BANK_SEND, type ChainCall, type ChainMessage, isStandard } from './catalog.ts'
 import { asItems, type MessageFields, type ProtoCodec, type Typed } from './codec.ts'
 import { type FillerParts, type FillRequest, fillCall } from './filler.ts'
 import { clientSettings, imaginaryCounterparty, localChannel } from './ibc-scripts.ts'
-import { anyAccount, SIGNING_ACCOUNTS } from './inventions.ts'
-import { type Attempt, Knowledge } from './knowledge.ts'
+import { anyAccount, makesUpWord, SIGNING_ACCOUNTS } from './inventions.ts'
+import { type Attempt, type Correction, isBlamed, Knowledge } from './knowledge.ts'
 import { pickWeighted } from './odds.ts'
 import {
   accountLife,
@@ -45,8 +46,6 @@ const FOLLOWED_SHARE = { ofSuccesses: 0.95, ofFailures: 0.2 }
 const OBSERVED_SHARE = 0.5
 /** The share of the failures that are sent again as their error suggests. */
 const CORRECTED_SHARE = 0.6
-/** So many messages that have worked are sent again for each of their numbers, with that number at a bound. */
-const BOUND_TRIES = 6
 /** So often a message is tried although no object is known for its id. */
 const BLIND_SHARE = 0.15
 /** For each transaction there are so many of these besides. */
@@ -87,10 +86,8 @@ interface Plan {
   readonly attempts: readonly Attempt[]
   /** Whether a last message is added that fails, so that the others are rolled back. */
   readonly isRolledBack?: boolean
-  /** Whether it repeats a message with a change. It is not changed again. */
-  readonly isCorrection?: boolean
-  /** Whether that change puts a number at a bound. */
-  readonly isAtBound?: boolean
+  /** The change with which it repeats a message. It is not changed again. */
+  readonly correction?: Correction
   /** The fields of the draft beside its messages. */
   readonly settings?: MessageFields
   readonly script?: { readonly steps: MessageScript; readonly account: number; readonly triesLeft: number }
@@ -103,12 +100,22 @@ interface PlannerParts extends Omit<FillerParts, 'knowledge'> {
 
 const typed = ({ call, fields }: Attempt): Typed => ({ '@type': call.name, ...fields })
 
+const withoutIndex = (error: string): string => error.replace(/^.*?message index: \d+: /, '')
+
 const isSend = ({ action }: Plan): boolean => action === undefined
 
 const alone = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
 
 const otherAccount = (chance: Chance, account: number): number =>
   1 + ((account + chance.whole(0, SIGNING_ACCOUNTS - 2)) % SIGNING_ACCOUNTS)
+
+/** Returns the questions of the words that the attempt has made up as keys of a new subject. The same words would be duplicates now. */
+function chosenKeysOf({ fillings }: Attempt, made: Subject | undefined): string[] {
+  const taken = made?.changes === 0 ? made.ownKeys.map(({ text }) => text) : []
+  return fillings.flatMap(({ question, name, text = '', slot }) =>
+    slot?.isKey && makesUpWord(name) && taken.includes(text) ? question : [],
+  )
+}
 
 /** Returns undefined at the end of the script, also if it encodes a type that this chain does not have. */
 function nextStep(steps: MessageScript, label: number): ScriptStep | undefined {
@@ -131,8 +138,7 @@ export class MessagePlanner {
   readonly #open = new Map<number, Plan>()
   readonly #gas = new Map<string, number>()
   readonly #successes = new Map<string, number>()
-  /** How often each number was tried at a bound, by its question. */
-  readonly #boundTries = new RecentMap<string, number>(MAX_OPEN_PLANS)
+  readonly #boundTries = new BoundTries()
   /** The messages whose last success has made an object without a parent. They are seldom a next step for another one. */
   readonly #creators = new Set<string>()
   #refunds: Typed[] = []
@@ -196,6 +202,7 @@ export class MessagePlanner {
     const { error } = report
     if (error === undefined) this.#learnFromSuccess(plan, label, report)
     else if (!UNRELATED_ERROR.test(error)) this.#learnFromError(plan, label, { ...report, error })
+    if (error !== undefined) this.#noteMissedBound(plan, error)
     if (!plan.script) return
     const { steps, account, triesLeft } = plan.script
     // A step may fail because another message has done its work. Those that need its values end the script.
@@ -224,22 +231,31 @@ export class MessagePlanner {
     }
     if (plan.script || plan.settings) return
     // A next step could undo a number at its bound before the end of a block has worked with it.
-    const isProbed = !plan.isCorrection && this.#planAtBound(first) && subject === first.subject
-    if (isProbed || plan.isAtBound) return
+    const isProbed = !plan.correction && this.#planAtBound(first, subjects[0]) && subject === first.subject
+    if (isProbed || plan.correction?.atBound) return
     if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
     if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
   }
 
   /** Sends a message that has worked again with one number at a bound, so that only this can be refused. Returns false if none is due. */
-  #planAtBound({ call, subject, signer, fields: example, fillings }: Attempt): boolean {
+  #planAtBound(worked: Attempt, made: Subject | undefined): boolean {
+    const { call, subject, signer, fields: example, fillings } = worked
     const numbers = fillings.filter(({ slot }) => slot && !slot.isKey && ['amount', 'integer'].includes(slot.form))
-    const due = numbers.filter(({ question }) => (this.#boundTries.get(question) ?? 0) < BOUND_TRIES)
+    const due = numbers.filter(({ question }) => this.#boundTries.isDue(question))
     const atBound = this.#chance.pick(due)?.question
     if (atBound === undefined) return false
-    this.#boundTries.set(atBound, (this.#boundTries.get(atBound) ?? 0) + 1)
-    const attempt = this.#attempt(call, { subject, example, signer, correction: { amounts: new Map(), atBound } })
-    this.#enqueue({ ...alone(attempt), isCorrection: true, isAtBound: true })
+    this.#boundTries.noteSent(atBound)
+    const correction = { amounts: new Map(), atBound, newKeys: chosenKeysOf(worked, made) }
+    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), correction })
     return true
+  }
+
+  /** An error that does not blame the number at its bound says nothing about it, so that number gets another try. */
+  #noteMissedBound({ correction, attempts }: Plan, error: string): void {
+    const atBound = correction?.atBound
+    if (atBound === undefined) return
+    const own = attempts.flatMap(({ fillings }) => fillings).filter(({ question }) => question === atBound)
+    if (!own.some(filling => isBlamed(filling, withoutIndex(error)))) this.#boundTries.noteMissed(atBound)
   }
 
   /** Sends some of what a simulation has shown to work. The id that it showed lets a transaction use an object that it makes. */
@@ -300,14 +316,14 @@ export class MessagePlanner {
     const failed = attempts[index]
     if (!failed) return
     if (/unknown query path/.test(error)) this.#queries.delete(failed.call.name)
-    const correction = knowledge.noteFailure(failed, error.replace(/^.*?message index: \d+: /, ''))
+    const correction = knowledge.noteFailure(failed, withoutIndex(error))
     // A message may have changed what a node keeps in memory before it failed.
     if (failed.subject && !plan.action && this.#chance.is(FOLLOWED_SHARE.ofFailures)) this.#planNextStep(failed.subject)
-    const isCorrectable = plan.action !== 'query' && !plan.isCorrection && !plan.script && !plan.settings
+    const isCorrectable = plan.action !== 'query' && !plan.correction && !plan.script && !plan.settings
     if (!correction || !isCorrectable || !this.#chance.is(CORRECTED_SHARE)) return
     const { call, subject, fields: example } = failed
     const signer = correction.signer ?? failed.signer
-    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), isCorrection: true })
+    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), correction })
   }
 
   /** Keeps the answer to a query of parameters, from which proposals start. */

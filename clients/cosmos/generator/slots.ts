@@ -149,7 +149,9 @@ export function slotOf(shape: ProtoShape, field: ProtoField, { context, holder =
   if (isCoin(shape.name))
     return { name: holder, form: declared === 'decimal' ? declared : 'amount', context, isKey: false }
   const form = shape.signers.includes(field.name) && declared !== 'validator' ? 'account' : declared
-  return { name: field.name, form, context, isKey: isKeyOf(field.name, form, context) }
+  // The field `tickets` of `MsgBuyTickets` is a count.
+  const isCount = form === 'integer' && !field.isRepeated && field.name.endsWith(`${context.at(-1)}s`)
+  return { name: field.name, form, context, isKey: !isCount && isKeyOf(field.name, form, context) }
 }
 
 /** Returns the slot of a value without a declared type, such as an attribute of an event. */
