@@ -33,6 +33,11 @@ const listedNode = z.strictObject({
     .max(512)
     .optional()
     .describe('Set by Trellis: a shared mount of a node that has none to itself.'),
+  variables: z
+    .array(z.string().max(63))
+    .max(8)
+    .optional()
+    .describe('Set by Trellis: the variables of its Compose service that `spec.chaos.differences` must not replace.'),
   freezeLimit: freezeLimitSchema.optional().describe("Set by Trellis: the freezes that a pod's liveness probe allows."),
 })
 export type ListedNode = z.infer<typeof listedNode>

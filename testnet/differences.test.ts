@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { testnetSchema } from '../api/testnet.ts'
 import { testnetFor } from '../chaos/faults/testnet-for.ts'
-import { variablesBeside } from './differences.ts'
 import { expand } from './expand.ts'
 import { plannedFacts } from './facts.ts'
 
@@ -74,9 +73,4 @@ test.each([
   ['a file that wants none', { chaos: { differences: [] } }, { transactions: {} }, []],
 ])('chooses the differences of a testnet that is started for %s', (_, fields, fault, expected) => {
   expect(testnetFor(cosmos(2, fields), [{ spec: { faults: [fault] } }]).spec.chaos?.differences).toEqual(expected)
-})
-
-test('a variable that a Compose service sets keeps the whole difference away from it', () => {
-  const [, node] = expand(cosmos(2, { chaos: { differences: ALL } }, { env: { OWN: 'kept' } })).nodes
-  expect(node && variablesBeside(node, ['GOMAXPROCS', 'OWN'])).toEqual({ OWN: 'kept', TZ: 'Pacific/Chatham' })
 })

@@ -28,6 +28,9 @@ const TIME_ZONES = ['Etc/GMT+12', 'Pacific/Chatham']
 const ONE_CORE_VARIABLES = { TRELLIS_ONE_CORE: '1', GOMAXPROCS: '1' }
 const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: ONE_CORE_VARIABLES } }
 
+/** The variables that the time zones and the cores set. */
+export const DIFFERING_VARIABLES = ['TZ', ...Object.keys(ONE_CORE_VARIABLES)]
+
 /**
  * Returns the nodes with the differences of `spec.chaos.differences`. The first node stays as it is written, and the others get them
  * in turn, so that each has as few as possible. A variable that the file sets for a node is not changed.
@@ -40,7 +43,7 @@ export function withDifferences(nodes: readonly NodeSpec[], spec: Testnet['spec'
   // All kinds are dealt, so that a node keeps its differences when shrinking leaves out another kind.
   const dealt = Map.groupBy([...zones, ONE_CORE, ...otherCaches(spec)], (_, turn) => others[turn % others.length])
   return nodes.map(node => {
-    const own = (dealt.get(node) ?? []).filter(each => wanted.includes(each.kind) && !setsVariableOf(node, each))
+    const own = (dealt.get(node) ?? []).filter(each => wanted.includes(each.kind) && !setsVariableOf(node, each, spec))
     const onePerKind = own.filter((each, index) => own.findLastIndex(({ kind }) => kind === each.kind) === index)
     return onePerKind.reduce(withDifference, node)
   })
@@ -59,20 +62,13 @@ function otherCaches(spec: Testnet['spec']): Difference[] {
   }))
 }
 
-/** Returns the variables of a node without those of each difference that would replace one of `own`. */
-export function variablesBeside(
-  { client, differences = {} }: NodeSpec,
-  own: readonly string[],
-): Record<string, string> {
-  const variables = { timeZone: ['TZ'], cores: Object.keys(ONE_CORE_VARIABLES) }
-  const yielding = (['timeZone', 'cores'] as const)
-    .filter(kind => names[kind] in differences && variables[kind].some(name => own.includes(name)))
-    .flatMap(kind => variables[kind])
-  return Object.fromEntries(Object.entries(client?.settings.env ?? {}).filter(([name]) => !yielding.includes(name)))
+/** Returns whether the Testnet or the node's Compose service sets a variable that the difference would set. */
+function setsVariableOf({ name, client }: NodeSpec, difference: Difference, { groups }: Testnet['spec']): boolean {
+  const { variables = [] } = groups.flatMap(({ nodes = [] }) => nodes).find(node => node.name === name) ?? {}
+  return Object.keys(valueAt(difference.client, ['env']) ?? {}).some(
+    variable => client?.settings.env[variable] !== undefined || variables.includes(variable),
+  )
 }
-
-const setsVariableOf = ({ client }: NodeSpec, difference: Difference): boolean =>
-  Object.keys(valueAt(difference.client, ['env']) ?? {}).some(name => client?.settings.env[name] !== undefined)
 
 function withDifference(node: NodeSpec, { kind, value, client }: Difference): NodeSpec {
   if (!node.client) return node

@@ -763,6 +763,12 @@ export interface TestnetDocument {
          */
         sharedPath?: string
         /**
+         * Set by Trellis: the variables of its Compose service that `spec.chaos.differences` must not replace. At most 8 items.
+         *
+         * @maxItems 8
+         */
+        variables?: string[]
+        /**
          * Set by Trellis: the freezes that a pod's liveness probe allows.
          */
         freezeLimit?: {

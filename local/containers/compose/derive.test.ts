@@ -3,6 +3,7 @@ import { parse } from 'yaml'
 import { API_VERSION } from '../../../api/metadata.ts'
 import { testnetSchema } from '../../../api/testnet.ts'
 import { secretsIn } from '../../../foundation/secret-fields.ts'
+import { expand } from '../../../testnet/expand.ts'
 import { deriveProject } from './derive.ts'
 import { dropUnneeded } from './dropped.ts'
 import { isolationProblems } from './isolation.ts'
@@ -280,4 +281,16 @@ test.each([
 test('the printed file removes a fixed IPv6 address in an external network', () => {
   const { services } = overrideFor({ a: { networks: { net: { ipv6_address: 'fd00::5' } } } })
   expect(services).toHaveProperty('a.networks.net.ipv6_address')
+})
+
+test.each([
+  [{ OWN: '1' }, ['time zone', 'cores'], ['TZ', 'TRELLIS_ONE_CORE', 'GOMAXPROCS']],
+  [{ TZ: 'UTC' }, ['cores'], ['TRELLIS_ONE_CORE', 'GOMAXPROCS']],
+  [{ GOMAXPROCS: '4' }, ['time zone'], ['TZ']],
+])('a service with the variables %j gets only the differences %j', (environment, differences, variables) => {
+  const testnet = resolvedTestnet({ a: {}, b: { environment } }, ['a', 'b'])
+  const chaos = testnetSchema.shape.spec.shape.chaos.parse({ differences: ['timeZone', 'cores'] })
+  const [, node] = expand({ ...testnet, spec: { ...testnet.spec, chaos } }).nodes
+  expect(Object.keys(node?.differences ?? {})).toEqual(differences)
+  expect(Object.keys(node?.client?.settings.env ?? {})).toEqual(variables)
 })

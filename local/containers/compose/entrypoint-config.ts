@@ -4,7 +4,6 @@ import { type SidecarConfig, sidecarConfigSchema } from '../../../api/sidecar-co
 import { describeApi } from '../../../clients/families/specs.ts'
 import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
 import { alarmSettingsOf } from '../../../testnet/client-config.ts'
-import { variablesBeside } from '../../../testnet/differences.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
 interface WrittenEntrypoint
@@ -19,15 +18,13 @@ interface WrittenEntrypoint
   /** Whether it has a restart policy. */
   readonly restarts: boolean
   readonly tmpfs: readonly string[]
-  /** The names of the variables that the Compose file sets. A difference between the nodes replaces none of them. */
-  readonly variables: readonly string[]
   /** The IP address of each node, as far as they are known. */
   readonly hosts?: Readonly<Record<string, string>> | undefined
 }
 
 /** A running sidecar takes over the identities, weights and addresses of a later result. */
 export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
-  const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, variables, hosts, ...place } = written
+  const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, hosts, ...place } = written
   const { name, listen } = place
   const { genesis, nodes, services = [], watchWrites } = testnet
   const {
@@ -66,7 +63,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
       cleanExitCodes,
       stored: stored?.map(filled),
       entrypoint: { restarts, allowsExits, mayFinish, tmpfs },
-      env: node ? variablesBeside(node, variables) : {},
+      env: node?.client?.settings.env ?? {},
       files: {},
       initial: {},
       processes: [],

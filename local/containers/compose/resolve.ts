@@ -5,6 +5,7 @@ import { formatPath } from '../../../api/errors.ts'
 import { didYouMean } from '../../../api/explain.ts'
 import { MAX_COMPOSE_SERVICES } from '../../../api/selection.ts'
 import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
+import { DIFFERING_VARIABLES } from '../../../testnet/differences.ts'
 import { type SelectedSource, withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 import { type ComposeProject, readComposeProject } from './command.ts'
@@ -136,7 +137,14 @@ export function withComposeMembers(
     const { dataPaths, sharedPaths } = writablePaths(plan, member)
     const [sharedPath] = dataPaths.length + namedDataPaths(group, member).length > 0 ? [] : sharedPaths
     const { name, key, written } = member
-    return { name, source: key, graceMs: gracePeriodMs(written), ...(sharedPath && { sharedPath }) }
+    const variables = DIFFERING_VARIABLES.filter(variable => Object.hasOwn(written.environment ?? {}, variable))
+    return {
+      name,
+      source: key,
+      graceMs: gracePeriodMs(written),
+      ...(sharedPath && { sharedPath }),
+      ...(variables.length > 0 && { variables }),
+    }
   }
   const sources = groups.map((group, index) => [group.name, found[index]!.map(it => sourceOf(it, group))] as const)
   const selected = withSelected({ ...testnet, spec }, new Map(sources))

@@ -171,7 +171,6 @@ export function composeSite(options: SiteOptions): NodeSite {
         observed: observers.find(each => each.name === name)?.client,
         restarts: restartPolicyOf(member.written) !== 'no',
         tmpfs: tmpfsPaths(member.written),
-        variables: Object.keys(member.written.environment ?? {}),
       })
       const content = JSON.stringify(config)
       if (owner === testnet) {
