@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parse } from 'yaml'
 import type { Verdict } from '../../../api/verdict.ts'
 import { debianClient } from '../../clients/debian.ts'
 import { marketProgram } from '../../clients/marketd.ts'
@@ -80,7 +81,9 @@ const soundTestnets: Readonly<Record<string, (say: BenchOptions['say']) => Promi
   async bitcoind(say) {
     const found = await debianClient('bitcoind', say)
     if ('missing' in found) throw new Error(found.missing)
-    return example('bitcoind').replace('command: litecoind', `command: ${found.client.command}`)
+    const testnet = parse(example('bitcoind'))
+    for (const group of testnet.spec.groups) group.client = found.client
+    return JSON.stringify(testnet)
   },
   async anvil(say) {
     const chain = { protocol: 'exec', blockInterval: '1s', promises: { finality: 'none', survivesCrash: 'nothing' } }
