@@ -5,6 +5,7 @@ import { sidecarConfigSchema } from './sidecar-config.ts'
 
 export const executionConfigSchema = nodeConfigSchema.extend({
   client: sidecarConfigSchema.shape.client,
+  coverage: sidecarConfigSchema.shape.coverage,
   /** Absolute; the client's data and configuration. */
   clientDir: z.string(),
   /** The height of the client's last fork, where the calendar has its forks at heights. */

@@ -1,11 +1,12 @@
-// A failpoint is a call to the disk or a line of the log at which a client is held, so that a fault hits it exactly there (ADR 121).
+// A failpoint is a call to the disk, a line of the log or a function at which a client is held, so that a fault hits it exactly there (ADR 121, ADR 170).
 import { z } from 'zod'
+import { MAX_FUNCTION_NAME_CHARS } from './coverage.ts'
 import { lifePhases } from './life-phases.ts'
 
 /** They are in the order of native/failpoints.c. */
 export const diskCalls = ['write', 'sync', 'rename'] as const
 
-/** A held client continues by itself after this time. A fault that is injected later has missed its point. */
+/** A client continues by itself when it has been held this much longer than planned. A fault that is injected later has missed its point. */
 export const MAX_HOLD_MS = 5_000
 const MAX_COUNTED_CALLS = 256
 const MAX_FILE_CHARS = 255
@@ -37,9 +38,18 @@ export const failpointFields = {
     .enum(lifePhases)
     .optional()
     .describe(
-      'For the event `disk`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.',
+      'For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.',
     ),
   line: z.string().min(1).max(256).optional().describe("For the event `log`: a text in a line of the client's output."),
+  name: z
+    .string()
+    .min(1)
+    .max(MAX_FUNCTION_NAME_CHARS)
+    .meta({ examples: ['BlockStore.SaveBlock'] })
+    .optional()
+    .describe(
+      'For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`.',
+    ),
 }
 export type FailpointTerms = Readonly<z.infer<z.ZodObject<typeof failpointFields>>>
 
@@ -62,8 +72,11 @@ export function failpointText({
   occurrence = 1,
   during,
   line,
+  name,
 }: FailpointTerms): string {
   const which = occurrence > 1 ? ` number ${occurrence}` : ''
+  const phase = during && during !== 'run' ? ` during its ${during}` : ''
+  if (name) return `in one thread at ${name}${phase}`
   if (!call) return `at ${which ? `line${which}` : 'a line'} with "${line}" in its log`
-  return `${hold} ${call}${which} of ${file}${during && during !== 'run' ? ` during its ${during}` : ''}`
+  return `${hold} ${call}${which} of ${file}${phase}`
 }

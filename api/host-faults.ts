@@ -44,8 +44,8 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
     name: z.string().min(1).max(63),
     does: z.enum(['kill', 'pause', 'restart', 'cut']),
   }),
-  /** Holds the client once, until its removal. The node reports that as an event. */
-  z.strictObject({ ...lease, kind: z.literal('failpoint'), ...failpointFields }),
+  /** Holds the client once, until its removal or for `holdMs`. The node reports that as an event. */
+  z.strictObject({ ...lease, kind: z.literal('failpoint'), ...failpointFields, holdMs: z.int().positive().optional() }),
   /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
   z.strictObject({
     ...lease,

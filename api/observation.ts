@@ -280,7 +280,16 @@ export type NodeEvent = { readonly at: number } & (
       readonly change: 'killed' | 'stopped' | 'started' | 'paused' | 'resumed'
     }
   /** A failpoint holds the client. `where` continues the words "it was held", and `height` is that of its last known head. */
-  | { readonly kind: 'failpoint'; readonly id: string; readonly where: string; readonly height: number }
+  | {
+      readonly kind: 'failpoint'
+      readonly id: string
+      readonly where: string
+      readonly height: number
+      /** Present when it holds only one thread: the time at which that continues by itself. */
+      readonly threadUntil?: number | undefined
+    }
+  /** A thread that this failpoint has held continues. */
+  | { readonly kind: 'released'; readonly id: string }
   /** A sidecar has given up a query that its client did not answer in time, or refused as one too many. */
   | { readonly kind: 'timeout'; readonly reason: string }
   | Alarm

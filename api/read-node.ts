@@ -153,6 +153,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   exit: { reason: 'string' },
   process: { name: 'string', change: 'string' },
   failpoint: { id: 'string', where: 'string', height: 'number' },
+  released: { id: 'string' },
   timeout: { reason: 'string' },
   alarm: { name: 'string', text: 'string', lines: 'array' },
   assertion: { message: 'string' },

@@ -1,5 +1,6 @@
 // The result of a search for failing experiments (docs/guides/search.md).
 import { plural } from '../foundation/format.ts'
+import type { CoverageSummary } from './coverage.ts'
 import type { JudgedGap, Result, Verdict } from './verdict.ts'
 
 /** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
@@ -110,6 +111,8 @@ export interface SearchReport {
   readonly gaps: readonly (JudgedGap & { readonly runs: number })[]
   /** What no run has reached. The search says nothing about these states. */
   readonly unreached: readonly string[]
+  /** How much of the clients' own code the drawn experiments have run. Absent for Trellis' own nodes. */
+  readonly coverage?: CoverageSummary
   /** The kinds of faults that were left out. */
   readonly notDrawn: readonly { readonly kind: SearchKind; readonly why: string }[]
 }

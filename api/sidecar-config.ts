@@ -220,6 +220,8 @@ export const sidecarConfigSchema = z.strictObject({
   cpuLimit: z.int().positive().optional(),
   /** The tracer watches the writes from the first start on, for a later power loss. */
   watchWrites: z.boolean().optional(),
+  /** Present when the client has coverage: the packages that count besides its own. */
+  coverage: z.object({ packages: z.array(z.string()) }).optional(),
   /** The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive(), isRegular: z.boolean() }).optional(),
   ...roster,

@@ -378,6 +378,9 @@ export type NodeDifference = (typeof nodeDifferences)[number]
 export const possibleDifferences = (spec: Parameters<typeof isAttached>[0]): NodeDifference[] =>
   isAttached(spec) ? [] : [...nodeDifferences]
 
+/** Whether Trellis starts the nodes, and so can trace them from their first instruction on. */
+export const canHaveCoverage = (spec: Parameters<typeof isAttached>[0]): boolean => !isAttached(spec)
+
 export const testnetSpecSchema = z.strictObject({
   seed: z
     .union([z.int(), z.string().min(1).max(128)], { error: 'expected a string or an integer' })
@@ -462,6 +465,19 @@ export const testnetSpecSchema = z.strictObject({
         .optional()
         .describe(
           'With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md).',
+        ),
+      coverage: z
+        .boolean()
+        .optional()
+        .describe(
+          "With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).",
+        ),
+      coveredPackages: z
+        .array(z.string().min(1).max(256))
+        .max(64)
+        .optional()
+        .describe(
+          "The packages that `coverage` counts besides the client's own, each with those below it: import paths of Go such as `github.com/cosmos/cosmos-sdk`, crates of Rust, or namespaces of C++.",
         ),
       differences: z
         .array(z.enum(nodeDifferences))

@@ -1,5 +1,6 @@
 // The verdict on a recorded run.
 
+import type { CoverageSummary } from './coverage.ts'
 import type { Operation } from './operations.ts'
 import type { SoakSummary } from './soak.ts'
 import type { Waits } from './traffic.ts'
@@ -284,6 +285,8 @@ export interface Verdict {
   readonly releases?: readonly ReleaseReport[] | undefined
   /** All types that the generator knows; absent unless a fault has generated transactions. */
   readonly exercised?: readonly ExercisedType[] | undefined
+  /** How much of the clients' own code has run; absent unless the testnet has `chaos.coverage`. */
+  readonly coverage?: CoverageSummary | undefined
   /** The user's accounts from which Trellis has spent, for people; absent without any. */
   readonly payers?: readonly string[] | undefined
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */

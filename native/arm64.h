@@ -4,6 +4,11 @@
 #define RESULT regs[0]
 #define ARGUMENTS(of) &of.regs[0], &of.regs[1], &of.regs[2], &of.regs[3], &of.regs[4], &of.regs[5]
 
+typedef uint32_t instruction_t;
+/** `brk #0` */
+#define BREAKPOINT 0xd4200000
+#define BREAKPOINT_ADVANCES 0
+
 /** arm64 has only the successors of these calls, such as `openat`. They get numbers that no call has. */
 enum {
   SYS_creat = -100, SYS_dup2, SYS_link, SYS_mkdir, SYS_open, SYS_rename, SYS_rmdir, SYS_symlink, SYS_time, SYS_unlink,

@@ -78,13 +78,12 @@ static int64_t clock_offset_us(pid_t process) {
 
 /** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. `is_new`: it has just called exec. */
 static uint64_t find_vdso(pid_t thread, bool is_new) {
-  uint64_t entries[128] = {0}, of_node[128] = {0}, address = 0;
+  uint64_t entries[128] = {0}, of_node[128] = {0};
   read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
   read_text((char *)of_node, sizeof of_node, "/proc/%d/auxv", node);
   // The node gets no offset, and a child that has not called exec yet may share its memory.
   if (!is_new && memcmp(entries, of_node, sizeof entries) == 0) return 0;
-  for (size_t index = 0; index < sizeof entries / sizeof *entries; index += 2)
-    if (entries[index] == AT_SYSINFO_EHDR) address = entries[index + 1];
+  uint64_t address = auxiliary_value(thread, AT_SYSINFO_EHDR);
   if (address && (uint64_t)ptrace(PTRACE_PEEKDATA, thread, address, 0) == word_at(original)) return address;
   // A 32-bit program has another vDSO. A process that was killed meanwhile has none, and does not count.
   unsigned long unused;

@@ -1,17 +1,14 @@
 // Holds all threads of a client at a write, a sync or a rename, so that a fault hits it exactly there. While writes are watched, it also
-// counts those calls, from which a search learns the crash points (ADR 121).
+// counts those calls, from which a search learns the crash points (ADR 121). At a function it holds only the thread that got there (ADR 170).
 #include "native.h"
 #include <ctype.h>
 #include <fnmatch.h>
 
-/** As many as a node holds faults. */
-#define MAX_FAILPOINTS 16
 #define MAX_COUNTED 256
 #define MAX_PATTERN 256
 
-/** These two are in the order of api/failpoints.ts. */
+/** The calls are in the order of api/failpoints.ts. */
 enum disk_call { NO_CALL = -1, WRITE, SYNC, RENAME };
-enum phase { ANY_PHASE = -1, STARTING, CATCHING_UP, RUNNING, STOPPING };
 
 static struct failpoint {
   /** A free slot has 0. */
@@ -20,6 +17,8 @@ static struct failpoint {
   /** The matching calls up to the one at which it holds the client; 0 once it has. */
   int calls_left;
   double hold_ms, held_until;
+  /** The only thread that it holds, or 0 if it holds all. */
+  pid_t thread;
   char pattern[MAX_PATTERN], file[MAX_PATTERN];
 } failpoints[MAX_FAILPOINTS];
 #define EACH_FAILPOINT for (struct failpoint *each = failpoints; each < failpoints + MAX_FAILPOINTS; each++)
@@ -31,13 +30,16 @@ static struct counted {
   char pattern[MAX_PATTERN];
 } *counted;
 
-static enum phase phase = RUNNING;
+enum phase phase = RUNNING;
 static double phase_began;
 static bool awaits_call;
 
 /** "phase NUMBER" */
 const char *phase_request(const char *arguments) {
-  phase = atoi(arguments);
+  enum phase given = atoi(arguments);
+  if (given < STARTING || given > STOPPING) return "bad request";
+  if (given != phase) breakpoints_update();
+  phase = given;
   phase_began = now_ms();
   return NULL;
 }
@@ -61,6 +63,7 @@ const char *failpoint_request(const char *arguments) {
          &given.calls_left, &given.phase, &length);
   if (length == 0 || slot >= MAX_FAILPOINTS || strlen(arguments + length) >= MAX_PATTERN) return "bad request";
   strcpy(given.pattern, arguments + length);
+  breakpoints_forget(slot);
   failpoints[slot] = given.until > now_ms() ? given : (struct failpoint){0};
   const char *reason = update_tracing();
   if (reason) failpoints[slot].until = 0;
@@ -70,8 +73,8 @@ const char *failpoint_request(const char *arguments) {
 static void hold(struct failpoint *failpoint) {
   if (failpoint->until == 0 || failpoint->held_until != 0) return;
   failpoint->held_until = now_ms() + failpoint->hold_ms;
-  trace_interrupt_client();
-  send_notice("%d %s", (int)(failpoint - failpoints), failpoint->file);
+  if (!failpoint->thread) trace_interrupt_client();
+  send_notice("held %d %s", (int)(failpoint - failpoints), failpoint->file);
 }
 
 /** "hold SLOT" sets off a failpoint that waits for no call. */
@@ -82,10 +85,29 @@ const char *hold_request(const char *arguments) {
   return NULL;
 }
 
-double failpoint_hold_end(void) {
+double failpoint_hold_end(const struct tracee *tracee) {
   double end = 0;
-  EACH_FAILPOINT if (each->held_until > end) end = each->held_until;
+  EACH_FAILPOINT if (each->held_until > end && (!each->thread || each->thread == tracee->thread)) end = each->held_until;
   return end;
+}
+
+static bool is_due(const struct failpoint *failpoint, enum disk_call call) {
+  return failpoint->calls_left > 0 && failpoint->call == call && (failpoint->phase == ANY_PHASE || failpoint->phase == phase);
+}
+
+unsigned failpoints_due_at_functions(void) {
+  unsigned slots = 0;
+  EACH_FAILPOINT if (is_due(each, NO_CALL)) slots |= 1 << (each - failpoints);
+  return slots;
+}
+
+void failpoint_on_function(const struct tracee *tracee, unsigned slots) {
+  EACH_FAILPOINT {
+    if (!(slots >> (each - failpoints) & 1) || !is_due(each, NO_CALL)) continue;
+    each->calls_left = 0;
+    each->thread = tracee->thread;
+    hold(each);
+  }
 }
 
 double failpoint_step(void) {
@@ -150,8 +172,7 @@ void failpoint_on_entry(struct tracee *tracee) {
   const char *path = relative_to_data(whole);
   if (is_filter_wanted) count_call(call, path);
   EACH_FAILPOINT {
-    bool is_due = each->calls_left > 0 && each->call == call && (each->phase == ANY_PHASE || each->phase == phase);
-    if (!is_due || fnmatch(each->pattern, path, 0) != 0 || --each->calls_left > 0) continue;
+    if (!is_due(each, call) || fnmatch(each->pattern, path, 0) != 0 || --each->calls_left > 0) continue;
     copy_path(each->file, path, false);
     if (each->is_after) tracee->failpoints |= 1 << (each - failpoints);
     else hold(each);

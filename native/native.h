@@ -105,6 +105,8 @@ void clock_on_exec(pid_t process);
 // One file for each processor defines these:
 //   ARCHITECTURE                         how seccomp and ptrace name its calls
 //   NEXT_INSTRUCTION, RESULT, ARGUMENTS  its registers
+//   instruction_t, BREAKPOINT            the start of an instruction, and what replaces that to stop a thread
+//   BREAKPOINT_ADVANCES                  the bytes by which that thread is then past the instruction
 //   set_call_number, rewind_call         make a thread at the entry of a call run another, and its own again
 //   CLOCK_FUNCTIONS, the stub            the functions of the vDSO, and the code that replaces them
 //   with_jump, JUMP_BYTES                the first word of a function that jumps forward by `distance` bytes
@@ -122,6 +124,7 @@ void clock_on_exec(pid_t process);
 // registers.c
 
 uint64_t next_instruction(pid_t thread);
+void set_next_instruction(pid_t thread, uint64_t address);
 void set_result(pid_t thread, int64_t result);
 /** Makes a thread at the entry of a call run another one. At the exit of that, `repeat_call` begins its own again. */
 bool swap_call(pid_t thread, long number, const uint64_t values[6], struct user_regs_struct *saved);
@@ -130,7 +133,7 @@ void repeat_call(pid_t thread, struct user_regs_struct *saved);
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
-enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_FILTER = 8, FOR_FAILPOINT = 16, FOR_HOLD = 32 };
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_FILTER = 8, FOR_FAILPOINT = 16, FOR_HOLD = 32, FOR_CODE = 64 };
 /** The users that need the calls on files. */
 #define FOR_FILES (FOR_DISK | FOR_UNSYNCED | FOR_FAILPOINT)
 
@@ -196,7 +199,11 @@ struct tracee {
     uint64_t page;
     struct user_regs_struct registers;
   } setup;
+  /** It has just begun a program, and waits for the table of its breakpoints until then. */
+  double awaits_table_until;
 };
+/** A client has some dozen threads. */
+#define MAX_TRACEES 4096
 /** All threads of the node and its descendants, while the tracer is attached. */
 extern struct tracee tracees[];
 extern int tracee_count;
@@ -208,6 +215,8 @@ static inline bool is_of_client(const struct tracee *tracee) { return is_target(
 void trace_set_role(pid_t process, enum role role, uint64_t files);
 /** Returns a number in /proc/THREAD/status; 0 when the thread has ended. */
 uint64_t status_field(pid_t thread, const char *name, int base);
+/** Returns an entry of the vector that the kernel gave the program at its start; 0 when the thread has ended. */
+uint64_t auxiliary_value(pid_t thread, uint64_t type);
 /** False when a tracee was killed during its stop. */
 bool is_still_stopped(const struct tracee *tracee);
 /** True for one stopped thread of each process. One that waits after vfork is not stopped, but its child is, and has the same memory. */
@@ -301,14 +310,42 @@ void disk_on_entry(struct tracee *tracee);
 
 // failpoints.c
 
+/** As many as a node holds faults. */
+#define MAX_FAILPOINTS 16
+/** What the client does now, in the order of api/life-phases.ts. */
+extern enum phase { ANY_PHASE = -1, STARTING, CATCHING_UP, RUNNING, STOPPING } phase;
+
 const char *failpoint_request(const char *arguments);
 const char *hold_request(const char *arguments);
 const char *phase_request(const char *arguments);
 double failpoint_step(void);
-/** Returns until when the client is held, which may be in the past. */
-double failpoint_hold_end(void);
+/** Returns until when this thread of the client is held, which may be in the past. */
+double failpoint_hold_end(const struct tracee *tracee);
+/** Returns as bits the failpoints that wait for a function now. */
+unsigned failpoints_due_at_functions(void);
+/** Called when a thread begins a function at which these failpoints, as bits, were set. */
+void failpoint_on_function(const struct tracee *tracee, unsigned slots);
 void failpoint_on_entry(struct tracee *tracee);
 void failpoint_on_exit(struct tracee *tracee);
+
+// breakpoints.c
+
+const char *code_request(const char *arguments);
+const char *program_request(const char *arguments);
+const char *function_request(const char *arguments);
+const char *continue_request(const char *arguments);
+double breakpoints_step(void);
+/** Makes the next step set the breakpoints that are wanted by then. */
+void breakpoints_update(void);
+/** Takes the failpoint in this slot from all functions. */
+void breakpoints_forget(int slot);
+void breakpoints_on_exec(struct tracee *tracee);
+/** A child has the breakpoints of its parent. It does nothing if it was called for this child before. */
+void breakpoints_on_fork(pid_t parent, pid_t child);
+/** Called when a process has ended, or has left its program for another. */
+void breakpoints_on_end(pid_t process);
+/** Returns true when the tracee's SIGTRAP came from a breakpoint of ours. It can then continue without the signal. */
+bool breakpoints_on_trap(const struct tracee *tracee);
 
 // unsynced.c
 

@@ -10,6 +10,12 @@ static __typeof__(current.RESULT) *const arguments[] = {ARGUMENTS(current)};
 
 uint64_t next_instruction(pid_t thread) { return transfer(PTRACE_GETREGSET, thread, &current) ? current.NEXT_INSTRUCTION : 0; }
 
+void set_next_instruction(pid_t thread, uint64_t address) {
+  if (!transfer(PTRACE_GETREGSET, thread, &current)) return;
+  current.NEXT_INSTRUCTION = address;
+  transfer(PTRACE_SETREGSET, thread, &current);
+}
+
 void set_result(pid_t thread, int64_t result) {
   if (!transfer(PTRACE_GETREGSET, thread, &current)) return;
   current.RESULT = result;

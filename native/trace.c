@@ -3,8 +3,6 @@
 #include "native.h"
 #include <dirent.h>
 
-/** A client has some dozen threads. */
-#define MAX_TRACEES 4096
 #define STOP_WITHIN_MS 2000
 /** How often a delayed call checks whether the pause of its process is over. */
 #define PAUSE_POLL_MS 20
@@ -31,6 +29,14 @@ uint64_t status_field(pid_t thread, const char *name, int base) {
   read_text(text, sizeof text, "/proc/%d/status", thread);
   const char *field = strstr(text, name);
   return field && !strstr(text, "\nState:\tZ") ? strtoull(field + strlen(name), NULL, base) : 0;
+}
+
+uint64_t auxiliary_value(pid_t thread, uint64_t type) {
+  uint64_t entries[128] = {0};
+  read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
+  for (size_t index = 0; index < sizeof entries / sizeof *entries; index += 2)
+    if (entries[index] == type) return entries[index + 1];
+  return 0;
 }
 
 bool is_still_stopped(const struct tracee *tracee) {
@@ -245,11 +251,29 @@ static void on_exec(struct tracee *tracee) {
   // The thread that called exec has taken the number of its process.
   if ((pid_t)former != process) forget(find(former));
   unsynced_after_program(process, true);
+  breakpoints_on_end(process);
   // Without a tracer, the calls that a filter stops would fail.
   if (is_spared && !may_have_filter && is_left_alone(process)) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
-  } else clock_on_exec(process);
+    return;
+  }
+  clock_on_exec(process);
+  breakpoints_on_exec(find(process));
+}
+
+/** Adds a thread that a tracee has started. */
+static struct tracee *add_started(pid_t thread) {
+  pid_t process = status_field(thread, "\nTgid:", 10), parent = status_field(thread, "\nPPid:", 10);
+  if (thread == process) breakpoints_on_fork(parent, process);
+  return add(thread, process, parent);
+}
+
+/** The first stop of the child may come before this event, or after the end of its parent. */
+static void on_fork(const struct tracee *parent) {
+  unsigned long child;
+  if (ptrace(PTRACE_GETEVENTMSG, parent->thread, 0, &child) < 0 || find(child) || status_field(child, "\nTgid:", 10) != child) return;
+  breakpoints_on_fork(parent->process, child);
 }
 
 /** Returns false when there is no event. */
@@ -262,17 +286,19 @@ static bool take_event(void) {
     bool has_succeeded = tracee && tracee->process == thread && status == 0;
     forget(tracee);
     if (has_succeeded) unsynced_after_program(thread, false);
+    breakpoints_on_end(thread);
     on_ended(thread, status);
     return true;
   }
-  if (!tracee) tracee = add(thread, status_field(thread, "\nTgid:", 10), status_field(thread, "\nPPid:", 10));
+  if (!tracee) tracee = add_started(thread);
   int event = status >> 16, number = WSTOPSIG(status);
   tracee->is_stopped = true;
   tracee->is_in_vfork = event == PTRACE_EVENT_VFORK;
   tracee->is_in_group_stop = event == PTRACE_EVENT_STOP && number != SIGTRAP;
   if (number == (SIGTRAP | 0x80) || event == PTRACE_EVENT_SECCOMP) on_call(tracee);
   else if (event == PTRACE_EVENT_EXEC) on_exec(tracee);
-  else if (event == 0) tracee->signal = number;
+  else if (event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK) on_fork(tracee);
+  else if (event == 0 && !(number == SIGTRAP && breakpoints_on_trap(tracee))) tracee->signal = number;
   return true;
 }
 
@@ -332,14 +358,15 @@ static bool is_any_folder_changing(void) {
 
 double trace_step(void) {
   while (take_event()) {}
-  double now = now_ms(), next = INFINITY, hold_end = failpoint_hold_end();
+  double now = now_ms(), next = INFINITY;
   for (int index = tracee_count - 1; index >= 0; index--) {
     struct tracee *tracee = &tracees[index];
     if (!tracee->is_stopped || (tracee->is_entering && is_any_folder_changing())) continue;
-    bool is_at_failpoint = hold_end > now && is_of_client(tracee);
+    double hold_end = tracee->awaits_table_until > now ? tracee->awaits_table_until : failpoint_hold_end(tracee);
+    bool is_held = hold_end > now && is_of_client(tracee);
     // Like a delayed call, it then also waits for the end of a pause that has begun meanwhile.
-    if (is_at_failpoint && tracee->held_until == 0) tracee->held_until = now;
-    double due = is_at_failpoint ? hold_end : tracee->held_until;
+    if (is_held && tracee->held_until == 0) tracee->held_until = now;
+    double due = is_held ? hold_end : tracee->held_until;
     if (due > 0 && due <= now && is_paused(tracee)) due = now + PAUSE_POLL_MS;
     if (due <= now) resume(tracee);
     else if (due < next) next = due;

@@ -4,6 +4,11 @@
 #define RESULT rax
 #define ARGUMENTS(of) &of.rdi, &of.rsi, &of.rdx, &of.r10, &of.r8, &of.r9
 
+typedef uint8_t instruction_t;
+/** `int3` */
+#define BREAKPOINT 0xcc
+#define BREAKPOINT_ADVANCES 1
+
 static inline bool set_call_number(pid_t thread, long number) {
   return ptrace(PTRACE_POKEUSER, thread, offsetof(struct user_regs_struct, orig_rax), number) == 0;
 }

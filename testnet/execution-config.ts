@@ -33,10 +33,11 @@ export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlac
   const members = storedMembers(restoredMembers(sidecars[0]!.members, sidecars[0]!.nodes), nodes)
   const lastForkHeight = lastForkHeightOf(expanded)
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {
-    const { client, launch, launchSecrets, dataDir } = sidecars[index]!
+    const { client, coverage, launch, launchSecrets, dataDir } = sidecars[index]!
     return {
       ...config,
       client,
+      ...(coverage && { coverage }),
       launch,
       launchSecrets,
       members,

@@ -158,6 +158,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     ...(spec.releases && { releases: spec.releases }),
     ...(spec.network.defences && { defences: spec.network.defences }),
     ...(spec.chaos?.watchWrites && { watchWrites: true }),
+    ...(spec.chaos?.coverage && runsClients(spec) && { coverage: { packages: spec.chaos.coveredPackages ?? [] } }),
     regions,
     links: linksBetween(regions, spec.network),
     nodes,

@@ -58,6 +58,7 @@ export function testnetFacts(
     load,
     uses,
     releases,
+    coverage,
   }: ExpandedTestnet,
   lacks: Lacks,
   hostOf: (node: string) => string,
@@ -103,6 +104,7 @@ export function testnetFacts(
     load,
     ...(uses && { uses: [...uses] }),
     ...(releases && { releases: releaseFactsOf(releases) }),
+    ...(coverage && { hasCoverage: true }),
     triggersBlocks:
       protocol === 'trellis' ||
       (promises.blocks === 'lottery' &&

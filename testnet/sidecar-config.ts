@@ -202,6 +202,7 @@ export function plannedSidecars(
       dataDir: dataDirOf(name),
       ...(inPods && settings.dataPaths && { dataPaths: settings.dataPaths }),
       ...(expanded.watchWrites && { watchWrites: true }),
+      ...(expanded.coverage && { coverage: expanded.coverage }),
       listen: { host, p2p, http, admin },
       ...(client.isTriggered &&
         node.weight > 0 &&

@@ -124,6 +124,8 @@ export interface ExpandedTestnet extends FamilySettings {
   readonly load: LoadFacts
   readonly defences?: Defences
   readonly watchWrites?: true
+  /** Present when the clients have coverage. */
+  readonly coverage?: { readonly packages: string[] }
   readonly regions: readonly string[]
   /** The links between regions, without the unrestricted ones. */
   readonly links: readonly RegionLink[]

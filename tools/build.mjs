@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import { computeBuildId, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
+import { inlineDemangler } from './inline-demangler.ts'
 import { missingInDemo } from './install-plan.mjs'
 import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
@@ -110,7 +111,16 @@ const options = {
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core', ...notInstalled],
-  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, fewMediaTypes, packedPrefixes, onlyEngineApi, withoutWebrtc],
+  plugins: [
+    httpWithoutClient,
+    zodInEnglish,
+    onlyUnicode,
+    fewMediaTypes,
+    packedPrefixes,
+    onlyEngineApi,
+    withoutWebrtc,
+    inlineDemangler,
+  ],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",

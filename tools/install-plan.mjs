@@ -12,6 +12,7 @@ const notInDemo = [
   'browser-level',
   'cosmjs-types',
   'dockerode',
+  'gecko-profiler-demangle',
   'ink',
   'jsonata',
   'node-datachannel',

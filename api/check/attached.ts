@@ -61,6 +61,8 @@ const withCompose = [
   'bridges',
   'scripts',
   'chaos.watchWrites',
+  'chaos.coverage',
+  'chaos.coveredPackages',
   'chaos.differences',
   'groups.client.dataPaths',
   ...ofExec('stopSignal', 'keep', 'stored', 'validators'),

@@ -42,7 +42,11 @@ function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: stri
 const failpointFieldsOf: Partial<Record<TriggerEvent, string[]>> = {
   disk: ['call', 'file', 'hold', 'occurrence', 'during'],
   log: ['line', 'occurrence'],
+  function: ['name', 'during'],
 }
+
+const eventsWith = (field = ''): string[] =>
+  Object.entries(failpointFieldsOf).flatMap(([event, fields]) => (fields.includes(field) ? `\`event: ${event}\`` : []))
 
 function whenRules({ at, when }: FaultSpec): FaultRule[] {
   if (!when) return []
@@ -63,14 +67,15 @@ function whenRules({ at, when }: FaultSpec): FaultRule[] {
     [blocks !== undefined && !boundary, 'when.blocks', 'applies only to a `boundary`', 'remove it, or add `boundary`'],
     [nodes && !event, 'when.nodes', 'applies only to an `event`', 'remove it, or name the targets in `select`'],
     [within && !awaited, 'when.within', 'applies only to a `height`, a `boundary` or an `event`', 'remove it'],
-    [
-      misplaced,
-      `when.${misplaced}`,
-      `applies only to \`event: ${misplaced === 'line' ? 'log' : 'disk'}\``,
-      'remove it',
-    ],
+    [misplaced, `when.${misplaced}`, `applies only to ${eventsWith(misplaced).join(' and ')}`, 'remove it'],
     [event === 'disk' && !when.call, 'when', 'does not name the call', 'add for example `call: sync`'],
     [event === 'log' && !when.line, 'when', 'does not name the line', 'add for example `line: committed state`'],
+    [
+      event === 'function' && !when.name,
+      'when',
+      'does not name the function',
+      'add for example `name: BlockStore.SaveBlock`',
+    ],
   ]
 }
 

@@ -58,6 +58,7 @@ export const harmlessFields = [
   // These are only compared with what a client writes.
   'faults[].when.file',
   'faults[].when.line',
+  'faults[].when.name',
   // The name in a proposal of the chain's governance.
   'faults[].upgrade.plan',
   // The content of transactions and queries, which reach only the API of the chain, as those of any user do.

@@ -101,7 +101,7 @@ const when = z.strictObject({
     .enum(triggerEvents)
     .optional()
     .describe(
-      'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.',
+      'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held. `function`: a thread of its client begins the function with this `name`, and only that thread is held.',
     ),
   ...failpointFields,
   nodes: z
@@ -111,7 +111,7 @@ const when = z.strictObject({
   delay: duration({ max: '1h' })
     .optional()
     .describe(
-      'How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`.',
+      'How long after the height, the boundary, the event or the other fault this fault begins. A thread at a `function` stays held meanwhile. Default: `0s`.',
     ),
   within: duration({ min: '1s', max: '24h' })
     .optional()

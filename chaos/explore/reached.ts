@@ -12,6 +12,7 @@ import type { RunRecord } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { Weights } from '../model/quorum.ts'
+import { coverageOfAll } from '../model/run-coverage.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { isSynced } from '../model/triggers.ts'
@@ -166,6 +167,7 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
   }
   for (const { symptom } of verdict.known ?? []) state.known = [...new Set(state.known).add(symptom)]
   noteGaps(state, history, verdict)
+  state.coverage = coverageOfAll([state, record])
   state.crashPoints ??= []
   noteCrashPoints(state.crashPoints, history, verdict)
   return kinds.length

@@ -1,5 +1,6 @@
 // What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
 
+import type { Coverage } from '../../api/coverage.ts'
 import type { SearchKind, ThemeName } from '../../api/search.ts'
 import type { VariedValue } from '../../api/variations.ts'
 import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
@@ -93,6 +94,8 @@ export interface SearchState {
   crashPoints?: CrashPoint[]
   /** The number of the first run that was drawn for them. */
   firstCrashRun?: number
+  /** What the drawn runs have run of the clients' code. */
+  coverage?: Coverage | undefined
   /** Notable states. */
   reached: string[]
   /** With the reason. */

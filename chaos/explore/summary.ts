@@ -1,6 +1,7 @@
 // Turns the state of a search into its report.
 
 import { stringify } from 'yaml'
+import { summarizeCoverage } from '../../api/coverage.ts'
 import {
   type Find,
   faultsTried,
@@ -144,6 +145,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
       ...(failing.length > 0 ? [`a success of these types of transactions: ${failing.join(', ')}`] : []),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
+    ...(state.coverage && { coverage: summarizeCoverage(state.coverage) }),
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),
   }
 }

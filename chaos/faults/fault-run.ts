@@ -115,6 +115,8 @@ export interface FaultRun {
   readonly isAwaited: (node: string) => boolean
   /** Takes a function that ends what lasts until the end of the run. */
   readonly onLasting: (end: () => Promise<void>) => void
+  /** Ends the hold of the failpoint that has set the fault off. Never rejects. */
+  readonly releaseFailpoint: () => Promise<void>
   /** Reports why the fault cannot begin after all. */
   giveUp(reason: string): void
   /** Aborts when the fault must end early. */

@@ -73,6 +73,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
     /** Resolves with the reason if the fault cannot begin, and never rejects. */
     wait(fault: CompiledFault<Action>, net: LiveTestnet): Promise<string | undefined>
   }
+  /** True when its failpoint holds on while it lasts. Otherwise the runner ends that hold once the fault is injected. */
+  readonly keepsFailpoint?: true
   /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
   /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */
@@ -131,7 +133,7 @@ type FaultPage = {
 export interface SharedFields {
   readonly name: string
   readonly duration?: string
-  readonly when?: { readonly after?: string }
+  readonly when?: { readonly after?: string; readonly event?: string }
   readonly repeat?: object
   readonly select?: Omit<Select, 'share'> & { readonly process?: string }
 }

@@ -28,8 +28,9 @@ export function causeText(history: RunHistory, window: Window): string | undefin
 export function whyFailpointMissed(history: RunHistory, window: Window): string | undefined {
   const { at = 0, node } = startOf(history, window)?.cause ?? {}
   const laterMs = (window.record.injectedAt ?? 0) - at
-  if (!holdsNode(window.compiled) || laterMs < MAX_HOLD_MS) return undefined
-  return `it took ${span(laterMs)} to inject, and ${node} is held at its failpoint only for ${span(MAX_HOLD_MS)}`
+  const heldMs = (window.compiled.fault.when?.delayMs ?? 0) + MAX_HOLD_MS
+  if (!holdsNode(window.compiled) || laterMs < heldMs) return undefined
+  return `it took ${span(laterMs)} to inject, and ${node} is held at its failpoint only for ${span(heldMs)}`
 }
 
 interface Turn {

@@ -13,6 +13,7 @@ import { cpuFault } from './cpu.ts'
 import { diskFault } from './disk.ts'
 import { elsewhereFault, isElsewhere } from './elsewhere.ts'
 import type { FaultType } from './fault-type.ts'
+import { holdFault } from './hold.ts'
 import { killFault } from './kill.ts'
 import { latencyFault } from './latency.ts'
 import { lifeKinds } from './life-events.ts'
@@ -57,6 +58,7 @@ const faultTypes = {
   timeJump: timeJumpFault,
   validator: validatorFault,
   transactions: transactionsFault,
+  hold: holdFault,
 }
 type FaultTypes = typeof faultTypes
 

@@ -2,7 +2,7 @@
 // and generated transactions find more where the nodes differ.
 
 import type { z } from 'zod'
-import { possibleDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
+import { canHaveCoverage, possibleDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
 import { writtenTraits } from './table.ts'
 
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]
@@ -30,5 +30,20 @@ export function testnetFor<Document extends StartedTestnet & { readonly others?:
     ...testnet,
     ...(others && { others }),
     ...((losesPower || mayDiffer) && { spec: { ...spec, chaos: { ...defaults, ...spec.chaos } } }),
+  }
+}
+
+/** Returns the testnet with coverage for all its clients. One that refuses coverage keeps that, unless it `isDemanded`. */
+export function withCoverage<Document extends StartedTestnet & { readonly others?: readonly Document[] }>(
+  testnet: Document,
+  isDemanded = false,
+): Document {
+  const { spec } = testnet
+  const coverage = isDemanded || (spec.chaos?.coverage ?? true)
+  const others = testnet.others?.map(other => withCoverage(other, isDemanded))
+  return {
+    ...testnet,
+    ...(others && { others }),
+    ...(canHaveCoverage(spec) && { spec: { ...spec, chaos: { ...spec.chaos, coverage } } }),
   }
 }

@@ -48,8 +48,10 @@ export interface NodeTimeline {
   readonly answers: readonly NodeAnswer[]
   readonly processes: readonly SeenProcess[]
   readonly stops: readonly ProcessStop[]
-  /** When a fault paused it, or slowed its CPU or its disk. */
+  /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
+  /** When a failpoint held one of its threads, each with the id of that failpoint. */
+  readonly heldThreads: readonly (TimeSpan & { readonly id: string })[]
   /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault kept one of its processes from the others, which may then give up and be started again. */
@@ -124,12 +126,21 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [],
   )
   const joinedAt = history.newcomers.has(name) ? (answers[0]?.at ?? Infinity) + SPELL_MS : Number.NEGATIVE_INFINITY
+  const heldThreads = heldThreadsOf(history, name, [
+    ...stops.filter(({ how }) => how !== 'pause').map(({ from }) => from),
+    ...exits.map(({ at }) => at),
+  ])
   return {
     name,
     answers,
     processes,
     stops,
-    slowed: [...stops.filter(({ how }) => how === 'pause'), ...spans(({ impairs }) => impairs === 'work')],
+    slowed: [
+      ...stops.filter(({ how }) => how === 'pause'),
+      ...spans(({ impairs }) => impairs === 'work'),
+      ...heldThreads,
+    ],
+    heldThreads,
     mayEnd,
     incomplete: [...spans(({ oneProcess }) => oneProcess, ENDING_MS), ...unserved, ...consequences],
     partlyEnded: [...spans(endsOneProcess, ENDING_MS), ...consequences],
@@ -142,6 +153,15 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     silences: silencesOf(history, answers, away),
     eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
   }
+}
+
+/** A hold is over when the node says so, when its process ends, or at its time limit. `ends`: the times at which processes ended. */
+function heldThreadsOf({ events }: RunHistory, name: string, ends: readonly number[]): NodeTimeline['heldThreads'] {
+  return events('failpoint').flatMap(({ node, event: { id, at: from, threadUntil } }) => {
+    if (node !== name || threadUntil === undefined) return []
+    const releases = events('released').flatMap(it => (it.node === name && it.event.id === id ? it.event.at : []))
+    return { id, from, to: Math.min(threadUntil, ...[...releases, ...ends].filter(at => at >= from)) }
+  })
 }
 
 /** Tells whether a fault may have taken writes from a node between `from` and its first start after `to`. */

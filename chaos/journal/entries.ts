@@ -31,6 +31,7 @@ const factsSchema = runRecordSchema
     images: true,
     imagesBefore: true,
     diskCalls: true,
+    coverage: true,
     history: true,
     historyBefore: true,
     workload: true,

@@ -5,6 +5,7 @@ import { answerCheckSchema, MAX_ANSWER_CHECKS } from '../../api/answers.ts'
 import { attackReportSchema } from '../../api/attack.ts'
 import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
 import { commandRunSchema } from '../../api/commands.ts'
+import { coverageSchema } from '../../api/coverage.ts'
 import { countedCallsSchema } from '../../api/failpoints.ts'
 import {
   draftResultSchema,
@@ -335,6 +336,8 @@ const nodeRecordSchema = z.object({
     .array(z.object({ node, calls: countedCallsSchema }))
     .max(MAX_RUN_NODES)
     .optional(),
+  /** What has run of the clients' own code, on all nodes together. */
+  coverage: coverageSchema.optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
   /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */
   sampleMs: millis.optional(),

@@ -95,6 +95,8 @@ export const testnetFactsSchema = z.object({
     .optional(),
   /** Present when the sidecars can propose an upgrade, and vote on it. */
   takesProposals: z.literal(true).optional(),
+  /** Present when Trellis notes which code of the clients runs. */
+  hasCoverage: z.literal(true).optional(),
   /** What `spec.releases` promises; absent without that field. */
   releases: releaseFactsSchema.optional(),
   /** The changes of the validator set that any node can make. */

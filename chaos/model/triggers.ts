@@ -7,7 +7,7 @@ import { hasSignatureOf } from '../../api/signers.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { hasBoundaries } from './calendar.ts'
-import type { CompiledFault } from './link-rules.ts'
+import { type CompiledFault, rowId } from './link-rules.ts'
 import { matchingNodes } from './select.ts'
 import { timeInStage } from './stages.ts'
 import type { RunNode, TestnetFacts } from './testnet-facts.ts'
@@ -89,11 +89,19 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   },
   disk: failpoint,
   log: failpoint,
+  function: failpoint,
 }
+
+/** Returns the id under which nodes have the failpoint of a fault. The fault itself may have a lease in the same nodes. */
+export const failpointId = (experiment: string, fault: string): string => `${rowId(experiment, fault)}.when`
+
+/** Returns whether the hold of a failpoint lasts through `when.delay`. It does for one thread, so that the others get ahead of it. */
+export const holdsDuringDelay = (when: Trigger | undefined): boolean =>
+  isFailpoint(when) && (when!.delayMs === 0 || when!.event === 'function')
 
 /** Returns whether a node waits at its failpoint until the fault is injected. Other faults need it to run, and only begin soon after. */
 export const holdsNode = ({ fault: { when }, traits }: CompiledFault): boolean =>
-  isFailpoint(when) && when!.delayMs === 0 && (stopsNodes(traits) || (traits.link !== undefined && !traits.ends))
+  holdsDuringDelay(when) && (stopsNodes(traits) || (traits.link !== undefined && !traits.ends))
 
 /** Returns the nodes at which the fault's event counts. */
 export function watchedNodes<N extends RunNode>({ when, select }: ExperimentFault, nodes: readonly N[]): N[] {

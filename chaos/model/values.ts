@@ -116,12 +116,13 @@ export const triggerEvents = [
   'validators-changed',
   'disk',
   'log',
+  'function',
 ] as const
 
 export type TriggerEvent = (typeof triggerEvents)[number]
 
 /** Returns whether the node is held at the event. */
 export const isFailpoint = (when: Pick<Trigger, 'event'> | undefined): boolean =>
-  when?.event === 'disk' || when?.event === 'log'
+  when?.event === 'disk' || when?.event === 'log' || when?.event === 'function'
 
 export const setChangeRules = ['forbidden', 'allowed', 'expected'] as const

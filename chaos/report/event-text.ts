@@ -51,6 +51,8 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
       return `${event.name} ${event.change}`
     case 'failpoint':
       return `held ${event.where}`
+    case 'released':
+      return 'the held thread continues'
     case 'exit':
     case 'timeout':
       return event.reason

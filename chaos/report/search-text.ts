@@ -5,6 +5,7 @@ import { age, plural } from '../../foundation/format.ts'
 import { wrap } from '../../foundation/width.ts'
 import { gapSentence } from '../verdict/gaps.ts'
 import { valuesText } from './comparison.ts'
+import { coverageTexts, hardlyReached } from './coverage-text.ts'
 import { type LineOptions, page, resultLines } from './lines.ts'
 
 /** `fails 9 of 10 runs` */
@@ -77,7 +78,7 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
   const further = furtherRuns > 0 ? `, and ${plural(furtherRuns, 'further run')} to confirm and shrink` : ''
   const reduced = reducedRuns > 0 ? ` (${reducedRuns} with fewer nodes or less load)` : ''
   const lines = [
-    ...section('Tried:', verb === 'explore' ? triedTexts(report.tried) : []),
+    ...section('Tried:', verb === 'explore' ? [...triedTexts(report.tried), ...coverageTexts(report.coverage)] : []),
     ...section('Not survived:', report.tried.crashPoints?.failed.map(point => `a crash of ${point}`) ?? []),
     ...report.finds.flatMap(find => [
       `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
@@ -108,6 +109,7 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
       [...kindsByReason].map(([why, all]) => `${all.map(({ kind }) => kind).join(', ')}: ${why}`),
     ),
     ...section('No run reached:', runs.passed + runs.failed > 0 ? report.unreached : []),
+    ...section('Code that hardly ran:', hardlyReached(report.coverage, Object.keys(report.tried.faults))),
     ...wrap(
       `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${reduced}${further}; ${age(seconds * 1_000)}, seed ${seed}`,
       columns,

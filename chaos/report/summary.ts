@@ -12,6 +12,7 @@ import type { RunRecord } from '../journal/record.ts'
 import { gapNames } from '../verdict/gaps.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { releaseSentence } from '../verdict/releases.ts'
+import { coverageTexts } from './coverage-text.ts'
 import { driftTable, soakFacts } from './drift-text.ts'
 import { exercisedSummary } from './exercised.ts'
 import { fidelityDetails } from './fidelity.ts'
@@ -100,6 +101,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Faults', isAborted || soak ? [] : [targetTexts(verdict).join('; ')], 1],
       ['Releases', (verdict.releases ?? []).map(releaseSentence), 2],
       ['Exercised', exercisedSummary(verdict), 1],
+      ['Coverage', coverageTexts(verdict.coverage), 2],
       ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
       ['Not reached', verdict.result === 'passed' || soak ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],

@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { clockText } from '../history/wording.ts'
+import { coverageTables } from './coverage-text.ts'
 import { DRIFT_NOTE, driftTable } from './drift-text.ts'
 import { exercisedSummary, unexercisedTexts } from './exercised.ts'
 import { fidelityDetails, fidelityLines } from './fidelity.ts'
@@ -58,6 +59,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks] : []),
     ...exercisedSummary(verdict),
     ...unexercisedTexts(verdict).flatMap(text => wrap(`- ${stripVTControlCharacters(text)}`, columns, '  ')),
+    ...coverageTables(verdict.coverage).flatMap(rows => ['', ...aligned(rows)]),
     '',
     ...[...targetTexts(verdict), ...(verdict.processes ?? [])].flatMap(text => wrap(text, columns)),
     ...(verdict.soak

@@ -3,8 +3,8 @@ import type { NodeClient } from '../target/node-client.ts'
 import type { Recorder } from './recorder.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,process,timeout,alarm,assertion'
-/** No finding reads these. */
-const TRIGGER_KINDS = 'sync,voted,failpoint'
+/** These matter only in a run in which a fault waits for an event. */
+const TRIGGER_KINDS = 'sync,voted,failpoint,released'
 const RECONNECT_MS = 250
 /** While a fault waits for an event, because a node may have synced a moment after its restart. */
 const TRIGGER_RECONNECT_MS = 50

@@ -1,36 +1,43 @@
 // The failpoint for which a fault waits: armed at the nodes where its event counts, and released once the fault is injected (ADR 121).
-import { type FailpointTerms, failpointFields } from '../../api/failpoints.ts'
+import { type FailpointTerms, failpointFields, MAX_HOLD_MS } from '../../api/failpoints.ts'
 import type { FaultActuator } from '../faults/fault-run.ts'
-import { type CompiledFault, rowId } from '../model/link-rules.ts'
+import { faultTypeOf } from '../faults/table.ts'
+import type { CompiledFault } from '../model/link-rules.ts'
 import { endsProcess } from '../model/traits.ts'
-import { watchedNodes } from '../model/triggers.ts'
+import { failpointId, watchedNodes } from '../model/triggers.ts'
 import { NodeRefused } from '../target/node-client.ts'
 import { reasonOf } from '../target/reason.ts'
 import { leasedActuator } from './leases.ts'
 import type { Session } from './session.ts'
 
 export class Failpoint {
-  /** It differs from that of the fault, which may have a lease in the same nodes. */
   readonly id: string
+  /** Whether it holds on until the end of its fault. */
+  readonly isKept: boolean
   readonly #session: Session
   readonly #compiled: CompiledFault
   #lease: FaultActuator | undefined
-  #released: Promise<unknown> | undefined
+  readonly #released = new Map<string, Promise<unknown>>()
 
   constructor(session: Session, compiled: CompiledFault) {
     this.#session = session
     this.#compiled = compiled
-    this.id = `${rowId(session.experiment.name, compiled.fault.name)}.when`
+    this.id = failpointId(session.experiment.name, compiled.fault.name)
+    this.isKept = faultTypeOf(compiled.fault.action).keepsFailpoint === true
   }
 
-  /** Arms it until this time. Resolves with the reason if a node refuses it. */
-  async arm(until: number): Promise<string | undefined> {
+  /** Arms it for a wait until this time. Resolves with the reason if a node refuses it. */
+  async arm(deadline: number): Promise<string | undefined> {
     const session = this.#session
     const { fault } = this.#compiled
     const { id } = this
     const terms: FailpointTerms = Object.fromEntries(
       Object.entries(fault.when!).filter(([field]) => Object.hasOwn(failpointFields, field)),
     )
+    const plannedMs = fault.when!.delayMs + (this.isKept ? (fault.durationMs ?? 0) : 0)
+    const ofThread = terms.name === undefined ? undefined : { holdMs: Math.ceil(plannedMs) + MAX_HOLD_MS }
+    // The end of the lease ends a hold too.
+    const until = deadline + (ofThread?.holdMs ?? 0)
     const targets = watchedNodes(fault, session.testnet.nodes).map(({ name }) => name)
     const silent = new Set<string>()
     const isStopped = (node: string): boolean => silent.has(node) || session.isStopped(node)
@@ -38,7 +45,7 @@ export class Failpoint {
       {
         targets,
         store: session.target.machines,
-        item: (_, endsAt) => ({ ...terms, kind: 'failpoint', id, endsAt }) as const,
+        item: (_, endsAt) => ({ ...terms, ...ofThread, kind: 'failpoint', id, endsAt }) as const,
       },
       { ...session.nodeStates, isStopped, id, now: session.now, target: session.target },
     )
@@ -58,11 +65,18 @@ export class Failpoint {
   }
 
   /** Disarms it, and lets the nodes continue that it holds. Never rejects. */
-  release(): Promise<unknown> {
-    const lease = this.#lease
+  async release(): Promise<void> {
+    await Promise.all(this.#lease?.targets.map(node => this.#releaseNode(node)) ?? [])
+  }
+
+  /** Begins the same at all nodes but the one that has reached it first. */
+  releaseAllBut(kept: string): void {
+    for (const node of this.#lease?.targets ?? []) if (node !== kept) void this.#releaseNode(node)
+  }
+
+  #releaseNode(node: string): Promise<unknown> {
     this.#session.renewals.delete(this.id)
-    this.#released ??= Promise.allSettled(lease?.targets.map(node => lease.lift(node)) ?? [])
-    return this.#released
+    return this.#released.getOrInsertComputed(node, () => this.#lease!.lift(node).catch(() => {}))
   }
 }
 

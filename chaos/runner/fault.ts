@@ -2,7 +2,7 @@
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
 import { pause } from '../../foundation/pause.ts'
-import type { FaultActuator, HoldOptions } from '../faults/fault-run.ts'
+import type { FaultActuator, FaultRun, HoldOptions } from '../faults/fault-run.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { nodesNeeding } from '../history/services.ts'
 import { type CompiledFault, staggerOf } from '../model/link-rules.ts'
@@ -25,6 +25,7 @@ export interface FaultContext extends ActuatorContext {
   readonly session: Session
   /** LEASE_MS and RENEW_MS when absent. */
   readonly lease?: LeaseTiming
+  readonly releaseFailpoint: FaultRun['releaseFailpoint']
   /** Resolves when the evidence is stored outside this process. */
   readonly flush: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */

@@ -128,8 +128,9 @@ async function injectNow(
     isAwaited: node => recorder.newcomers.isAwaited(node),
     report: evidence => {
       recorder.evidence(name, evidence)
-      if (evidence.injectedAt) void failpoint.release()
+      if (evidence.injectedAt && !failpoint.isKept) void failpoint.release()
     },
+    releaseFailpoint: () => failpoint.release(),
     flush: () => session.flush(),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)

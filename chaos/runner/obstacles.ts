@@ -10,6 +10,7 @@ import type { IntendedRun } from '../model/intended-run.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import { writtenName } from '../model/values.ts'
 import { CANNOT_PASS, findGapObstacles, foreseeGaps, lacksWithoutWatch } from '../verdict/foresight.ts'
+import { unknownFunctions } from './client-code.ts'
 import type { Session } from './session.ts'
 
 const withoutKernel: Lacks = {
@@ -60,17 +61,24 @@ const withoutTargets = (compiled: readonly CompiledFault[]): string[] =>
     .filter(each => each.targets.length === 0 && !each.fault.elsewhere && !testnetLinkOf(each))
     .map(({ fault }) => `fault ${fault.name}: hits no node of the testnet; fix its selection`)
 
+/** Only nodes that can have the faults at all are asked for their functions. */
+const withUnknownFunctions = async (session: Session, faults: readonly CompiledFault[], obstacles: string[]) =>
+  obstacles.length > 0 ? obstacles : await unknownFunctions(session, faults)
+
 /** Returns why the run cannot be made on the nodes as they are. */
 export async function runProblems(session: Session): Promise<string[]> {
   const run = await withLiveLacks(session, session.compiled)
-  return [...withoutTargets(session.compiled), ...findObstacles(run).map(obstacleText)]
+  return [
+    ...withoutTargets(session.compiled),
+    ...(await withUnknownFunctions(session, session.compiled, findObstacles(run).map(obstacleText))),
+  ]
 }
 
 /** Returns the same for a fault that a script has added. What the earlier faults have done counts too. */
 export async function faultProblems(session: Session, added: CompiledFault): Promise<string[]> {
   const run = await withLiveLacks(session, [added])
   const own = whyImpossible(added, run).map(text => ({ fault: writtenName(added.fault), text }))
-  return [...withoutTargets([added]), ...own.map(obstacleText)]
+  return [...withoutTargets([added]), ...(await withUnknownFunctions(session, [added], own.map(obstacleText)))]
 }
 
 /** Returns the gaps that will keep the run from passing. The history of the steady state shows more of them. */

@@ -8,6 +8,7 @@ import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { hasFailedBeforeHeal } from '../verdict/judge.ts'
 import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
+import { recordCoverage } from './client-code.ts'
 import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
 import { injectFaults } from './injection.ts'
@@ -175,6 +176,7 @@ async function record(
     if (isComplete) await session.shared.observed()
     await session.pollExits()
     if (isComplete) await Promise.all([runFinalChecks(session), recordDiskCalls(session)])
+    if (isComplete) await recordCoverage(session)
     session.noteExits()
     session.noteImages()
     if (signal.aborted) recorder.set({ aborted: reasonOf(signal.reason) })

@@ -11,8 +11,9 @@ import { type CompiledFault, isLasting } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
 import { isMomentary, isOverOnceInjected } from '../model/traits.ts'
-import { eventTypes, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
+import { eventTypes, holdsDuringDelay, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
+import { whyNoFunction } from './client-code.ts'
 import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
 import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
@@ -68,8 +69,10 @@ export async function waitForStart(
     const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
-    if (!holdsNode(compiled)) await failpoint.release()
+    if (!holdsDuringDelay(when)) await failpoint.release()
+    else if (select.pick === 'event-node' || when.event === 'function') failpoint.releaseAllBut(cause.node!)
     await pause(cause.at + when.delayMs - now(), signal)
+    if (!holdsNode(compiled) && !failpoint.isKept) await failpoint.release()
   }
   if (select.pick && !signal.aborted) {
     const picked = await pickTargets(session, fault, signal, start.cause)
@@ -126,6 +129,8 @@ async function waitForCause(
   const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
   if (isUnobservable) return 'no node reports who produces its blocks (docs/guides/own-client.md)'
+  const noFunction = !signal.aborted && (await whyNoFunction(session, compiled.fault))
+  if (noFunction) return noFunction
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
 }

@@ -11,6 +11,7 @@ import {
   MAX_BATCH_BYTES,
   MAX_BATCH_ITEMS,
 } from '../../api/batches.ts'
+import { type Coverage, coverageSchema, MAX_COVERAGE_BYTES } from '../../api/coverage.ts'
 import {
   type Ballot,
   type ProposalState,
@@ -71,6 +72,7 @@ export interface NodeCallOptions {
 }
 
 const faultsSchema = z.object({ faults: z.array(faultStatusSchema) })
+const problemSchema = z.object({ problem: z.string().optional() })
 const appliedSchema = z.object({ height: z.int().min(0) })
 const blockSchema = z.object({
   hash: z.string(),
@@ -154,6 +156,19 @@ export class NodeClient {
   async machine(options: NodeCallOptions, withDiskCalls = false): Promise<HostReport> {
     const path = withDiskCalls ? '/v1/host?diskCalls' : '/v1/host'
     return hostReportSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
+  }
+
+  /** Returns what has run of its client, with times from `since`; undefined when the node has no coverage. */
+  async coverage(since: number, options: NodeCallOptions): Promise<Coverage | undefined> {
+    const { adminUrl: base, adminToken: token, request } = this.endpoint
+    const call = { base, request, token, method: 'GET', path: `/v1/coverage?since=${since}` }
+    return await unlessMissing(coverageSchema, callNode({ ...call, maxBytes: MAX_COVERAGE_BYTES }, options))
+  }
+
+  /** Returns why no failpoint can wait at this function of its client, with the fix; undefined if one can. */
+  async whyNoFunction(name: string, options: NodeCallOptions): Promise<string | undefined> {
+    const answer = await this.#admin('GET', `/v1/functions?name=${encodeURIComponent(name)}`, options)
+    return problemSchema.parse(JSON.parse(answer)).problem
   }
 
   async putHostFault(fault: HostFault, options: NodeCallOptions): Promise<void> {

@@ -7,16 +7,17 @@ import { isRateLimit } from '../../api/observation.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import { aheadMsAt } from '../../api/time-jumps.ts'
 import type { Doubt } from '../../api/verdict.ts'
+import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { traitsOf } from '../faults/table.ts'
-import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
+import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS, WATCHDOG_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isAddressChange, isDisturbance } from '../history/interruptions.ts'
 import { oncePerHistory } from '../history/once.ts'
 import { nodesNeeding } from '../history/services.ts'
 import { isWithin, partsInside, partsOutside, totalMs } from '../history/spans.ts'
-import { timelineOf } from '../history/timeline.ts'
+import { timelineOf, timelinesOf } from '../history/timeline.ts'
 import { nodesOutOfReach } from '../history/usage-figures.ts'
 import { holdsQuorum, validatorSetsIn } from '../history/validator-sets.ts'
 import { MAX_ERRORS_OF_NODE, MAX_NODE_ERRORS } from '../journal/record.ts'
@@ -48,9 +49,10 @@ export interface Excuse extends TimeSpan {
  * - `calm`: nothing disturbs its nodes, or any node if it names none;
  * - `start`: its node starts on its data. That no longer matters once the node follows the chain again;
  * - `disk`: its node has kept all that it stored, such as what it has signed;
- * - `chain`: enough validators have kept their data for the chain to keep its blocks.
+ * - `chain`: enough validators have kept their data for the chain to keep its blocks;
+ * - `threads`: no thread of its node has been held for so long that a watchdog of the client may have noticed it.
  */
-export type Premise = 'calm' | 'start' | 'disk' | 'chain'
+export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 
 const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
@@ -250,6 +252,15 @@ function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
     .filter(time => time.to - time.from > SPELL_MS && partsInside(refusals, time).length > 0)
 }
 
+/** Returns the parts of a node's holds in which a watchdog may have fired. What comes after a hold is the client's own. */
+const longHolds = (history: RunHistory, node: string): Excuse[] =>
+  (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, to }): Excuse | [] => {
+    const text = `Trellis had held one of its threads for more than ${span(WATCHDOG_MS)}, at which a watchdog may end a sound client`
+    return from + WATCHDOG_MS <= to
+      ? { node, from: from + WATCHDOG_MS, to, harm: 'wait', doubt: 'interrupted', text }
+      : []
+  })
+
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'
 
 /** Returns until when a node may still be affected. One that has lost its data may never vote again. */
@@ -276,6 +287,8 @@ export function findExcuse(history: RunHistory, premise: Premise, nodes: readonl
       return own.find(it => mayHaveLostData(it) && time.from <= followsAgainAt(history, it.node, it.to) + POLL_MS)
     case 'disk':
       return own.find(mayHaveLostData)
+    case 'threads':
+      return nodes.flatMap(node => longHolds(history, node)).find(it => it.from <= time.to && time.from <= it.to)
     case 'chain': {
       const { testnet } = history.record
       const lost = earlier.filter(({ harm }) => harm === 'lost-data')

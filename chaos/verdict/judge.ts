@@ -1,6 +1,7 @@
 // The verdict: a pure function of the recorded run. docs/how-it-works/verdicts.md defines what it means.
 
 import { can } from '../../api/abilities.ts'
+import { summarizeCoverage } from '../../api/coverage.ts'
 import {
   type Finding,
   type FindingGroup,
@@ -19,6 +20,7 @@ import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
+import { coverageOfAll } from '../model/run-coverage.ts'
 import { servicesOf } from '../model/select.ts'
 import { consensusPromises } from '../model/traits.ts'
 import type { NamedResult } from './answer.ts'
@@ -117,7 +119,7 @@ const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>
   durability: ['start'],
   history: ['disk'],
   transactions: ['disk', 'chain'],
-  crash: ['start'],
+  crash: ['start', 'threads'],
   alarms: ['start'],
   healed: ['disk'],
 }
@@ -211,7 +213,8 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     judgeChain(history, testnet === name ? own : [], record.routes),
   )
   const bridges = checkBridges(record.routes ?? [], chains).flatMap(result => findingOf(result) ?? [])
-  return combineVerdicts(name, verdicts, bridges)
+  const coverage = coverageOfAll([record])
+  return { ...combineVerdicts(name, verdicts, bridges), ...(coverage && { coverage: summarizeCoverage(coverage) }) }
 }
 
 /** Returns the verdict on one chain of a run. */

@@ -3,11 +3,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
+import type { Coverage } from '../../api/coverage.ts'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
+import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
+import { lcovOf } from '../../chaos/report/lcov.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
 import { RESTORE_NOTE } from '../../chaos/report/scene.ts'
 import type { SummaryOptions } from '../../chaos/report/summary.ts'
@@ -28,6 +31,7 @@ export interface ReportOptions {
   readonly report?: string
   readonly junit?: string
   readonly record?: string
+  readonly coverage?: string
   readonly verbose?: boolean
 }
 
@@ -36,6 +40,7 @@ export const addReportOptions = (command: Command): Command =>
     .option('--report <file>', 'write a report as one HTML file')
     .option('--report-json <file>', 'write the verdict as JSON')
     .option('--junit <file>', 'write the verdict as JUnit XML')
+    .option('--coverage <file>', "write which of the clients' code ran, as lcov")
     .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
     .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
@@ -56,6 +61,7 @@ export function report(
   if (hasReport && options.report) writeReport(options.report, reportPageOf(result, scene) ?? '')
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
+  reportCoverage(coverageOfAll([record]), options, terminal)
   // A run that was killed has left no report in its folder.
   const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
@@ -67,6 +73,14 @@ export function report(
     if (folder) terminal.err(`results: ${results.folder}`)
   }
   setExit(exitCodes[verdict.result] as ExitCode)
+}
+
+/** Writes the file of `--coverage`, or says why there is none. */
+export function reportCoverage(coverage: Coverage | undefined, options: ReportOptions, terminal: Terminal): void {
+  if (options.coverage === undefined) return
+  const why = coverage?.unseen[0] ?? 'no run has ended on a testnet with `spec.chaos.coverage: true`'
+  if (coverage?.programs.length) writeReport(options.coverage, lcovOf(coverage))
+  else terminal.err(`nothing was written for --coverage: ${why}`)
 }
 
 /** The runs of a matrix. */
@@ -104,8 +118,8 @@ function verdictFor(
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */
 export function checkReports(
-  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record', string | undefined>>,
+  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record' | 'coverage', string | undefined>>,
 ): void {
-  const { report, reportJson, junit, record } = files
-  for (const file of [report, reportJson, junit, record]) if (file !== undefined) assertWritable(file)
+  const { report, reportJson, junit, record, coverage } = files
+  for (const file of [report, reportJson, junit, record, coverage]) if (file !== undefined) assertWritable(file)
 }

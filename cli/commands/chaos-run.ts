@@ -2,10 +2,14 @@
 
 import { availableParallelism } from 'node:os'
 import { basename, resolve } from 'node:path'
-import { seedOf, type Testnet } from '../../api/testnet.ts'
+import type { Coverage } from '../../api/coverage.ts'
+import { testnetsIn } from '../../api/several-testnets.ts'
+import { canHaveCoverage, runsClients, seedOf, type Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
+import { withCoverage } from '../../chaos/faults/testnet-for.ts'
+import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
 import { compare, valuesText } from '../../chaos/report/comparison.ts'
 import { figureOf, resultWords } from '../../chaos/report/outcome.ts'
 import {
@@ -36,7 +40,7 @@ import { stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
 import type { Terminal } from '../terminal.ts'
 import { runWarningText } from '../views/experiment-plan.ts'
-import { checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
+import { checkReports, type ReportOptions, report, reportComparison, reportCoverage } from './chaos-reports.ts'
 import { clusterOf, driverOf, type PlaceOptions } from './place.ts'
 
 export interface RunOptions extends PlaceOptions, ReportOptions {
@@ -84,7 +88,8 @@ export async function chaosRun(
   const { value: experiment } = document.parsed
   const cluster = chosen?.withNamespaceOf(document.written)
   const read = chosen || simulated ? readTestnetOrName : readResolved
-  const on = options.on === undefined ? undefined : await read(options.on, terminal.env)
+  const named = options.on === undefined ? undefined : await read(options.on, terminal.env)
+  const on = typeof named === 'object' && options.coverage !== undefined ? withCoverage(named, true) : named
   // The operator runs one experiment on a Testnet that exists. For anything more, this command starts each run.
   const isForOperator = cluster !== undefined && !inFolder && typeof on !== 'object'
   if (isForOperator) assertFollowable(document, options)
@@ -105,6 +110,7 @@ export async function chaosRun(
     if (real && options.keepRunning && typeof on === 'object')
       await assertFreeNames(real, on, name => `delete it with ${command(`down ${name}`)}, or leave out --keep-running`)
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
+    if (options.coverage !== undefined) assertCoverage(planned)
     const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
     const requests = requestsOf(planned, options, isCompared, {
       ...(isForOperator ? { keep: { replace, detach } } : {}),
@@ -134,10 +140,12 @@ export async function chaosRun(
     const runs: ComparedRun[] = []
     const folders: RunInFolder[] = []
     let only: RunResult | undefined
+    let coverage: Coverage | undefined
     const onResult = ({ index, values }: NumberedRun, result: RunResult): void => {
       display.reset()
       const { seconds, verdict, folder } = result
       runs[index] = { values, seconds, verdict }
+      coverage = coverageOfAll([{ coverage }, result.record])
       if (folder) folders[index] = { values, verdict, folder }
       const count = `${runs.filter(Boolean).length} of ${requests.length}`
       if (!isCompared) only = result
@@ -161,6 +169,7 @@ export async function chaosRun(
     if (only) report(only, options, terminal, setExit)
     else if (done.length === 0) setExit(exitCode.interrupted)
     else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
+    if (isCompared) reportCoverage(coverage, options, terminal)
     if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
     if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
     if (kept)
@@ -230,6 +239,29 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
   if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
   if (!isInCluster) refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
+}
+
+/** Refuses `--coverage` where no record would have it. */
+function assertCoverage(planned: readonly PlannedRun[]): void {
+  if (planned.some(({ experiment }) => experiment.spec.soak))
+    throw new UsageError(
+      '--coverage does not apply to a soak test',
+      'write `spec.chaos.coverage: true`, and take coverage.lcov from the folder of its last round',
+    )
+  const without = planned.find(
+    ({ testnet }) => !testnetsIn(testnet).some(({ spec }) => spec.chaos?.coverage && runsClients(spec)),
+  )?.testnet
+  if (!without) return
+  const { name } = without.metadata
+  throw canHaveCoverage(without.spec) && runsClients(without.spec)
+    ? new UsageError(
+        `${name} was started without coverage`,
+        'start it with `spec.chaos.coverage: true`, or name its file with --on',
+      )
+    : new UsageError(
+        `--coverage needs clients of other projects that Trellis starts, and ${name} has none`,
+        'leave it out',
+      )
 }
 
 /** Refuses what only the operator can do, for runs that this command starts one by one. */

@@ -34,6 +34,7 @@ import { ClientClock } from './client-clock.ts'
 import { ClientFolder } from './client-folder.ts'
 import { ClientProcess, type ClientProcessParts, launchFields } from './client-process.ts'
 import { createClientMeter } from './client-usage.ts'
+import { codeRoutes } from './code-routes.ts'
 import type { ClientConnections } from './connections.ts'
 import { DirectConnections } from './direct.ts'
 import { forwardLoopback } from './loopback.ts'
@@ -138,8 +139,12 @@ export class ClientLife {
         isAlone: !consensus,
         onClock: offsetMs => this.#clock.setOffset(offsetMs),
         processFaults: () => this.#client.programs,
-        onHold: (id, where) =>
-          this.#events.emit({ kind: 'failpoint', id, where, height: this.#observer.watch.head?.height ?? 0 }),
+        readCode: async (...given) => (await import('../../runtime/code/program.ts')).readProgramCode(...given),
+        onHold: (id, where, threadUntil) => {
+          const height = this.#observer.watch.head?.height ?? 0
+          this.#events.emit({ kind: 'failpoint', id, where, height, threadUntil })
+        },
+        onRelease: id => this.#events.emit({ kind: 'released', id }),
         shutDown: () => {
           this.#setPhase('stop')
           void this.restartClient()
@@ -400,6 +405,7 @@ export class ClientLife {
     const { node, config, log } = this.#parts
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const routes = this.commandRoutes().use(walletRoutes(this.wallet()))
+    if (this.host.code) routes.use(codeRoutes(this.host.code))
     if (config.client.setup) routes.use((await import('./setup-exchange.ts')).setupRoutes(config.dataDir))
     if (this.#parts.service) routes.use(this.#parts.service.routes())
     const { governance, changeValidator } = this.#observer.api

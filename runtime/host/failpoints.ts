@@ -5,14 +5,17 @@ import { type CountedCall, diskCalls, failpointText, MAX_HOLD_MS } from '../../a
 import type { FailpointFault, HostFault } from '../../api/host-faults.ts'
 import { HOST_FOLDER } from '../../api/host-folder.ts'
 import { lifePhases } from '../../api/life-phases.ts'
+import type { CodeWatch } from './code-watch.ts'
 import type { NativeTracer } from './native.ts'
 
 /** The sizes in `struct counted` of native/failpoints.c. */
 const COUNTED_BYTES = { numbers: 5 * 8, whole: 5 * 8 + 256 }
 
 export interface FailpointListener {
-  /** `where` continues the words "it was held". */
-  onHold(id: string, where: string): void
+  /** `where` continues the words "it was held". `threadUntil`: only one thread is held, until that time at most. */
+  onHold(id: string, where: string, threadUntil?: number): void
+  /** The failpoint that has held one thread was removed. */
+  onRelease(id: string): void
   /** Begins the shutdown that a failpoint waits for. */
   shutDown(): void
 }
@@ -28,40 +31,53 @@ const isSame = (a: HostFault, b: HostFault): boolean => a.id === b.id && a.endsA
 
 export class Failpoints {
   readonly #tracer: NativeTracer
+  readonly #code: CodeWatch | undefined
   readonly #listener: FailpointListener
   /** By their slots in the tracer. */
   readonly #armed = new Map<number, Armed>()
 
-  constructor(tracer: NativeTracer, listener: FailpointListener) {
+  constructor(tracer: NativeTracer, code: CodeWatch | undefined, listener: FailpointListener) {
     this.#tracer = tracer
+    this.#code = code
     this.#listener = listener
-    tracer.onNotice = text => {
+    tracer.onNotice('held', text => {
       const [, slot, file = ''] = /^(\d+) (.*)/.exec(text) ?? []
       const armed = this.#armed.get(Number(slot))
       if (!armed) return
       armed.hasHeld = true
-      listener.onHold(armed.fault.id, failpointText({ ...armed.fault, file }))
-    }
+      const { id, name, holdMs = MAX_HOLD_MS } = armed.fault
+      listener.onHold(id, failpointText({ ...armed.fault, file }), name ? Date.now() + holdMs : undefined)
+    })
   }
 
   /** Arms exactly the failpoints among these faults. The removal of one ends its hold. @throws Error with the tracer's reason */
   async apply(faults: readonly HostFault[]): Promise<void> {
-    for (const [slot, { fault }] of this.#armed) {
+    for (const [slot, armed] of this.#armed) {
+      const { fault } = armed
       if (faults.some(other => isSame(other, fault))) continue
-      this.#armed.delete(slot)
-      await this.#request(slot, { ...fault, endsAt: 0 })
+      this.#code?.forget(slot)
+      // The notice of a hold may still come before the answer.
+      await this.#request(slot, { ...fault, endsAt: 0 }).finally(() => this.#armed.delete(slot))
+      if (armed.hasHeld && fault.name) this.#listener.onRelease(fault.id)
     }
     for (const fault of faults) {
       if (fault.kind !== 'failpoint' || this.#find(fault)) continue
       let slot = 0
       while (this.#armed.has(slot)) slot++
       this.#armed.set(slot, { fault, linesLeft: fault.occurrence ?? 1, hasHeld: false })
-      await this.#request(slot, fault).catch(error => {
+      try {
+        await this.#request(slot, fault)
+        if (fault.name) await this.#code?.awaitFunction(slot, fault.name)
+      } catch (error) {
         this.#armed.delete(slot)
         throw error
-      })
+      }
       if (fault.during === 'stop') this.#listener.shutDown()
     }
+  }
+
+  get isHoldingThread(): boolean {
+    return this.#armed.values().some(({ fault, hasHeld }) => hasHeld && fault.name !== undefined)
   }
 
   /** Takes each line of the client's output. */
@@ -81,11 +97,12 @@ export class Failpoints {
     return this.#armed.values().find(armed => isSame(armed.fault, fault))
   }
 
-  #request(slot: number, { endsAt, call, hold, occurrence = 1, during, file = '*' }: FailpointFault): Promise<void> {
+  #request(slot: number, fault: FailpointFault): Promise<void> {
+    const { endsAt, holdMs = MAX_HOLD_MS, call, hold, occurrence = 1, during, file = '*' } = fault
     const callNumber = call ? diskCalls.indexOf(call) : -1
     const phase = during ? lifePhases.indexOf(during) : -1
     const isAfter = Number(hold === 'after')
-    return this.#tracer.request('failpoint', slot, endsAt, MAX_HOLD_MS, callNumber, isAfter, occurrence, phase, file)
+    return this.#tracer.request('failpoint', slot, endsAt, holdMs, callNumber, isAfter, occurrence, phase, file)
   }
 }
 

@@ -82,8 +82,7 @@ export const askOwnTracer: AskTracer = async (line, onNotice) => {
 }
 
 export class NativeTracer {
-  /** Gets what the tracer reports by itself. Set it before the first request. */
-  onNotice = (_text: string): void => {}
+  readonly #listeners = new Map<string, (text: string) => void>()
   readonly #folder: string
   readonly #isNodeTarget: boolean
   readonly #ask: AskTracer
@@ -97,6 +96,16 @@ export class NativeTracer {
     this.#ask = ask
     this.#folder = join(dataDir, HOST_FOLDER)
     this.#isNodeTarget = isNodeTarget
+  }
+
+  /** Passes on the rest of each notice that begins with this word. The tracer sends those by itself. */
+  onNotice(word: string, listener: (text: string) => void): void {
+    this.#listeners.set(word, listener)
+  }
+
+  readonly #takeNotice = (notice: string): void => {
+    const [, word = '', text = ''] = /^(\S+) (.*)/.exec(notice) ?? []
+    this.#listeners.get(word)?.(text)
   }
 
   /** Resolves with the reason and the fix if this process has no tracer, or the kernel does not let the tracer trace. */
@@ -119,7 +128,7 @@ export class NativeTracer {
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {
       mkdirSync(this.#folder, { recursive: true })
-      let reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`, this.onNotice)
+      let reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`, this.#takeNotice)
       for (const root of this.#roots) reason ??= await this.#ask(`data ${root}`)
       if (reason !== undefined) throw new Error(reason)
       this.#isOpen = true

@@ -2,6 +2,7 @@
 
 import type { HostFault } from '../../api/host-faults.ts'
 import type { NodeProcess } from '../node-process.ts'
+import { type CodeReader, CodeWatch, type CodeWatchOptions } from './code-watch.ts'
 import { type DataPaths, dataRoots } from './data-files.ts'
 import { type FailpointListener, Failpoints, readCountedCalls } from './failpoints.ts'
 import { inheritLeases, leaveWatches, readLeftLeases } from './hand-over.ts'
@@ -20,12 +21,14 @@ export interface ProcessHostOptions {
     readonly dataDir: string
     readonly cpuLimit?: number | undefined
     readonly watchWrites?: boolean | undefined
+    readonly coverage?: CodeWatchOptions['coverage']
   }
   readonly node: NodeProcess
   /** Absent when the node has no client. */
   readonly client?: FailpointListener & {
     /** This process only watches the client, so faults spare it. */
     readonly isAlone: boolean
+    readonly readCode: CodeReader
     /** Called with the offset that its clock has got; undefined without a clock fault. */
     readonly onClock: (offsetMs: number | undefined) => void
     /** Applies the faults on its single processes. */
@@ -37,11 +40,13 @@ export interface ProcessHost
   extends FaultHost,
     Pick<NativeTracer, 'hasSkewedAll' | 'setPhase'>,
     Pick<Failpoints, 'readLine'> {
-  /** Begins or continues the watch on writes, or notes that there is none. Nothing may write the data before. */
+  /** Absent when the node has no client. */
+  readonly code: Pick<CodeWatch, 'coverage' | 'whyNoFunction'> | undefined
+  /** Begins or continues the watch on writes, or notes that there is none, and begins coverage. No program may run before. */
   startWatch(): Promise<void>
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
-  /** A fault limits the CPU time or acts on one process, so a client that does not answer must not be given up. */
+  /** A fault limits the CPU time, holds a thread or acts on one process, so a client that does not answer must not be given up. */
   isSlowed(): boolean
 }
 
@@ -53,11 +58,13 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   let inForce: readonly HostFault[] = []
   const outlasts = (fault: HostFault): boolean => failpoints.outlastsProcess(fault)
   const leave = (): void => leaveWatches(config.dataDir, inForce.filter(outlasts))
-  const failpoints = new Failpoints(tracer, {
-    onHold(id, where) {
+  const code = client && new CodeWatch(tracer, { ...config, read: client.readCode })
+  const failpoints = new Failpoints(tracer, code, {
+    onHold(...hold) {
       leave()
-      client?.onHold(id, where)
+      client?.onHold(...hold)
     },
+    onRelease: id => client?.onRelease(id),
     shutDown: () => client?.shutDown(),
   })
   let isSkewed = false
@@ -80,7 +87,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   }
 
   function startWatch(): Promise<void> {
-    started ??= beginWatch()
+    started ??= beginWatch().then(() => code?.startCoverage())
     return started
   }
 
@@ -125,12 +132,13 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
       return inheritLeases(node, config.dataDir, left).filter(({ fault }) => !isOver(fault))
     },
     startWatch,
+    code,
     hasRunUnwatched: () => hasRunUnwatched(config.dataDir),
     diskCalls: () => readCountedCalls(config.dataDir),
     readLine: failpoints.readLine,
     setPhase: phase => tracer.setPhase(phase),
     hasSkewedAll: () => tracer.hasSkewedAll(),
-    isSlowed: () => throttle.hasFault || client?.processFaults?.().isDisturbed === true,
+    isSlowed: () => throttle.hasFault || failpoints.isHoldingThread || client?.processFaults?.().isDisturbed === true,
     setPrograms: pids => throttle.setPrograms(pids),
   }
 }

@@ -34,6 +34,7 @@ const kindTable: Record<NodeEventKind, true> = {
   exit: true,
   process: true,
   failpoint: true,
+  released: true,
   timeout: true,
   alarm: true,
   assertion: true,

@@ -11,7 +11,7 @@ import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
 import { dropSpareFailureData, keepFailureData, releaseFailureData } from '../run-folder/failure-data.ts'
-import { runFiles, writeEvidence, writeRecording } from '../run-folder/files.ts'
+import { runFiles, writeCoverage, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
 import { shellLine } from '../shell-line.ts'
@@ -21,7 +21,7 @@ const SEARCH_STATE_FILE = 'search.json'
 const STATE_VERSION = 5
 
 /** The names that a search gives to files and folders. */
-const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json)$/
+const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/
 
 /** What must be the same when a search is resumed, by the words for it in an error. */
 export type SearchSubject = Readonly<Record<string, unknown>>
@@ -114,6 +114,12 @@ export class SearchFolder {
     const names = failuresIn(state)
     for (const name of this.#names) if (!names.includes(name)) this.#removeFolder(name)
     this.#names = names
+  }
+
+  /** Writes what the drawn runs have run of the clients' code, in place of what an earlier search has. */
+  saveCoverage({ coverage }: SearchState): void {
+    this.#remove(runFiles.coverage)
+    writeCoverage(this.#path, coverage)
   }
 
   /** Takes over the data that a trial has saved. */

@@ -139,7 +139,11 @@ async function searchInFolder(
       if (onStart) setImmediate(onStart)
       const startedAt = performance.now()
       const end = concurrency.begin(performance.now(), runningNodes(planned.documents.testnet))
-      const terms = { endsBy: Date.now() + leftMs(), onState: (now: TrialState) => void drawn.set(planned, now) }
+      const terms = {
+        endsBy: Date.now() + leftMs(),
+        hasCoverage: true,
+        onState: (now: TrialState) => void drawn.set(planned, now),
+      }
       const untimed = await trials
         .run(planned, cancel ? AbortSignal.any([signal, cancel]) : signal, isDrawn ? terms : {})
         .catch(error => {
@@ -224,6 +228,7 @@ async function searchInFolder(
     await folder.close().finally(() => trials.close())
   }
   save()
+  folder.saveCoverage(state)
   return reportOf(state, {
     testnet: testnetsIn(request.testnet)
       .map(({ metadata }) => metadata.name)

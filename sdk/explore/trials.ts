@@ -4,7 +4,7 @@ import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
-import { testnetFor } from '../../chaos/faults/testnet-for.ts'
+import { testnetFor, withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
@@ -29,6 +29,8 @@ type UntimedRun = Omit<TrialRun, 'tookMs'>
 export type TrialState = ReturnType<HostCalls['trialState']>
 
 type TrialTerms = Pick<RunRequest, 'endsBy'> & {
+  /** Whether the run notes which code of the clients runs. The runs that confirm and shrink a failure start sooner without. */
+  readonly hasCoverage?: boolean
   /** Called regularly during a real run. */
   readonly onState?: (state: TrialState) => void
 }
@@ -96,12 +98,12 @@ export function endsSearch(
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   const reached = { hasStarted: false, hasBeenSteady: false }
   return {
-    async run({ candidate }, signal, { endsBy, onState }) {
+    async run({ candidate }, signal, { endsBy, hasCoverage, onState }) {
       // The paths stay relative, because in a container an absolute one names a file of the image.
       const { testnet: drawn, experiment } = cluster
         ? candidate
         : withPaths(candidate, origins, path => wordFrom('', path))
-      const testnet = testnetFor(drawn, [experiment])
+      const testnet = testnetFor(hasCoverage ? withCoverage(drawn) : drawn, [experiment])
       const host = new HostProcess()
       let asking: NodeJS.Timeout | undefined
       try {

@@ -2229,6 +2229,16 @@ export interface TestnetDocument {
        */
       watchWrites?: boolean
       /**
+       * With `true` Trellis notes which of each client's own code runs, from its first start on, and every verdict reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).
+       */
+      coverage?: boolean
+      /**
+       * The packages that `coverage` counts besides the client's own, each with those below it: import paths of Go such as `github.com/cosmos/cosmos-sdk`, crates of Rust, or namespaces of C++. At most 64 items.
+       *
+       * @maxItems 64
+       */
+      coveredPackages?: string[]
+      /**
        * What differs between the nodes although it must not matter to the chain. `timeZone`: two nodes get other time zones. `cores`: one node gets a single core. `cache`: some nodes get the other caches of their preset. It applies only to clients that Trellis starts. Default: all three when `chaos run --on FILE` or a search starts the testnet for the fault `transactions`, and otherwise none (docs/guides/transactions.md). At most 3 items.
        *
        * @maxItems 3
@@ -2963,7 +2973,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`, `hold`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
      * @maxItems 64
      */
@@ -3001,9 +3011,18 @@ export interface ExperimentDocument {
          */
         blocks?: number
         /**
-         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held.
+         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held. `function`: a thread of its client begins the function with this `name`, and only that thread is held.
          */
-        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized' | 'validators-changed' | 'disk' | 'log'
+        event?:
+          | 'syncing'
+          | 'restarted'
+          | 'signed'
+          | 'reorged'
+          | 'finalized'
+          | 'validators-changed'
+          | 'disk'
+          | 'log'
+          | 'function'
         /**
          * For the event `disk`: the call. A `rename` matches by its new name.
          */
@@ -3021,7 +3040,7 @@ export interface ExperimentDocument {
          */
         occurrence?: number
         /**
-         * For the event `disk`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.
+         * For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.
          */
         during?: 'start' | 'catch-up' | 'run' | 'stop'
         /**
@@ -3029,11 +3048,15 @@ export interface ExperimentDocument {
          */
         line?: string
         /**
+         * For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`. At most 1024 characters.
+         */
+        name?: string
+        /**
          * The nodes at which the `event` counts. Default: all nodes.
          */
         nodes?: SpecFaultsWhenNodes
         /**
-         * How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`.
+         * How long after the height, the boundary, the event or the other fault this fault begins. A thread at a `function` stays held meanwhile. Default: `0s`. A duration, at most `1h`.
          */
         delay?: string
         /**
@@ -3571,6 +3594,10 @@ export interface ExperimentDocument {
           }
         }[]
       }
+      /**
+       * Holds the thread that reaches the function in `when`, while the other threads of the client go on.
+       */
+      hold?: SpecFaultsHold
     }[]
     /**
      * Makes this a soak test: rounds of a few minutes on one chain under load, each with a mild fault that Trellis chooses (docs/guides/soak.md). `faults` must be empty. Limits, checks and the workload apply to each round.
@@ -3885,4 +3912,8 @@ interface SpecFaultsWhenNodes {
    * @maxItems 1024
    */
   names?: string[]
+}
+
+interface SpecFaultsHold {
+  [k: string]: never
 }

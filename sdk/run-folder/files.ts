@@ -4,15 +4,18 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync,
 import { basename, join } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
+import type { Coverage } from '../../api/coverage.ts'
 import { formatLog, type LogLine, parseLog } from '../../api/log-line.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
+import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { soakHtml } from '../../chaos/report/html/soak-page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
+import { lcovOf } from '../../chaos/report/lcov.ts'
 import type { ShownScene } from '../../chaos/report/scene.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { REDACTED } from '../../foundation/redaction.ts'
@@ -32,6 +35,8 @@ export const runFiles = {
   rounds: 'rounds',
   /** It has the path of the file with the data of the nodes. */
   dataPath: 'data-path.txt',
+  /** What has run of the clients' code. A search has one for all its runs too. */
+  coverage: 'coverage.lcov',
   report: 'report.html',
   text: 'verdict.txt',
   verdict: 'verdict.json',
@@ -92,6 +97,7 @@ export function writeEvidence(folder: string, evidence: RunEvidence): void {
     if (threads.length > 0) mkdirSync(join(folder, runFiles.threads), { recursive: true })
     for (const { node, text } of threads) writeFileSync(join(folder, runFiles.threads, fileOfNode(node, '.txt')), text)
     if (dataFile) writeFileSync(join(folder, runFiles.dataPath), `${dataFile}\n`)
+    writeCoverage(folder, coverageOfAll([record]))
     const report = reportPageOf(evidence, scene)
     if (report) writeFileSync(join(folder, runFiles.report), report)
   } finally {
@@ -104,6 +110,11 @@ export function writeEvidence(folder: string, evidence: RunEvidence): void {
     writeFileSync(draft, verdictJson(verdict))
     renameSync(draft, join(folder, runFiles.verdict))
   }
+}
+
+/** Writes nothing unless Trellis has seen inside a client. @throws the system's error */
+export function writeCoverage(folder: string, coverage: Coverage | undefined): void {
+  if (coverage?.programs.length) writeFileSync(join(folder, runFiles.coverage), lcovOf(coverage))
 }
 
 /** The file of `hub/validator-0`, a node of another testnet, begins with `hub+validator-0`. */

@@ -76,6 +76,8 @@ export function eventLine(
       )
     case 'failpoint':
       return line('warn', `held ${event.where}`)
+    case 'released':
+      return line('good', 'the held thread continues')
     case 'alarm':
       return line('bad', `alarm: ${event.text}`)
     case 'assertion':

@@ -103,6 +103,7 @@ export async function runFaultOf({
       isGone: () => false,
       report: evidence => addEvidence(window, evidence),
       flush: async () => {},
+      releaseFailpoint: async () => {},
       onRenewal: () => {},
     },
     new AbortController().signal,

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import { nativeBuild } from '../../foundation/native-program.ts'
 import { canInstall } from '../../tools/debian-packages.ts'
+import { inlineDemangler } from '../../tools/inline-demangler.ts'
 import { crossCompiler } from '../../tools/native-compiler.ts'
 import { writeCachedPackage } from '../../tools/package.ts'
 import { writePlatformPackage } from '../../tools/platform-package.ts'
@@ -32,10 +33,11 @@ async function addTracerTests(): Promise<void> {
     platform: 'node',
     format: 'esm',
     minify: true,
+    plugins: [inlineDemangler],
     banner: { js: "const require = process.getBuiltinModule('module').createRequire('/node_modules/trellis/');" },
   })
   for (const path of fixtures) symlinkSync(`/${path}.mjs`, join(root, `${path}.ts`))
-  for (const path of ['page-user', 'clock-reader', 'clock-unwritable', 'clock-waiter'].map(
+  for (const path of ['page-user', 'clock-reader', 'clock-unwritable', 'clock-waiter', 'two-threads'].map(
     name => `test/fixtures/${name}.c`,
   ))
     await $`${crossCompiler('aarch64-linux-gnu')} -O1 -w -o ${join(root, `${path}.out`)} ${path}`
@@ -61,7 +63,7 @@ describe.skipIf(!canInstall())('on arm64', () => {
 
   test('the tracer passes its tests', async ({ signal }) => {
     await addTracerTests()
-    const files = ['clock', 'failpoints', 'disk']
+    const files = ['clock', 'failpoints', 'breakpoints', 'disk']
     const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PLATFORM}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
     const output = await runOnArm(root, script, signal)
     const lines = ['aarch64', ...files.map(file => `pass: ${file}`)]

@@ -4,6 +4,7 @@ import { startTests, type Task, type VitestRunnerConfig } from '@vitest/runner'
 const files: Readonly<Record<string, () => Promise<unknown>>> = {
   clock: () => import('../process/native-clock.test.ts'),
   failpoints: () => import('../process/native-failpoints.test.ts'),
+  breakpoints: () => import('../process/native-breakpoints.test.ts'),
   disk: () => import('../process/native-disk.test.ts'),
 }
 const config = {

@@ -1,5 +1,5 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, those in life.ts, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, those in life.ts, `healthy-node`, `healthy-cometbft`, `coverage-cost` and `speed`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 15, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
@@ -16,6 +16,7 @@ import { heldOutBugs } from '../mutants/held-out.ts'
 import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
 import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
+import { coverageCostRows } from './clients/coverage-cost.ts'
 import { lifeRows } from './life.ts'
 import { exampleWith, realBugs } from './real-bugs.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
@@ -63,6 +64,7 @@ export const explore: Bench = async options => {
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
+  if (only.test('coverage-cost')) rows.push(...(await coverageCostRows(options)))
   if (only.test('speed')) rows.push(await speed(options))
   return rows
 }

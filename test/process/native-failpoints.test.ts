@@ -9,10 +9,9 @@ import { threadStates } from '../../foundation/freeze.ts'
 import { pause } from '../../foundation/pause.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import { readLeftLeases } from '../../runtime/host/hand-over.ts'
-import { processHost } from '../../runtime/host/process-host.ts'
-import { ProgramGroup } from '../../runtime/supervisor/program-group.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { sanitizedTracer } from '../support/sanitized-tracer.ts'
+import { tracedClient } from '../support/traced-client.ts'
 
 const tracer = sanitizedTracer()
 if ('problem' in tracer) console.log(`skipped: ${tracer.problem}`)
@@ -33,30 +32,21 @@ const failpoint = (terms: FailpointTerms): HostFault => ({
 
 async function start(faults: HostFault[], script = STORE) {
   const { root: dataDir, remove } = temporaryRoot()
-  const errors: unknown[] = []
-  const node = new ProgramGroup({ tracer, env: {}, write: text => errors.push(`${text}`) }, error => errors.push(error))
-  onTestFinished(async () => {
-    node.kill()
-    await node.closed
-    remove()
-    expect(errors).toEqual([])
-  })
-  const held = Promise.withResolvers<string>()
-  const onHold = (_: string, where: string) => held.resolve(where)
-  const host = processHost({
-    node,
-    config: { dataDir },
-    client: { isAlone: true, onClock() {}, shutDown() {}, onHold },
-  })
+  onTestFinished(remove)
+  const { node, host, events, start } = await tracedClient({ tracer, dataDir })
   await host.apply(faults)
-  const child = node.spawn(['sh', '-c', script], { cwd: dataDir, env: {} })
+  const child = start(['sh', '-c', script])
   createInterface(child.stdout).on('line', host.readLine)
   const read = (file: string) => (existsSync(join(dataDir, file)) ? readFileSync(join(dataDir, file), 'utf8') : '')
   const isStill = () =>
     processTree([child.pid!])
       .flatMap(threadStates)
       .every(state => state === 't')
-  return { node, host, dataDir, held: held.promise, isStill, files: () => `${read('db/007.log')}/${read('head')}` }
+  const untilHeld = async () => {
+    await expect.poll(() => events, soon).toHaveLength(1)
+    return events[0]!.replace('held ', '')
+  }
+  return { node, host, dataDir, held: untilHeld, isStill, files: () => `${read('db/007.log')}/${read('head')}` }
 }
 
 describe.skipIf('problem' in tracer)('a failpoint', () => {
@@ -69,7 +59,7 @@ describe.skipIf('problem' in tracer)('a failpoint', () => {
     [{ line: 'stor' }, 'at a line with "stor" in its log', '123/3'],
   ])('%j holds all processes %s, until it is removed', async (terms, where, files) => {
     const client = await start([failpoint(terms)])
-    expect(await client.held).toBe(where)
+    expect(await client.held()).toBe(where)
     await expect.poll(client.isStill, soon).toBe(true)
     expect(client.files()).toBe(files)
     await client.host.apply([])
@@ -79,7 +69,7 @@ describe.skipIf('problem' in tracer)('a failpoint', () => {
 
   test('keeps its call from running during a pause that began while it held the client', async () => {
     const client = await start([failpoint({ call: 'rename' })])
-    await client.held
+    await client.held()
     await client.node.pause(() => true)
     await client.host.apply([])
     await pause(300)
@@ -90,7 +80,7 @@ describe.skipIf('problem' in tracer)('a failpoint', () => {
 
   test('ends by itself if nobody removes it', { tags: ['full'] }, async () => {
     const client = await start([failpoint({ call: 'rename' })])
-    await client.held
+    await client.held()
     await expect.poll(client.files, soon).toBe('123/3')
   })
 
@@ -102,7 +92,7 @@ describe.skipIf('problem' in tracer)('a failpoint', () => {
     await expect.poll(client.files, soon).toBe('/1')
     expect(readLeftLeases(client.dataDir)).toHaveLength(1)
     client.host.setPhase('start')
-    expect(await client.held).toBe('before write of head during its start')
+    expect(await client.held()).toBe('before write of head during its start')
     expect(readLeftLeases(client.dataDir)).toEqual([])
   })
 

@@ -134,8 +134,16 @@ export const probes: Readonly<Record<Ability, Probe>> = {
   cpu: counted({ duration: '3s', cpu: { limit: '10m' } }),
   failpoint: {
     fault: () => ({ when: { event: 'disk', call: 'sync' }, kill: {} }),
-    check: ({ record, name }) =>
-      expect(record.starts?.find(({ fault }) => fault === name)?.cause?.heldAt).toContain('before sync of'),
+    check: async ({ site, record, name, node }) => {
+      expect(record.starts?.find(({ fault }) => fault === name)?.cause?.heldAt).toContain('before sync of')
+      // Wherever the tracer can hold a client, it also sees its code.
+      const functions = record.coverage?.programs.flatMap(({ files }) => files.flatMap(file => file.functions))
+      const saveBlock = { name: expect.stringMatching(/BlockStore\.SaveBlock$/), ranAfterMs: 0 }
+      expect(functions, record.coverage?.unseen.join()).toContainEqual(expect.objectContaining(saveBlock))
+      const when = { event: 'function', name: 'BlockStore.SaveBlock', nodes: { names: [node] }, within: '2m' }
+      const hold = { name, when, duration: '1s', select: { pick: 'event-node' }, hold: {} }
+      expectEffect({ record: await recordOf(site, { faults: [hold] }, '--on', 'net'), name })
+    },
   },
   commands: {
     fault: ({ step }) => {

@@ -66,7 +66,7 @@ export const smallTestnet = (chain: object, group: object = {}) => ({
   spec: {
     chain: { blockInterval: '1s', ...chain },
     network: { topology: { shape: 'full' } },
-    chaos: { watchWrites: true },
+    chaos: { watchWrites: true, coverage: true },
     groups: [
       { name: 'validator', role: 'validator', ...group },
       { name: 'full', role: 'full', count: 2, ...group },

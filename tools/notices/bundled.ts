@@ -21,6 +21,11 @@ const compiledIn: Readonly<Record<string, readonly { name: string; license: stri
     { name: 'LevelDB', license: 'BSD-3-Clause', file: 'deps/leveldb/*/LICENSE' },
     { name: 'Snappy', license: 'BSD-3-Clause', file: 'deps/snappy/*/COPYING' },
   ],
+  'gecko-profiler-demangle': [
+    { name: 'cpp_demangle', license: 'Apache-2.0', file: APACHE_FILE },
+    { name: 'rustc-demangle', license: 'Apache-2.0', file: APACHE_FILE },
+    { name: 'msvc-demangler', license: 'MIT', file: committedText('msvc-demangler') },
+  ],
   'sodium-native': [
     { name: 'libsodium', license: 'ISC AND BSD-2-Clause AND CC0-1.0', file: committedText('libsodium') },
     { name: 'libjstl', license: 'Apache-2.0', file: APACHE_FILE },

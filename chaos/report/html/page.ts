@@ -14,6 +14,7 @@ import { figureOf, resultWords } from '../outcome.ts'
 import { RESTORE_NOTE, type ShownScene } from '../scene.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
+import { coverageSections } from './coverage.ts'
 import { htmlDocument } from './document.ts'
 import { exercisedSections } from './exercised.ts'
 import { findingsSection, leadOf } from './findings.ts'
@@ -86,6 +87,7 @@ export function verdictHtml(
     ...trafficSections(history, axis),
     phasesSection(verdict),
     ...exercisedSections(verdict),
+    ...coverageSections(verdict),
     replayFigure(history, branches, axis),
     heightsSection(history, branches, axis),
     peersSection(history, axis),

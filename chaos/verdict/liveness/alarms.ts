@@ -33,7 +33,9 @@ export function checkAlarms(history: RunHistory): CheckResult {
   const counted = all.filter(({ why }) => !why)
   const violations = counted.map(({ node, event, text }) => {
     const limit = `if that is by design, set \`client.exec.alarms.${event.name}.except\``
-    return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit }
+    // A watchdog may panic, but it reports no race and violates no assertion.
+    const ofPanic = event.name === PANIC_ALARM && { premises: ['start', 'threads'] as const }
+    return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit, ...ofPanic }
   })
   const allowed = all.flatMap(({ text, why }) => (why ? `${text}; that does not count, because ${why}` : []))
   return {

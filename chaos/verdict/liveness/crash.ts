@@ -3,12 +3,14 @@
 import { can } from '../../../api/abilities.ts'
 import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
 import { listed } from '../../../foundation/listed.ts'
+import { ENDING_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { withoutAbsent } from '../../history/newcomers.ts'
 import { crashText } from '../../history/process-lines.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/connectivity.ts'
 import {
   type Answer,
   type CheckResult,
@@ -28,7 +30,8 @@ export function checkCrash(history: RunHistory): CheckResult {
   if (!can(history.record.testnet, 'exits'))
     return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
-  const hasExcuse = ({ node, at }: NodeExit): boolean => !!findExcuse(history, 'start', [node], { from: at, to: at })
+  const hasExcuse = (exit: NodeExit): boolean =>
+    (['start', 'threads'] as const).some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
   const first = [
     ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
   ]
@@ -54,16 +57,26 @@ function passText({ record, names }: RunHistory): string {
   return `${listed(ended)} ended only when a fault or an interruption explained it, and no other process ended by itself`
 }
 
+const lastWordsOf = ({ events }: RunHistory, exit: NodeExit) =>
+  events('alarm').find(({ node, event }) => node === exit.node && hasEndedWith(exit, event))
+
+/** Returns when a crash began. A process needs some time to end after its panic. */
+function onsetOf(history: RunHistory, exit: NodeExit): TimeSpan {
+  const panicAt = lastWordsOf(history, exit)?.event.at ?? exit.at
+  const at = panicAt < exit.at && exit.at - panicAt <= ENDING_MS ? panicAt : exit.at
+  return { from: at, to: at }
+}
+
 /** `crashes`: those of one node. The first names the cause. */
 function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer {
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
     askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
   const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
-  const report = history.events('alarm').find(({ node, event }) => node === exit.node && hasEndedWith(exit, event))
+  const report = lastWordsOf(history, exit)
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
-  if (!exit.askedBy) return fails('proof', said)
+  if (!exit.askedBy) return fails('proof', { ...said, arose: onsetOf(history, exit) })
   if (isMaskedByLeakCheck(exit)) {
     const text = `the shutdown of ${exit.node} cannot be judged: LeakSanitizer does not work while Trellis traces a client; set \`ASAN_OPTIONS: detect_leaks=0\` in \`client.env\``
     return doubts('interrupted', { ...said, text })

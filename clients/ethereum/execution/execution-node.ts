@@ -17,6 +17,7 @@ import type { ClientEnd } from '../../../runtime/supervisor/node-programs.ts'
 import { NodeObserver, type NodeObserverParts } from '../../observer/node-observer.ts'
 import { walletRoutes } from '../../observer/wallet-routes.ts'
 import { ClientLife } from '../../sidecar/client-life.ts'
+import { codeRoutes } from '../../sidecar/code-routes.ts'
 import { EthereumRpc } from '../rpc.ts'
 import { executionApi } from './api.ts'
 import { ExecutionEngine } from './engine.ts'
@@ -119,6 +120,7 @@ export class ExecutionNode {
       observe: observeQuietly,
     })
     adminRoutes.use(this.#life.commandRoutes())
+    adminRoutes.use(codeRoutes(this.#life.host.code!))
     adminRoutes.use(walletRoutes(executionWallet(this.#life.wallet(), engine, id => this.#findBlock(id))))
     if (!load) return
     const wallet = executionWallet(this.#life.wallet(load), engine, id => this.#findBlock(id))

@@ -26,7 +26,7 @@ interface WrittenEntrypoint
 export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
   const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, hosts, ...place } = written
   const { name, listen } = place
-  const { genesis, nodes, services = [], watchWrites } = testnet
+  const { genesis, nodes, services = [], watchWrites, coverage } = testnet
   const {
     group = name,
     role = 'service',
@@ -49,6 +49,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
     peerId,
     genesis,
     watchWrites,
+    coverage: node && coverage,
     testnet: testnet.name,
     genesisHash: '0'.repeat(64),
     dataPaths: place.dataPaths?.map(filled),

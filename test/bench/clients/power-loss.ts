@@ -1,17 +1,16 @@
 // `sqlite`: whether SQLite survives power losses exactly when it syncs.
 // `cpu`: what the watch on writes costs CometBFT under load. Of four equal validators, two are watched.
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { nativeBuild } from '../../../foundation/native-program.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
-import { processTree, readCpuTime, readProcFile } from '../../../foundation/process-usage.ts'
 import { experimentFile, withoutWaiting } from '../../clients/experiment.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine } from '../../local/command-line.ts'
 import { cutPowerOfSqlite, sqliteCases } from '../../support/sqlite-losses.ts'
 import { against, type Bench, type Row } from '../row.ts'
 import { checkoutOf } from '../versus/builds.ts'
+import { NodeCpuTimes } from './node-cpu-times.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
 /** Its tracer did not record the changes of folders. */
@@ -64,7 +63,8 @@ async function measure(checkout: string, at: string, say: (line: string) => void
       { name: 'crash', at, duration: '2s', select: { names: KILLED }, kill: {} },
     ]
     const file = experimentFile(cli, { ...withoutWaiting, testnet: BENCH_TESTNET, faults })
-    const times = new CpuTimes(join(cli.home, BENCH_TESTNET, 'testnet.json'))
+    const times = new NodeCpuTimes(join(cli.home, BENCH_TESTNET, 'testnet.json'))
+    times.restart()
     const run = cli.start(['chaos', 'run', file, '-o', 'json']).ended
     while (!(await Promise.race([run, delay(POLL_EVERY_MS)]))) times.poll()
     const { stdout, stderr } = await run
@@ -75,36 +75,5 @@ async function measure(checkout: string, at: string, say: (line: string) => void
     return mean(WATCHED, false) - mean(KILLED, false)
   } finally {
     await cli.remove()
-  }
-}
-
-/** The CPU time of the processes of each node from now on, also of those that end or start meanwhile. */
-class CpuTimes {
-  readonly #recordFile: string
-  readonly #seen = new Map<number, { node: string; isClient: boolean; firstMs: number; lastMs: number }>()
-
-  constructor(recordFile: string) {
-    this.#recordFile = recordFile
-    this.poll()
-    for (const each of this.#seen.values()) each.firstMs = each.lastMs
-  }
-
-  poll(): void {
-    // The record of the older commit has other fields.
-    const { nodes } = JSON.parse(readFileSync(this.#recordFile, 'utf8'))
-    for (const { name, process } of nodes)
-      for (const pid of processTree(process ? [process.pid] : [])) {
-        const isClient = readProcFile(pid, 'comm') === 'cometbft\n'
-        const lastMs = readCpuTime(pid)?.ownMs
-        const firstMs = this.#seen.get(pid)?.firstMs ?? 0
-        if (lastMs !== undefined) this.#seen.set(pid, { node: name, isClient, firstMs, lastMs })
-      }
-  }
-
-  sum(nodes: readonly string[], clientOnly: boolean): number {
-    return this.#seen
-      .values()
-      .filter(({ node, isClient }) => nodes.includes(node) && (isClient || !clientOnly))
-      .reduce((total, { firstMs, lastMs }) => total + lastMs - firstMs, 0)
   }
 }

@@ -183,7 +183,7 @@ spec:
                             minimum: -100000
                             maximum: 100000
                           event:
-                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held."
+                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held. `function`: a thread of its client begins the function with this `name`, and only that thread is held."
                             type: string
                             enum:
                               - syncing
@@ -194,6 +194,7 @@ spec:
                               - validators-changed
                               - disk
                               - log
+                              - function
                           call:
                             description: "For the event `disk`: the call. A `rename` matches by its new name."
                             type: string
@@ -218,7 +219,7 @@ spec:
                             minimum: 1
                             maximum: 1000000
                           during:
-                            description: "For the event `disk`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time."
+                            description: "For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time."
                             type: string
                             enum:
                               - start
@@ -230,6 +231,11 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 256
+                          name:
+                            description: "For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`."
+                            type: string
+                            minLength: 1
+                            maxLength: 1024
                           nodes:
                             description: "The nodes at which the `event` counts. Default: all nodes."
                             type: object
@@ -271,7 +277,7 @@ spec:
                                   minLength: 1
                                   maxLength: 253
                           delay:
-                            description: "How long after the height, the boundary, the event or the other fault this fault begins. Default: `0s`. A duration, at most `1h`."
+                            description: "How long after the height, the boundary, the event or the other fault this fault begins. A thread at a `function` stays held meanwhile. Default: `0s`. A duration, at most `1h`."
                             type: string
                             maxLength: 32
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1166,11 +1172,15 @@ spec:
                           - rule: "!has(self.rate) || self.rate > 0.0 || (has(self.shape) && self.shape != 'steady')"
                             message: "is 0, so the fault does nothing: raise it, or write a shape"
                             fieldPath: .rate
+                      hold:
+                        description: Holds the thread that reaches the function in `when`, while the other threads of the client go on.
+                        type: object
+                        properties: {}
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump), has(self.validator), has(self.transactions)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump, validator, transactions"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.upgrade), has(self.link), has(self.run), has(self.timeJump), has(self.validator), has(self.transactions), has(self.hold)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, upgrade, link, run, timeJump, validator, transactions, hold"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -1198,7 +1208,7 @@ spec:
                       - rule: "!has(self.validator) || !has(self.duration)"
                         message: "does not apply to a change of the validators, which is not undone: remove it"
                         fieldPath: .duration
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `upgrade`, `link`, `run`, `timeJump`, `validator`, `transactions`, `hold`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name

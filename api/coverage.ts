@@ -1,0 +1,112 @@
+// Which of a client's own code has run (docs/guides/coverage.md).
+import { z } from 'zod'
+import { lifePhases } from './life-phases.ts'
+
+/** The different executable files of one node or run that Trellis looks into. */
+export const MAX_COVERED_PROGRAMS = 16
+/** A program of half a million lines takes a quarter of this. */
+export const MAX_COVERAGE_BYTES = 64 * 1_024 * 1_024
+const MAX_FILES = 50_000
+const MAX_LINES_OF_FILE = 200_000
+export const MAX_FUNCTION_NAME_CHARS = 1_024
+
+export const NEVER_RAN = -1
+/** When code first ran, counted from the start of the faults: 0 if it ran before them, and NEVER_RAN. */
+const ranAfterMs = z.int().min(NEVER_RAN)
+const text = z.string().max(4_096)
+
+const fileCoverageSchema = z.object({
+  path: text,
+  package: text,
+  /** The numbers of the lines that have code, in order, and for each its time. */
+  lines: z.array(z.int().min(0)).max(MAX_LINES_OF_FILE),
+  ranAfterMs: z.array(ranAfterMs).max(MAX_LINES_OF_FILE),
+  /** `during`: the phases of a node's life in which it ran. */
+  functions: z
+    .array(z.object({ name: z.string(), line: z.int().min(0), ranAfterMs, during: z.array(z.enum(lifePhases)).max(4) }))
+    .max(MAX_LINES_OF_FILE),
+})
+
+const programCoverageSchema = z.object({
+  /** The same for copies of one file, so their lines and functions are in the same order. */
+  id: text,
+  name: text,
+  /** With `function`, a function has only its first line. */
+  unit: z.enum(['line', 'function']),
+  files: z.array(fileCoverageSchema).max(MAX_FILES),
+})
+
+/** The answer to GET /v1/coverage on the administration port, and the sum of these answers in a record. */
+export const coverageSchema = z.object({
+  programs: z.array(programCoverageSchema).max(MAX_COVERED_PROGRAMS),
+  /** Sentences about what is missing, such as a program that Trellis cannot see inside. */
+  unseen: z.array(text).max(MAX_COVERED_PROGRAMS),
+})
+
+export type Coverage = z.infer<typeof coverageSchema>
+export type ProgramCoverage = z.infer<typeof programCoverageSchema>
+export type FileCoverage = z.infer<typeof fileCoverageSchema>
+export type CodeUnit = ProgramCoverage['unit']
+
+/** How many lines or functions there are, how many of them ran, and how many of those did not before the faults. */
+export interface CoverageCounts {
+  readonly all: number
+  readonly ran: number
+  readonly onlyUnderFaults: number
+}
+
+/** The figures of a coverage, for a verdict or the report of a search. */
+export interface CoverageSummary {
+  readonly programs: readonly (Pick<ProgramCoverage, 'name' | 'unit'> &
+    CoverageCounts & { readonly packages: readonly (CoverageCounts & { readonly name: string })[] })[]
+  readonly unseen: readonly string[]
+}
+
+/** Returns the earlier of two times at which code first ran. */
+export const sooner = (a: number, b: number): number =>
+  a === NEVER_RAN || b === NEVER_RAN ? Math.max(a, b) : Math.min(a, b)
+
+/** Returns what has run in either of two nodes or runs. */
+export function mergeCoverage(first: Coverage | undefined, second: Coverage): Coverage {
+  const programs = new Map(first?.programs.map(program => [program.id, program]))
+  for (const program of second.programs) {
+    const known = programs.get(program.id)
+    const files = known?.files.map((file, index) => mergeFile(file, program.files[index] ?? file))
+    programs.set(program.id, files ? { ...program, files } : program)
+  }
+  return {
+    programs: [...programs.values()].slice(0, MAX_COVERED_PROGRAMS),
+    unseen: [...new Set([...(first?.unseen ?? []), ...second.unseen])].slice(0, MAX_COVERED_PROGRAMS),
+  }
+}
+
+const mergeFile = (file: FileCoverage, other: FileCoverage): FileCoverage => ({
+  ...file,
+  ranAfterMs: file.ranAfterMs.map((ms, index) => sooner(ms, other.ranAfterMs[index] ?? NEVER_RAN)),
+  functions: file.functions.map((each, index) => {
+    const same = other.functions[index] ?? each
+    const during = lifePhases.filter(phase => each.during.includes(phase) || same.during.includes(phase))
+    return { ...each, ranAfterMs: sooner(each.ranAfterMs, same.ranAfterMs), during }
+  }),
+})
+
+function countsOf(files: readonly FileCoverage[]): CoverageCounts {
+  const times = files.flatMap(({ ranAfterMs }) => ranAfterMs)
+  return {
+    all: times.length,
+    ran: times.filter(ms => ms !== NEVER_RAN).length,
+    onlyUnderFaults: times.filter(ms => ms > 0).length,
+  }
+}
+
+export const summarizeCoverage = ({ programs, unseen }: Coverage): CoverageSummary => ({
+  programs: programs.map(({ name, unit, files }) => ({
+    name,
+    unit,
+    ...countsOf(files),
+    packages: [...Map.groupBy(files, file => file.package)]
+      .map(([name, own]) => ({ name, ...countsOf(own) }))
+      .sort((a, b) => a.name.localeCompare(b.name)),
+  })),
+  unseen,
+})

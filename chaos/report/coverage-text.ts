@@ -1,0 +1,79 @@
+// How much of the clients' own code has run, for all reports.
+
+import type { CoverageCounts, CoverageSummary } from '../../api/coverage.ts'
+import type { SearchKind } from '../../api/search.ts'
+import { percentText } from '../../foundation/format.ts'
+
+type ProgramSummary = CoverageSummary['programs'][number]
+
+/** A package counts as hardly tested below this share. Sound code spends the rest of a well-tested one on errors. */
+const LOW_SHARE = 0.25
+/** A package with a smaller share of its program is not worth a line. */
+const LEAST_SIZE = 0.005
+const LISTED_PACKAGES = 6
+
+/** What runs the packages with these words in their names. `kinds`: the faults that do, of which a search may have tried some. */
+const WAYS: readonly { readonly names: RegExp; readonly way: string; readonly kinds?: readonly SearchKind[] }[] = [
+  { names: /state_?sync|snapshots?$|\/snap$/, way: 'a group with `joins` and `sync: snapshot`' },
+  { names: /evidence|equivocation|slasher/, way: 'the fault `twins`', kinds: ['twins'] },
+  { names: /(block|net|fast)_?sync|downloader/, way: 'a `kill` with `wipe: true`', kinds: ['wipe'] },
+  { names: /(mem|tx|blob)_?pool|\/e?vm$/, way: 'the fault `transactions`', kinds: ['transactions'] },
+  { names: /upgrade/, way: 'the fault `upgrade`', kinds: ['upgrade'] },
+  { names: /staking|slashing/, way: 'the fault `validator`', kinds: ['join', 'leave', 'weight'] },
+]
+
+const numberText = (count: number): string => count.toLocaleString('en-US')
+
+/** Returns `31 % of cometbft ran: 12,044 of 38,710 lines, 1,031 of them only under faults`, and then what is missing. */
+export const coverageTexts = (coverage: CoverageSummary | undefined): string[] => [
+  ...(coverage?.programs ?? []).map(
+    ({ name, unit, all, ran, onlyUnderFaults }) =>
+      `${percentText(ran / all)} of ${name} ran: ${numberText(ran)} of ${numberText(all)} ${unit}s, ${numberText(onlyUnderFaults)} of them only under faults`,
+  ),
+  ...(coverage?.unseen ?? []),
+]
+
+/** Returns a function that leaves out the start that most packages of the program share, such as the path of its module. */
+function shortNames({ packages }: ProgramSummary): (name: string) => string {
+  const starts = packages.flatMap(({ name }) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index + 1)))
+  const [shared = ''] = [...Map.groupBy(starts, start => start)]
+    .flatMap(([start, uses]) => (uses.length > Math.max(1, packages.length / 2) ? start : []))
+    .sort((a, b) => b.length - a.length)
+  return name => (name.startsWith(shared) ? name.slice(shared.length) : name)
+}
+
+/** Returns a table for each program, with a row for each of its packages. */
+export const coverageTables = (coverage: CoverageSummary | undefined): string[][][] =>
+  (coverage?.programs ?? []).map(program => {
+    const shortened = shortNames(program)
+    const figures = ({ all, ran, onlyUnderFaults }: CoverageCounts): string[] => [
+      numberText(all),
+      percentText(ran / all),
+      numberText(onlyUnderFaults),
+    ]
+    return [
+      [`package of ${program.name}`, `${program.unit}s`, 'ran', 'only under faults'],
+      ...program.packages.map(each => [shortened(each.name), ...figures(each)]),
+    ]
+  })
+
+/**
+ * Returns a sentence for each large package of which little has run, such as `4 % of statesync was reached`. Those come first for which
+ * Trellis knows a fault or a setting. `tried`: the faults that took effect.
+ */
+export function hardlyReached(coverage: CoverageSummary | undefined, tried: readonly SearchKind[]): string[] {
+  return (coverage?.programs ?? []).flatMap(program => {
+    const shortened = shortNames(program)
+    const wayTo = (name: string): string | undefined =>
+      WAYS.find(({ names, kinds = [] }) => names.test(name) && !kinds.some(kind => tried.includes(kind)))?.way
+    return program.packages
+      .filter(({ all, ran }) => ran < LOW_SHARE * all && all >= LEAST_SIZE * program.all)
+      .map(each => ({ ...each, way: wayTo(each.name) }))
+      .sort((a, b) => Number(b.way !== undefined) - Number(a.way !== undefined) || b.all - b.ran - (a.all - a.ran))
+      .slice(0, LISTED_PACKAGES)
+      .map(
+        ({ name, all, ran, way }) =>
+          `${percentText(ran / all)} of ${shortened(name)} was reached${way ? `; try ${way}` : ''}`,
+      )
+  })
+}

@@ -1,0 +1,37 @@
+// What is known about the code of a program. All addresses are those in its file, before it is loaded.
+import type { CodeUnit } from '../../api/coverage.ts'
+
+export interface CodeFunction {
+  /** As its language prints it, such as `github.com/team/chain/store.(*DB).Commit`. */
+  readonly name: string
+  readonly address: number
+}
+
+export interface SourceFile {
+  /** Relative to the client's repository where that is known. */
+  readonly path: string
+  readonly package: string
+}
+
+/** An instruction that runs when a line of the client's own code does. A line can have several. */
+export interface CodeLine {
+  readonly address: number
+  readonly file: SourceFile
+  readonly line: number
+}
+
+export interface ProgramCode {
+  readonly unit: CodeUnit
+  readonly entry: number
+  /** All functions, also those of libraries. */
+  readonly functions: readonly CodeFunction[]
+  /** The names of functions that exist only inside their callers, where the program tells them. */
+  readonly inlined: readonly string[]
+  /** Empty unless coverage was asked for. Where the unit is `function`, each has only its first line. */
+  readonly lines: readonly CodeLine[]
+}
+
+/** Trellis cannot see inside a program. The message continues a sentence that begins with the name of that program. */
+export class OpaqueProgram extends Error {
+  override readonly name = 'OpaqueProgram'
+}

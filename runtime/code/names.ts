@@ -1,0 +1,85 @@
+// The names by which users find a function: any end of its name, without the types and parameters that its language adds. Pure.
+import { distance } from 'fastest-levenshtein'
+import { listed } from '../../foundation/listed.ts'
+import type { CodeFunction, ProgramCode } from './code.ts'
+
+const SUGGESTIONS = 3
+/** A generic function of Rust or C++ has a copy for each type. More than these are not held. */
+const MAX_COPIES = 256
+
+/** Removes the types in angle brackets from the inside out. The arrow of a function's type closes none. */
+function withoutTypes(name: string): string {
+  const shorter = name.replace(/(?<=\w)(?<!operator)(::)?<(?:->|[^<>])*(?<!-)>/g, '')
+  return shorter === name ? name : withoutTypes(shorter)
+}
+
+/**
+ * Returns the name that all copies and overloads of a function share: `store.DB.Commit` for Go's `store.(*DB).Commit`, and
+ * `store::Db::commit` for Rust's `<store::Db<T> as Store>::commit` and for `store::Db<int>::commit(bool) const` of C++.
+ */
+export function plainName(name: string): string {
+  const asInGo = name
+    .replace(/ \[clone .*$/, '')
+    .replace(/(?<=\w)\[.+\]/, '')
+    .replace(/\.\(\*?(\w+)\)\./g, '.$1.')
+  return withoutTypes(asInGo)
+    .replace(/^<[&*]?(?:mut |const |dyn )*([^ <>]+)(?: as [^<>]+)?>/, '$1')
+    .replaceAll('(anonymous namespace)::', '')
+    .replace(/(?<!operator)\(.*\)( const)?( &&?)?$/, '')
+    .replace(/(\.(part|isra|constprop|llvm|lto_priv)\.\d+)+$/, '')
+}
+
+/** Whether the plain name is the given one, or ends with it after a slash, a dot or two colons. */
+const endsWithName = (plain: string, given: string): boolean =>
+  plain.endsWith(given) && /^$|[/.:]/.test(plain.charAt(plain.length - given.length - 1))
+
+/** Returns the last part of a plain name, which every form of that name contains. */
+const lastPart = (plain: string): string => plain.split(/[/.:]/).at(-1)!
+
+/** Returns the functions that have this name, by their plain names. A whole name wins over the ends of longer ones. */
+function candidatesFor(functions: readonly CodeFunction[], name: string): Map<string, CodeFunction[]> {
+  const given = plainName(name)
+  const last = lastPart(given)
+  const matching = functions.filter(each => each.name.includes(last) && endsWithName(plainName(each.name), given))
+  const byName = Map.groupBy(matching, each => plainName(each.name))
+  const whole = byName.get(given)
+  return whole ? new Map([[given, whole]]) : byName
+}
+
+/** Returns the addresses of all copies of the function; none if the name is unknown or ambiguous. */
+export function functionAddresses({ functions }: Pick<ProgramCode, 'functions'>, name: string): number[] {
+  const [only = [], other] = candidatesFor(functions, name).values()
+  return other ? [] : only.slice(0, MAX_COPIES).map(({ address }) => address)
+}
+
+const quoted = (names: readonly string[]): string =>
+  listed(
+    names.map(name => `\`${name}\``),
+    SUGGESTIONS,
+  )
+
+/** Says why `functionAddresses` finds nothing, and suggests other names. The text continues a sentence that begins with the program. */
+export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'inlined'>, name: string): string {
+  const several = [...candidatesFor(code.functions, name).keys()]
+  if (several.length > 1) return `has several functions \`${name}\`; write more of the name: ${quoted(several)}`
+  const inlined = code.inlined.map(name => ({ name, address: 0 }))
+  const [whole] = candidatesFor(inlined, name).keys()
+  const near = nearestNames(code.functions, whole ?? plainName(name)).map(each => `\`${each}\``)
+  const others = near.join(', ')
+  if (whole !== undefined)
+    return `has \`${name}\` only inlined in its callers; name one of those, or a function such as ${others}`
+  const mayBeInlined = code.unit === 'function' ? ', which is misspelt or was inlined' : ''
+  return `has no function \`${name}\`${mayBeInlined}; the nearest names are ${others}`
+}
+
+/** Compares the name with as many parts at the end of each other one. */
+function nearestNames(functions: readonly CodeFunction[], given: string): string[] {
+  const partsOf = (plain: string): string[] => plain.toLowerCase().split(/[/.:]+/)
+  const wanted = partsOf(given)
+  const text = wanted.join('.')
+  return [...new Set(functions.map(({ name }) => plainName(name)))]
+    .map(name => ({ name, apart: distance(text, partsOf(name).slice(-wanted.length).join('.')) }))
+    .sort((a, b) => a.apart - b.apart)
+    .slice(0, SUGGESTIONS)
+    .map(({ name }) => name)
+}

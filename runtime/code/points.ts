@@ -1,0 +1,107 @@
+// The two files of a program in a node's folder: its table of points, in which the tracer notes what ran, and what these points mean.
+// They outlast the node's processes and a wipe.
+import { existsSync, globSync, mkdirSync } from 'node:fs'
+import { readFile, rename, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { type FileCoverage, NEVER_RAN, type ProgramCoverage, sooner } from '../../api/coverage.ts'
+import { HOST_FOLDER } from '../../api/host-folder.ts'
+import { lifePhases } from '../../api/life-phases.ts'
+import type { ProgramCode } from './code.ts'
+import { plainName } from './names.ts'
+
+/** The layout of `struct point` in native/breakpoints.c, in bytes. */
+const POINT = { offset: 0, reachedAt: 8, isCounted: 17, isFunction: 18, phases: 19, size: 24 }
+
+/** What the points of a program mean. Each line and each function lists its points by their places in the table. */
+interface PointLegend extends Omit<ProgramCoverage, 'files'> {
+  readonly files: readonly (Pick<FileCoverage, 'path' | 'package'> & {
+    readonly lines: readonly (readonly [line: number, ...points: number[]])[]
+    readonly functions: readonly (readonly [name: string, line: number, ...points: number[]])[]
+  })[]
+}
+
+export interface PointTable {
+  /** The bytes that the tracer maps. */
+  readonly bytes: Buffer
+  /** A `PointLegend` as JSON; absent when no point is counted. */
+  readonly legend: string | undefined
+  /** The addresses of the points, in order. */
+  readonly addresses: Float64Array
+}
+
+const folderIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'code')
+
+/** Returns a point for the start of each function, and for each instruction that stands for a line of the client's own code. */
+export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, 'id' | 'name'>): PointTable {
+  const all = Float64Array.from([...code.functions, ...code.lines], ({ address }) => address).sort()
+  const addresses = all.filter((address, index) => address !== all[index - 1])
+  const places = new Map(addresses.entries().map(([place, address]) => [address, place]))
+  const names = new Map(code.functions.map(({ address, name }) => [address, name]))
+  const bytes = Buffer.alloc(addresses.length * POINT.size)
+  for (const [place, address] of addresses.entries()) {
+    bytes.writeInt32LE(address - code.entry, place * POINT.size + POINT.offset)
+    bytes[place * POINT.size + POINT.isFunction] = Number(names.has(address))
+  }
+  for (const { address } of code.lines) bytes[places.get(address)! * POINT.size + POINT.isCounted] = 1
+  const placesOf = (some: ProgramCode['lines']): number[] => some.map(({ address }) => places.get(address)!)
+  const files: PointLegend['files'] = [...Map.groupBy(code.lines, ({ file }) => file)].map(([file, own]) => {
+    const starts = own.filter(({ address }) => names.has(address))
+    const functions = [...Map.groupBy(starts, ({ address }) => plainName(names.get(address)!))]
+    const lines = [...Map.groupBy(own, ({ line }) => line)].sort(([a], [b]) => a - b)
+    return {
+      path: file.path,
+      package: file.package,
+      lines: lines.map(([line, some]) => [line, ...placesOf(some)]),
+      functions: functions.map(([name, some]) => [name, some[0]!.line, ...placesOf(some)]),
+    }
+  })
+  const legend: PointLegend = { ...program, unit: code.unit, files }
+  return { bytes, addresses, legend: files.length > 0 ? JSON.stringify(legend) : undefined }
+}
+
+/** Writes the files of a program unless an earlier process of the node has left them, and returns the path of the table. */
+export async function storePoints(dataDir: string, id: string, { bytes, legend }: PointTable): Promise<string> {
+  const path = join(folderIn(dataDir), id)
+  if (existsSync(path)) return path
+  mkdirSync(folderIn(dataDir), { recursive: true })
+  // The table comes last and in one step, because this process may be killed with its node.
+  if (legend !== undefined) await writeFile(`${path}.json`, legend)
+  await writeFile(`${path}.new`, bytes)
+  await rename(`${path}.new`, path)
+  return path
+}
+
+/** Returns what has run of each program since the node's first start. The times count from `since`. */
+export async function readStoredCoverage(dataDir: string, since: number): Promise<ProgramCoverage[]> {
+  const programs: ProgramCoverage[] = []
+  for (const name of globSync('*.json', { cwd: folderIn(dataDir) })) {
+    const path = join(folderIn(dataDir), name)
+    const table = await readFile(path.replace(/\.json$/, '')).catch(() => undefined)
+    if (table) programs.push(coverageOf(JSON.parse(await readFile(path, 'utf8')), table, since))
+  }
+  return programs
+}
+
+function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: number): ProgramCoverage {
+  const timeOf = (place: number): number => {
+    const at = table.readDoubleLE(place * POINT.size + POINT.reachedAt)
+    return at === 0 ? NEVER_RAN : Math.max(0, Math.ceil(at - since))
+  }
+  const firstTime = (places: readonly number[]): number => places.map(timeOf).reduce(sooner)
+  const phasesOf = (places: readonly number[]) =>
+    lifePhases.filter((_, bit) => places.some(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)))
+  return {
+    ...program,
+    files: files.map(({ lines, functions, ...file }) => ({
+      ...file,
+      lines: lines.map(([line]) => line),
+      ranAfterMs: lines.map(([, ...places]) => firstTime(places)),
+      functions: functions.map(([name, line, ...places]) => ({
+        name,
+        line,
+        ranAfterMs: firstTime(places),
+        during: phasesOf(places),
+      })),
+    })),
+  }
+}

@@ -1,0 +1,41 @@
+// Finds where functions are written, with `addr2line` of GNU Binutils. A machine or an image without it gives no answer.
+import { execFile } from 'node:child_process'
+import { exemptFromFaults } from '../host/native.ts'
+
+/** The client waits for this before its first start. */
+const WITHIN_MS = 20_000
+const MAX_OUTPUT_BYTES = 256 * 1_024 * 1_024
+/** The headers of the system, and the library of Rust. */
+const OF_SYSTEM = /^\/(usr\/(include|lib)|rustc|rust\/deps)\//
+
+interface SourcePlace {
+  readonly path: string
+  readonly line: number
+  readonly isOfSystem: boolean
+}
+
+/** Returns the place of each address in the program's debug information, as far as it is found. Never rejects. */
+export function findSourceLines(program: string, addresses: readonly number[]): Promise<(SourcePlace | undefined)[]> {
+  return new Promise(resolve => {
+    // A tracer above this process would take it for a program of the client, and wait for its table.
+    const env = { ...process.env, ...exemptFromFaults }
+    const options = { env, timeout: WITHIN_MS, maxBuffer: MAX_OUTPUT_BYTES }
+    const child = execFile('addr2line', ['--addresses', '--inlines', '--exe', program], options, (error, output) =>
+      resolve(
+        error
+          ? []
+          : output
+              .split(/^0x[\da-f]+\n/m)
+              .slice(1)
+              .map(outermostPlace),
+      ),
+    )
+    child.stdin?.on('error', () => {}).end(addresses.map(address => `${address.toString(16)}\n`).join(''))
+  })
+}
+
+/** A function may begin with inlined code, whose places come before its own. */
+function outermostPlace(lines: string): SourcePlace | undefined {
+  const [, path, line] = /^(?!\?\?)(.+):([1-9]\d*)( \(.*\))?$/.exec(lines.trimEnd().split('\n').at(-1)!) ?? []
+  return path === undefined ? undefined : { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path) }
+}
