@@ -1,4 +1,5 @@
 // The placeholders in the texts of a draft. They stand for what differs between two runs. Pure.
+import { didYouMean } from './explain.ts'
 import type { Draft, DraftValue } from './generator.ts'
 import { milliseconds } from './units.ts'
 
@@ -11,6 +12,9 @@ export type DraftPlaceholder =
   | { readonly kind: 'time'; readonly offsetMs: number }
   /** `{height}`, `{height+5}` or `{height-1}` */
   | { readonly kind: 'height'; readonly offset: number }
+
+/** The lists that the families have. */
+const LISTS = ['account', 'operator', 'validator']
 
 const IN_BRACES = /\{([\w.+-]{1,128})\}/g
 
@@ -52,4 +56,22 @@ export function labelsNeededBy({ content }: Pick<Draft, 'content'>): number[] {
     return text
   })
   return [...labels]
+}
+
+const textsIn = (value: DraftValue): string[] =>
+  typeof value === 'string' ? [value] : Object.values(value ?? {}).flatMap(textsIn)
+
+/**
+ * Returns the texts in braces that would be placeholders if their first word were spelled correctly, each with a suggestion.
+ * A word alone, such as `{weight}`, counts as ordinary text.
+ */
+export function misspelledPlaceholders({ content }: Pick<Draft, 'content'>): { text: string; fix: string }[] {
+  const inBraces = textsIn(content).flatMap(text => [...text.matchAll(IN_BRACES)])
+  return inBraces.flatMap(([text, inner = '']) => {
+    const [, word, rest] = /^([A-Za-z]+)([.+-].+)$/.exec(inner) ?? []
+    if (!word || !rest) return []
+    const words = (rest.startsWith('.') ? LISTS : ['now', 'height']).filter(each => parsePlaceholder(each + rest))
+    const meant = words.includes(word) ? undefined : words.find(each => didYouMean(word, [each]))
+    return meant ? { text, fix: `did you mean \`{${meant}${rest}}\`?` } : []
+  })
 }

@@ -9,13 +9,25 @@ import { both, type FaultEffect } from '../effect.ts'
 import { listedDrafts, shapeOf, type TransactionsAction } from './action.ts'
 import { shapeEffects } from './shape-effect.ts'
 
+const MAX_NAMED_DRAFTS = 10
+
 const resultTexts = {
-  failed: 'failed in their blocks',
+  failed: 'failed in a block',
   refused: 'refused',
   dropped: 'dropped',
   sent: 'without an outcome',
   impossible: 'could not be made',
 } as const
+
+const setbackTexts: Readonly<Record<string, string>> = {
+  failed: 'failed in its block',
+  refused: 'was refused',
+  dropped: 'was dropped',
+  sent: 'has no outcome',
+  impossible: 'could not be made',
+  unanswered: 'got an error',
+  waiting: 'never had a turn',
+}
 
 /** A shape must have happened. It may keep generated transactions from the chain, so beside it only written ones are owed. */
 export function transactionsEffect(history: RunHistory, window: Window<TransactionsAction>): FaultEffect {
@@ -56,6 +68,8 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
     ),
     ...(unsent > 0 ? [`${plural(unsent, 'draft')} never had a turn`] : []),
   ]
+  const alsoAsked =
+    asked > 0 ? `, also for ${asked} ${asked === 1 ? 'query or simulation' : 'queries and simulations'}` : ''
   const { node, obstacle } = record.generator ?? {}
   const whyMissed = missed && `draft ${missed.draft.label}: ${missed.reason ?? 'no block has executed it'}`
   const why = holds ? undefined : (whyMissed ?? obstacle ?? own.findLast(({ reason }) => reason)?.reason)
@@ -63,11 +77,23 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
     holds: holds || null,
     text: `${parts.join(', ')}${why ? ` (${why})` : ''}`,
     lines: [
-      ...(node ? [`the generator of ${node} was used, for these and for ${asked} queries and simulations`] : []),
+      ...(node ? [`the generator of ${node} was used${alsoAsked}`] : []),
       ...(obstacle ? [`the last thing that held it up: ${obstacle}`] : []),
+      ...(written > 0 ? setbackLines(own) : []),
     ],
     figures: { draftsSent: transactions.filter(hasReachedNode).length, draftsSucceeded: countOf('succeeded') },
   }
+}
+
+/** Names the drafts that did not succeed. A run can pass with them, so a mistake in a written list shows only here. */
+function setbackLines(drafts: readonly FollowedDraft[]): string[] {
+  const lines = drafts.flatMap(({ draft, result = 'waiting', reason }) => {
+    if (result === 'succeeded' || result === 'answered') return []
+    return `draft ${draft.label} (${draft.type}) ${setbackTexts[result] ?? result}${reason ? `: ${reason}` : ''}`
+  })
+  const unnamed = lines.length - MAX_NAMED_DRAFTS
+  if (unnamed <= 0) return lines
+  return [...lines.slice(0, MAX_NAMED_DRAFTS), `${plural(unnamed, 'more draft')} did not succeed; see the journal`]
 }
 
 /** Returns the fault's first draft that the chain has not judged, although it has turned down none that this one needs. */

@@ -65,6 +65,19 @@ describe('before the run', () => {
     expect(texts.filter(text => text.includes('draft'))).toEqual(problem ? [expect.stringContaining(problem)] : [])
   })
 
+  test.each([
+    ['{acount.3}', '{account.3}'],
+    ['{Validator.0}', '{validator.0}'],
+    ['{heigth+5}', '{height+5}'],
+  ])('refuses the misspelled placeholder %s', (text, meant) => {
+    expect(() => planErrors(bitcoin(), faults({ drafts: [draft(1, text)] }))).toThrow(`did you mean \`${meant}\`?`)
+  })
+
+  test('accepts other text in braces', () => {
+    const text = '{"a":1} {other.1} {weight} {now+} {operator.2} {now-1h}'
+    expect(planErrors(bitcoin(), faults({ drafts: [draft(1, text)] }))).toEqual([])
+  })
+
   test('a list has no rate, and the fault does not repeat', () => {
     expect(() => planErrors(bitcoin(), faults({ rate: 1, drafts: [draft(1)] }))).toThrow(
       'cannot be combined with `drafts`',
@@ -174,7 +187,7 @@ describe('the judge', () => {
       generated,
       [{ result: 'failed' }, { result: 'refused' }],
       true,
-      '0 of 2 generated transactions succeeded, 1 failed in their blocks, 1 refused',
+      '0 of 2 generated transactions succeeded, 1 failed in a block, 1 refused',
     ],
     [
       generated,
@@ -189,7 +202,7 @@ describe('the judge', () => {
     [written, [{ result: 'refused' }, { ...child, result: 'impossible' }], true, '1 refused, 1 could not be made'],
     [written, [{ result: 'succeeded' }, { ...child, result: 'impossible', reason: 'typo' }], null, '(draft 2: typo)'],
     [written, [{ result: 'refused' }, { result: 'impossible', reason: 'typo' }], null, '(draft 2: typo)'],
-    [written, [{ result: 'succeeded' }, { result: 'failed' }], true, '1 failed in their blocks'],
+    [written, [{ result: 'succeeded' }, { result: 'failed' }], true, '1 failed in a block'],
     [written, [{ result: 'succeeded' }, { result: 'sent' }], null, '(draft 2: no block has executed it)'],
     [written, [{ result: 'dropped' }, { ...child, result: 'impossible' }], null, '(draft 1: '],
     [written, [{ result: 'succeeded' }, { result: 'sent', poolFullAt: 22_000 }], null, '(draft 2: '],
@@ -197,6 +210,17 @@ describe('the judge', () => {
     [written, [{ result: 'impossible' }, { result: 'impossible' }], null, '2 could not be made'],
   ])('finds the effect (%#)', (fault, rows, passed, text) => {
     expect(finding('effect', fault, drafted(rows))).toMatchObject({ passed, value: expect.stringContaining(text) })
+  })
+
+  test('names each written draft that did not succeed, up to a limit', () => {
+    const refused: DraftRow = { type: 'Send', result: 'refused', reason: 'no fee' }
+    const linesOf = (fault: RecordChange, rows: DraftRow[]) =>
+      finding('effect', fault, drafted(rows)).evidence.filter(line => line.includes('draft'))
+    expect(linesOf(written, [{ result: 'succeeded' }, refused])).toEqual([
+      expect.stringContaining('draft 2 (Send) was refused: no fee'),
+    ])
+    expect(linesOf(written, Array(25).fill(refused)).at(-1)).toContain('15 more drafts did not succeed')
+    expect(linesOf(generated, [refused])).toEqual([])
   })
 
   test('says which types have succeeded, and passes whatever became of the others', () => {

@@ -1,7 +1,7 @@
 // `transactions` sends transactions that use the whole chain: generated ones, or a written list of them again (ADR 161).
 // It can also give the load a shape (ADR 165).
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { labelsNeededBy, misspelledPlaceholders } from '../../../api/draft-placeholders.ts'
 import { span } from '../../../foundation/format.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
 import { consensusPromises } from '../../model/traits.ts'
@@ -62,6 +62,17 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
       'raise it, or write a `shape`',
     ],
     [repeat, 'repeat', NO_REPEAT, 'lengthen `duration`, or write several faults'],
+    ...(drafts ?? []).flatMap(draft =>
+      misspelledPlaceholders(draft).map(
+        ({ text, fix }) =>
+          [
+            true,
+            'transactions.drafts',
+            `has \`${text}\` in draft ${draft.label}, which is no placeholder`,
+            fix,
+          ] as const,
+      ),
+    ),
   ],
   serverRules: {
     rules: [
@@ -89,7 +100,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
     if (!needsGenerator(compiled)) return load.whyNoSending
     if (load.whyNoGenerator) return load.whyNoGenerator
     if (!load.generator)
-      return `Trellis cannot generate transactions for ${name}; that needs a Cosmos SDK chain, an EVM chain or Bitcoin, with funded accounts and without \`exec.submit\``
+      return `Trellis cannot generate transactions for ${name}; it can for Cosmos SDK chains, EVM chains and Bitcoin, if they have funded accounts and no \`exec.submit\``
     return load.whyNoSending ?? whyWrongLabels(compiled, all)
   },
   warnings: compiled => {
