@@ -168,3 +168,13 @@ export function nearestOf(word: string, candidates: readonly string[]): string |
   const [best] = ranked
   return best !== undefined && best.far <= limit ? best.name : undefined
 }
+
+/** Returns up to `count` different names, the most similar first. */
+export function nearestNames(name: string, names: readonly string[], count: number): string[] {
+  const compared = name.slice(0, MAX_COMPARED_CHARS).toLowerCase()
+  return [...new Set(names)]
+    .map(other => ({ other, edits: distance(compared, other.toLowerCase()) }))
+    .sort((a, b) => a.edits - b.edits)
+    .slice(0, count)
+    .map(({ other }) => other)
+}

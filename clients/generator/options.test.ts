@@ -35,7 +35,11 @@ test.each<[GeneratorOptions, string | undefined]>([
   ],
   [
     { include: ['wasm.*'] },
-    '`wasm.*` in `spec.load.generator.include` matches no type of this chain: correct or remove it',
+    '`wasm.*` in `spec.load.generator.include` matches no type of this chain: correct or remove it (the nearest: `bank.*`, `evm.*`, `upgrade.*`)',
+  ],
+  [
+    { exclude: ['bnak.*'] },
+    '`bnak.*` in `spec.load.generator.exclude` matches no type of this chain: did you mean `bank.*`?',
   ],
   [
     { values: { 'MsgSend.toAddress': [] } },

@@ -1,7 +1,9 @@
 // Applies what a file says about the generated transactions.
-import { didYouMean } from '../../api/explain.ts'
+import { didYouMean, nearestNames } from '../../api/explain.ts'
 import type { DraftValue, GeneratorOptions, TransactionType } from '../../api/generator.ts'
 import { matchesWildcards } from '../../foundation/wildcard.ts'
+
+const MAX_SUGGESTIONS = 3
 
 /** A type that a generator knows. Its name contains no `/`, which `*` would not match. */
 export interface KnownType extends TransactionType {
@@ -49,10 +51,18 @@ export function explainUnmatched(
   for (const { setting, patterns, names, kind } of settings) {
     const unmatched = patterns.find(pattern => !names.some(name => matchesName(pattern, name)))
     if (unmatched === undefined) continue
-    const parts = unmatched.split('.').length
-    const endings = names.map(name => name.split('.').slice(-parts).join('.'))
-    const advice = didYouMean(unmatched, endings) ?? 'correct or remove it'
+    const candidates = names.map(name => writtenLike(unmatched, name))
+    const nearest = nearestNames(unmatched, candidates, MAX_SUGGESTIONS).map(name => `\`${name}\``)
+    const hint = nearest.length > 0 ? ` (the nearest: ${nearest.join(', ')})` : ''
+    const advice = didYouMean(unmatched, candidates) ?? `correct or remove it${hint}`
     return `\`${unmatched}\` in \`spec.load.generator.${setting}\` matches no ${kind} of this chain: ${advice}`
   }
   return undefined
+}
+
+/** Returns the name with as many parts as the pattern has: its beginning if the pattern ends in `.*`, and else its end. */
+function writtenLike(pattern: string, name: string): string {
+  const count = pattern.split('.').length
+  const parts = name.split('.')
+  return (pattern.endsWith('.*') ? [...parts.slice(0, count - 1), '*'] : parts.slice(-count)).join('.')
 }
