@@ -24,6 +24,7 @@ import { ethereumFiller } from './bulk.ts'
 import { firstPricesOf, pricesAt, readChainState } from './chain-state.ts'
 import { ChainFeatures } from './features.ts'
 import { OwnContracts } from './own-contracts.ts'
+import { explainWrongEthereumOptions } from './proposer.ts'
 import { EthereumSession, USUAL_GAS } from './session.ts'
 
 /** The funding takes a quarter of a balance. A quarter of this much gas lasts for some 40,000 generated transactions. */
@@ -65,6 +66,8 @@ export class EthereumGenerator implements TransactionGenerator {
     } catch (error) {
       return { state: 'unable', reason: (error as Error).message }
     }
+    const reason = explainWrongEthereumOptions(own, request.options)
+    if (reason) return { state: 'unable', reason }
     const offer = await this.#sender.offer(request.budget !== undefined)
     this.#start ??= await this.#begin(funder, offer, request)
     const { accounts, drawsFromUser, funding, features } = this.#start

@@ -4,6 +4,7 @@ import { replacePlaceholders } from '../../../api/draft-placeholders.ts'
 import { Chance } from '../../../foundation/chance.ts'
 import { ArgumentChoice } from './arguments.ts'
 import { encodeCall, OwnContracts, valuesInResult } from './own-contracts.ts'
+import { explainWrongEthereumOptions } from './proposer.ts'
 
 const address = `0x${'0a'.repeat(20)}` as const
 const addresses = { sender: address, accounts: [address], contracts: [] }
@@ -78,4 +79,11 @@ test('mostly passes what an event has shown under a similar name, unless the fil
   }
   expect(chosenBy(new ArgumentChoice({})).filter(each => each === '{12.orderId}').length).toBeGreaterThan(50)
   expect(new Set(chosenBy(new ArgumentChoice({ values: { 'cancel._orderId': [3] } })))).toEqual(new Set([3]))
+})
+
+test('names a pattern of the file that matches no parameter or type', () => {
+  const values = { 'Shop.cancel._orderId': [1], 'nested.kind': [1], decimals: [1] }
+  expect(explainWrongEthereumOptions(own, { exclude: ['data.*', 'Shop.total'], values })).toBeUndefined()
+  expect(explainWrongEthereumOptions(own, { values: { 'single.amont': [1] } })).toContain('mean `single.amount`?')
+  expect(explainWrongEthereumOptions(own, { exclude: ['Shop.cancle'] })).toContain('mean `Shop.cancel`?')
 })

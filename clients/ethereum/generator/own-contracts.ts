@@ -85,6 +85,12 @@ export class OwnContracts {
     return this.functions.find(each => each.type === type)
   }
 
+  /** The parameters as `TYPE.name`. The fields of a tuple count as parameters of their function. */
+  get fields(): string[] {
+    const namesOf = ({ name = '', components = [] }: AbiParameter): string[] => [name, ...components.flatMap(namesOf)]
+    return this.functions.flatMap(({ type, inputs }) => inputs.flatMap(namesOf).map(name => `${type}.${name}`))
+  }
+
   /** Returns the values in those logs that are events of a contract. */
   valuesIn(logs: readonly EthereumLog[]): AbiValue[] {
     return logs.flatMap(({ topics, data }) =>

@@ -3,7 +3,7 @@
 import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { Chance } from '../../../foundation/chance.ts'
-import { selectTypes } from '../../generator/options.ts'
+import { explainUnmatched, selectTypes } from '../../generator/options.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
 import { type AccountRole, accountPlaceholder, accountRoles } from './accounts.ts'
@@ -64,9 +64,8 @@ export class DraftProposer {
     this.#options = options
     this.#own = own
     this.#ownCalls = new OwnCallChoice(own, options)
-    const names = [...scenarios.map(({ name }) => name), ...own.functions.map(({ type }) => type)]
     const wanted = selectTypes(
-      names.map(name => ({ name })),
+      typeNamesWith(own).map(name => ({ name })),
       options,
     )
     // A fork can bring what the chain lacks now.
@@ -231,3 +230,12 @@ export class DraftProposer {
     return requests
   }
 }
+
+const typeNamesWith = (own: OwnContracts): string[] => [
+  ...scenarios.map(({ name }) => name),
+  ...own.functions.map(({ type }) => type),
+]
+
+/** Returns what is wrong with the first pattern of the file that matches no type, or no parameter of a contract. */
+export const explainWrongEthereumOptions = (own: OwnContracts, options: GeneratorOptions): string | undefined =>
+  explainUnmatched(options, typeNamesWith(own), own.fields)

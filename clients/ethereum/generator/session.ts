@@ -264,6 +264,10 @@ export class EthereumSession {
     const content = parseEthereumContent(draft)
     const called = this.#own.find(draft.type)
     if (content.args && !called) throw new ImpossibleDraft(`it has content.args, but no contract has ${draft.type}`)
+    if (called && !called.isConstructor && !content.to)
+      throw new ImpossibleDraft(
+        `it calls ${draft.type} at no address: add content.to, such as '{1.contract}' if draft 1 deploys the contract`,
+      )
     const data = called ? encodeCall(called, content.args ?? []) : assemble(content.data ?? '')
     // Where gas is free, the accounts may have no funds at all.
     const value = this.#state.accounts[draft.from ?? -1]?.balance ? BigInt(content.value ?? 0) : 0n
