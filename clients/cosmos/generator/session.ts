@@ -42,6 +42,13 @@ const contentSchema = z.strictObject({
 })
 type TransactionContent = z.infer<typeof contentSchema>
 
+function explainWrongContent({ issues }: z.ZodError): string {
+  const [field] = issues.find(({ path }) => path.length > 0)?.path ?? []
+  if (field === 'messages')
+    return "its content must list the messages with their fields, as in `content: { messages: [{ '@type': cosmos.bank.v1beta1.MsgSend, from_address: … }] }`"
+  return 'beside `messages`, its content may have only `gas` (a positive whole number), `fee_granter` (an address) and `governance` (true or false)'
+}
+
 export interface SessionParts {
   readonly application: Application
   readonly accounts: OwnAccounts
@@ -229,7 +236,7 @@ export class GeneratorSession {
   #checked({ content, action }: Draft): TransactionContent {
     const { accounts, findFollowed, voters } = this.#parts
     const { data, error } = contentSchema.safeParse(content)
-    if (error) throw new ImpossibleDraft(`its content is wrong: ${z.prettifyError(error).replace(/\s+/g, ' ')}`)
+    if (error) throw new ImpossibleDraft(explainWrongContent(error))
     if (action === 'simulate') return data
     const named = findFollowed(data.messages)
     if (named) throw new ImpossibleDraft(`it names ${named}, whose balance the workload follows`)
