@@ -33,6 +33,14 @@ testFinding('alarms', [
   ],
   ['the same without generated ones', 'proof', 'transaction-panic', raises('transaction-panic', 26_000)],
   [
+    'one of an earlier run',
+    'passed',
+    'no client raised an alarm',
+    started,
+    runsSince(-9_000),
+    raises('transaction-panic', -5_000),
+  ],
+  [
     'a panic beside that',
     'proof',
     'b logged a panic',

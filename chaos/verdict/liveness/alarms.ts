@@ -28,6 +28,8 @@ export function checkAlarms(history: RunHistory): CheckResult {
       text: alarmText(history, node, event),
       why: whyAllowed(history, node, event),
     }))
+    // The run that has provoked these has already reported them.
+    .filter(({ event, why }) => !(why && event.name === TRANSACTION_PANIC_ALARM && event.at < history.countsFrom))
   // Trellis' own nodes raise none.
   if (all.length + history.events('start').length === 0) return { answers: [] }
   const counted = all.filter(({ why }) => !why)
