@@ -85,7 +85,11 @@ export function checkGeneratorSettings({ contracts = [] }: GeneratorSettings = {
       return { path: [...path, 'name'], message: 'is the name of another contract', fix: 'give each its own name' }
     if (!abi) return { path, message: 'has no ABI', fix: 'name the file that the compiler has written in `file`' }
     if (bytecode === undefined && address === undefined)
-      return { path, message: 'can be neither deployed nor found', fix: 'give it `bytecode` or an `address`' }
+      return {
+        path,
+        message: 'has an ABI but no bytecode, so it cannot be deployed',
+        fix: 'name a `file` that also has the bytecode, as Foundry and Hardhat write it, or add `bytecode` or the `address` of the deployed contract',
+      }
     return []
   })
 }

@@ -47,7 +47,8 @@ test.each([
 test.each([
   [{}, {}, /contracts\[0\]\.file.*Vault\.json has no ABI/s],
   [abi, { file: './Other.json' }, /contracts\[0\]\.file.*Other\.json does not exist/s],
-  [{ abi, bytecode: '0x' }, {}, /contracts\[0\].*can be neither deployed nor found/s],
+  [{ abi, bytecode: '0x' }, {}, /contracts\[0\].*has an ABI but no bytecode/s],
+  [abi, {}, /contracts\[0\].*has an ABI but no bytecode/s],
   [{ abi, bytecode: '0x60__$lib$__' }, {}, /with all libraries linked/],
 ])('the artifact %j with %j is refused', (artifact, written, error) => {
   expect(() => read(artifact, written)).toThrow(error)
