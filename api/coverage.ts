@@ -99,12 +99,18 @@ function countsOf(files: readonly FileCoverage[]): CoverageCounts {
   }
 }
 
+/** Returns the name of the file's package for people. A package of the main module of a Go program has only its path in that. */
+function packageNameOf({ path, package: name }: FileCoverage): string {
+  const folder = path.slice(0, Math.max(0, path.lastIndexOf('/')))
+  return name.endsWith(`/${folder}`) ? folder : name
+}
+
 export const summarizeCoverage = ({ programs, unseen }: Coverage): CoverageSummary => ({
   programs: programs.map(({ name, unit, files }) => ({
     name,
     unit,
     ...countsOf(files),
-    packages: [...Map.groupBy(files, file => file.package)]
+    packages: [...Map.groupBy(files, packageNameOf)]
       .map(([name, own]) => ({ name, ...countsOf(own) }))
       .sort((a, b) => a.name.localeCompare(b.name)),
   })),

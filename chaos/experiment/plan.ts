@@ -327,8 +327,9 @@ const FEWEST_ROUNDS = 4
 
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name } = fault.fault
-  // The supervisor reports a kill, however short it is.
-  if (durationMs === null || isMomentary(fault.traits) || fault.traits.process === 'kill') return []
+  // The supervisor reports a kill or a hold, however short it is.
+  const isReported = fault.traits.process === 'kill' || faultTypeOf(fault.fault.action).keepsFailpoint
+  if (durationMs === null || isMomentary(fault.traits) || isReported) return []
   const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []

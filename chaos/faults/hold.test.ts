@@ -45,7 +45,7 @@ const crashes = (node: string, at: number) => all(ends([node], at), restarted([n
 const alarm = (name: string, at: number) => withEvent('b', { kind: 'alarm', at, name, text: 'stuck', lines: ['stuck'] })
 
 testFinding('effect', [
-  ['a thread is held', 'passed', 'b was held for 20.1 s', heldThroughout],
+  ['a thread is held', 'passed', 'hold of b for 20.1 s', heldThroughout],
   ['it went on too early', 'no-effect', 'was over before the fault began', hold, held('b', 19_000, 19_900)],
   ['the node reports no hold', 'no-effect', 'b has reported no hold', hold],
 ])

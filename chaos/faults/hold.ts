@@ -52,7 +52,7 @@ export const holdFault: FaultType<typeof schema, { readonly kind: 'hold' }> = {
     const held = timelineOf(history, node).heldThreads.findLast(each => each.id === id)
     if (!held) return { holds: null, text: `${node} has reported no hold`, lines: [], figures: {} }
     const heldMs = Math.round(Math.min(held.to, history.lastRoundAt) - held.from)
-    const text = `${node} was held for ${span(heldMs)}`
+    const text = `hold of ${node} for ${span(heldMs)}`
     const holds = held.to > from
     return {
       holds,

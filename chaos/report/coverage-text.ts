@@ -4,8 +4,6 @@ import type { CoverageCounts, CoverageSummary } from '../../api/coverage.ts'
 import type { SearchKind } from '../../api/search.ts'
 import { percentText } from '../../foundation/format.ts'
 
-type ProgramSummary = CoverageSummary['programs'][number]
-
 /** A package counts as hardly tested below this share. Sound code spends the rest of a well-tested one on errors. */
 const LOW_SHARE = 0.25
 /** A package with a smaller share of its program is not worth a line. */
@@ -33,27 +31,20 @@ export const coverageTexts = (coverage: CoverageSummary | undefined): string[] =
   ...(coverage?.unseen ?? []),
 ]
 
-/** Returns a function that leaves out the start that most packages of the program share, such as the path of its module. */
-function shortNames({ packages }: ProgramSummary): (name: string) => string {
-  const starts = packages.flatMap(({ name }) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index + 1)))
-  const [shared = ''] = [...Map.groupBy(starts, start => start)]
-    .flatMap(([start, uses]) => (uses.length > Math.max(1, packages.length / 2) ? start : []))
-    .sort((a, b) => b.length - a.length)
-  return name => (name.startsWith(shared) ? name.slice(shared.length) : name)
-}
-
-/** Returns a table for each program, with a row for each of its packages. */
-export const coverageTables = (coverage: CoverageSummary | undefined): string[][][] =>
+/** Returns a table for each program, with a row for each of its packages, or for the `most` largest of them. */
+export const coverageTables = (coverage: CoverageSummary | undefined, most = Number.POSITIVE_INFINITY): string[][][] =>
   (coverage?.programs ?? []).map(program => {
-    const shortened = shortNames(program)
     const figures = ({ all, ran, onlyUnderFaults }: CoverageCounts): string[] => [
       numberText(all),
       percentText(ran / all),
       numberText(onlyUnderFaults),
     ]
+    const largest = new Set(program.packages.toSorted((a, b) => b.all - a.all).slice(0, most))
+    const others = program.packages.length - largest.size
     return [
       [`package of ${program.name}`, `${program.unit}s`, 'ran', 'only under faults'],
-      ...program.packages.map(each => [shortened(each.name), ...figures(each)]),
+      ...program.packages.filter(each => largest.has(each)).map(each => [each.name, ...figures(each)]),
+      ...(others > 0 ? [[`and ${others} smaller ones`]] : []),
     ]
   })
 
@@ -63,7 +54,6 @@ export const coverageTables = (coverage: CoverageSummary | undefined): string[][
  */
 export function hardlyReached(coverage: CoverageSummary | undefined, tried: readonly SearchKind[]): string[] {
   return (coverage?.programs ?? []).flatMap(program => {
-    const shortened = shortNames(program)
     const wayTo = (name: string): string | undefined =>
       WAYS.find(({ names, kinds = [] }) => names.test(name) && !kinds.some(kind => tried.includes(kind)))?.way
     return program.packages
@@ -71,9 +61,6 @@ export function hardlyReached(coverage: CoverageSummary | undefined, tried: read
       .map(each => ({ ...each, way: wayTo(each.name) }))
       .sort((a, b) => Number(b.way !== undefined) - Number(a.way !== undefined) || b.all - b.ran - (a.all - a.ran))
       .slice(0, LISTED_PACKAGES)
-      .map(
-        ({ name, all, ran, way }) =>
-          `${percentText(ran / all)} of ${shortened(name)} was reached${way ? `; try ${way}` : ''}`,
-      )
+      .map(({ name, all, ran, way }) => `${percentText(ran / all)} of ${name} was reached${way ? `; try ${way}` : ''}`)
   })
 }

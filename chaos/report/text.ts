@@ -20,6 +20,9 @@ export interface TextOptions extends SummaryOptions {
   readonly verbose?: boolean | undefined
 }
 
+/** The HTML report has all of them. */
+const SHOWN_PACKAGES = 20
+
 const marks: Readonly<Record<ResultTone, string>> = { good: '✔', bad: '✘', open: '○' }
 /** Prefix of the value of a finding that did not pass. */
 const wordOf = (finding: Finding): string =>
@@ -59,7 +62,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks] : []),
     ...exercisedSummary(verdict),
     ...unexercisedTexts(verdict).flatMap(text => wrap(`- ${stripVTControlCharacters(text)}`, columns, '  ')),
-    ...coverageTables(verdict.coverage).flatMap(rows => ['', ...aligned(rows)]),
+    ...coverageTables(verdict.coverage, SHOWN_PACKAGES).flatMap(rows => ['', ...aligned(rows)]),
     '',
     ...[...targetTexts(verdict), ...(verdict.processes ?? [])].flatMap(text => wrap(text, columns)),
     ...(verdict.soak

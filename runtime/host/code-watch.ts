@@ -4,6 +4,7 @@ import { type FileHandle, open, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { type Coverage, MAX_COVERED_PROGRAMS } from '../../api/coverage.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { listed } from '../../foundation/listed.ts'
 import { OpaqueProgram, type ProgramCode } from '../code/code.ts'
 import { functionAddresses, whyNoFunction } from '../code/names.ts'
 import { type PointTable, pointTableOf, readStoredCoverage, storePoints } from '../code/points.ts'
@@ -114,7 +115,11 @@ export class CodeWatch {
     const why = other
       ? `${other.name} has no code of its own; name it in \`chaos.coveredPackages\``
       : this.#whyNoProgram()
-    return { programs, unseen: programs.length > 0 ? [] : [why] }
+    if (programs.length === 0) return { programs, unseen: [why] }
+    const names = programs.flatMap(({ files }) => files.map(file => file.package))
+    const absent = this.#options.coverage.packages.filter(wanted => !names.some(name => name.startsWith(wanted)))
+    const none = `${programs[0]!.name} has no package ${listed(absent, 3)}; correct \`chaos.coveredPackages\``
+    return { programs, unseen: absent.length > 0 ? [none] : [] }
   }
 
   #whyNoProgram(): string {

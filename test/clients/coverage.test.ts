@@ -11,8 +11,8 @@ import { commandLine } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { smallTestnet, testnetText } from '../sites/site.ts'
 import { tracedClient } from '../support/traced-client.ts'
-import { expectVerdict, experimentFile } from './experiment.ts'
-import { hasClient } from './testnet.ts'
+import { expectVerdict, experimentFile, faultOn, runExperiment, withoutWaiting } from './experiment.ts'
+import { clientYaml, hasClient } from './testnet.ts'
 
 const tracer = findNativeTracer()
 const sources = join(import.meta.dirname, 'inside')
@@ -128,9 +128,9 @@ describe.skipIf(!(await hasClient('cometbft')))('CometBFT', { timeout: 600_000 }
     expect(underFaults).toContain('FNDA:1,github.com/cometbft/cometbft/consensus.Handshaker.replayBlock\n')
     expect(underFaults).toContain('SF:consensus/replay.go\n')
     const packages = run.coverage!.programs[0]!.packages
-    const shareOf = (name: string) => packages.flatMap(it => (it.name.endsWith(name) ? it.ran / it.all : []))[0]
-    expect(shareOf('cometbft/consensus')).toBeGreaterThan(0.4)
-    expect(shareOf('cometbft/statesync')).toBeLessThan(0.15)
+    const shareOf = (name: string) => packages.flatMap(it => (it.name === name ? it.ran / it.all : []))[0]
+    expect(shareOf('consensus')).toBeGreaterThan(0.4)
+    expect(shareOf('statesync')).toBeLessThan(0.15)
   })
 
   test('refuses a function that exists only inlined, before any fault', async () => {
@@ -141,4 +141,17 @@ describe.skipIf(!(await hasClient('cometbft')))('CometBFT', { timeout: 600_000 }
     )
     expect(code).toBe(3)
   })
+})
+
+test.skipIf(!(await hasClient('geth')))('an execution client has coverage', { timeout: 600_000 }, async () => {
+  const cli = commandLine()
+  onTestFinished(() => cli.remove())
+  const on = [
+    '--on',
+    cli.file('net.yaml', clientYaml('geth', 'net', '    - { name: validator, role: miner, count: 2 }')),
+  ]
+  const faults = [faultOn('validator-1', 'crash', { kill: {} })]
+  const { coverage } = await runExperiment(cli, { ...withoutWaiting, faults }, [...on, '--coverage', 'ran.lcov'])
+  expect(coverage?.programs, coverage?.unseen.join()).toEqual([expect.objectContaining({ name: 'geth' })])
+  expect(cli.read('ran.lcov')).toContain('FNDA:1,github.com/ethereum/go-ethereum/core.NewBlockChain\n')
 })

@@ -50,12 +50,13 @@ describe.skipIf('problem' in tracer)('breakpoints', () => {
 
   test('show which functions ran and when, in threads and children, and across a kill', async () => {
     const { dataDir, untilMore } = newFolder()
-    const first = await tracedClient({ tracer, dataDir, coverage: { packages: [] } })
+    const coverage = { packages: ['absent'] }
+    const first = await tracedClient({ tracer, dataDir, coverage })
     first.start(['sh', '-c', `sleep 0; exec ${program}`])
     await Promise.all([untilMore('blocks', 1), untilMore('answers', 1)])
     await first.kill()
     const killedAt = Date.now()
-    const second = await tracedClient({ tracer, dataDir, coverage: { packages: [] } })
+    const second = await tracedClient({ tracer, dataDir, coverage })
     second.host.setPhase('start')
     second.start([program], { HIDE: '1' })
     await untilMore('blocks', 1)
@@ -72,6 +73,7 @@ describe.skipIf('problem' in tracer)('breakpoints', () => {
       recover: { ranAfterMs: expect.toSatisfy(ms => ms > 0), during: ['start'] },
       never_called: { ranAfterMs: NEVER_RAN, during: [] },
     })
+    expect((await second.host.code!.coverage(0))!.unseen).toEqual([expect.stringContaining('has no package absent')])
   })
 
   test('hold the thread that reaches a function of a running process, while the other goes on', async () => {
