@@ -71,6 +71,8 @@ export class Failpoint {
 
   /** Begins the same at all nodes but the one that has reached it first. */
   releaseAllBut(kept: string): void {
+    // That node must not be held again if it restarts.
+    this.#session.renewals.delete(this.id)
     for (const node of this.#lease?.targets ?? []) if (node !== kept) void this.#releaseNode(node)
   }
 

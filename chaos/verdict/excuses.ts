@@ -255,7 +255,7 @@ function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
 /** Returns the parts of a node's holds in which a watchdog may have fired. What comes after a hold is the client's own. */
 const longHolds = (history: RunHistory, node: string): Excuse[] =>
   (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, to }): Excuse | [] => {
-    const text = `Trellis had held one of its threads for more than ${span(WATCHDOG_MS)}, at which a watchdog may end a sound client`
+    const text = `Trellis had held one of its threads for more than ${span(WATCHDOG_MS)}, at which a watchdog may end a sound client; shorten the hold, or turn the watchdog off`
     return from + WATCHDOG_MS <= to
       ? { node, from: from + WATCHDOG_MS, to, harm: 'wait', doubt: 'interrupted', text }
       : []
