@@ -11,7 +11,7 @@ import type { Session } from './session.ts'
 const READ_WITHIN_MS = 30_000
 
 /** Returns why none of its nodes can reach the function for which a fault waits, with the fix; undefined if one can. */
-export async function whyNoFunction(session: Session, fault: ExperimentFault): Promise<string | undefined> {
+export async function whyUnreachable(session: Session, fault: ExperimentFault): Promise<string | undefined> {
   const { testnet, clients, signal } = session
   const name = fault.when?.name
   if (name === undefined) return undefined
@@ -32,7 +32,7 @@ export async function unknownFunctions(session: Session, faults: readonly Compil
   // Only the other build may have it.
   if (session.compiled.some(({ traits }) => traits.process === 'replace' || traits.release)) return []
   const problems = faults.map(async ({ fault }) => {
-    const why = isFirst(fault) && (await whyNoFunction(session, fault))
+    const why = isFirst(fault) && (await whyUnreachable(session, fault))
     return why ? `fault ${writtenName(fault)}: ${why}` : []
   })
   return (await Promise.all(problems)).flat()

@@ -13,7 +13,7 @@ import { heaviestNodes, matchingNodes } from '../model/select.ts'
 import { isMomentary, isOverOnceInjected } from '../model/traits.ts'
 import { eventTypes, holdsDuringDelay, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
-import { whyNoFunction } from './client-code.ts'
+import { whyUnreachable } from './client-code.ts'
 import type { Failpoint } from './failpoint.ts'
 import type { Session } from './session.ts'
 import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
@@ -129,7 +129,7 @@ async function waitForCause(
   const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
   if (isUnobservable) return 'no node reports who produces its blocks (docs/guides/own-client.md)'
-  const noFunction = !signal.aborted && (await whyNoFunction(session, compiled.fault))
+  const noFunction = !signal.aborted && (await whyUnreachable(session, compiled.fault))
   if (noFunction) return noFunction
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`

@@ -10,6 +10,6 @@ test.each([
   ['in a block that only the index has kept through a crash', { blockhash: 'b1' }, []],
   ['in the mempool', {}, []],
 ])('a transaction %s is compared in the blocks that count', (_, fields, blocks) => {
-  const parts = partsOf({ method: 'getrawtransaction', params: ['t1', 1] }, { txid: 't1', ...fields })
+  const parts = partsOf!({ method: 'getrawtransaction', params: ['t1', 1] }, { txid: 't1', ...fields }, 9)
   expect(parts.map(({ hash }) => hash)).toEqual(blocks)
 })

@@ -2229,7 +2229,7 @@ export interface TestnetDocument {
        */
       watchWrites?: boolean
       /**
-       * With `true` Trellis notes which of each client's own code runs, from its first start on, and every verdict reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).
+       * With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).
        */
       coverage?: boolean
       /**

@@ -4150,7 +4150,7 @@ spec:
                       description: "With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md)."
                       type: boolean
                     coverage:
-                      description: "With `true` Trellis notes which of each client's own code runs, from its first start on, and every verdict reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md)."
+                      description: "With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md)."
                       type: boolean
                     coveredPackages:
                       description: "The packages that `coverage` counts besides the client's own, each with those below it: import paths of Go such as `github.com/cosmos/cosmos-sdk`, crates of Rust, or namespaces of C++. At most 64 items."
