@@ -12,8 +12,6 @@ export const POLL_MS = 1_000
 export const SPELL_MS = 2_000
 /** A process needs time to end after the call that failed: it may close its files, or write a panic. */
 export const ENDING_MS = 3_000
-/** A client may end itself when one of its threads makes no progress. No such watchdog is quicker than this. */
-export const WATCHDOG_MS = 1_000
 /** The runner notices that a pod is lost only after a sample has timed out, so its node may fall silent this much earlier. */
 export const NOTICED_WITHIN_MS = 10_000
 /** Processes lose up to this share of the time on a quiet machine too, so it excuses nothing. */

@@ -50,8 +50,11 @@ export interface NodeTimeline {
   readonly stops: readonly ProcessStop[]
   /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
-  /** When a failpoint held one of its threads, each with the id of that failpoint. */
-  readonly heldThreads: readonly (TimeSpan & { readonly id: string })[]
+  /**
+   * When a failpoint held one of its threads, each with the id of that failpoint. Until `noticedFrom` a hold is shorter than the
+   * time between two polls, as is many a pause of a healthy client. So only a longer one explains anything.
+   */
+  readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
   /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault kept one of its processes from the others, which may then give up and be started again. */
@@ -160,7 +163,12 @@ function heldThreadsOf({ events }: RunHistory, name: string, ends: readonly numb
   return events('failpoint').flatMap(({ node, event: { id, at: from, threadUntil } }) => {
     if (node !== name || threadUntil === undefined) return []
     const releases = events('released').flatMap(it => (it.node === name && it.event.id === id ? it.event.at : []))
-    return { id, from, to: Math.min(threadUntil, ...[...releases, ...ends].filter(at => at >= from)) }
+    return {
+      id,
+      from,
+      noticedFrom: from + POLL_MS,
+      to: Math.min(threadUntil, ...[...releases, ...ends].filter(at => at >= from)),
+    }
   })
 }
 

@@ -10,7 +10,7 @@ import type { Doubt } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { traitsOf } from '../faults/table.ts'
-import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS, WATCHDOG_MS } from '../history/constants.ts'
+import { ENDING_MS, NOTICED_WITHIN_MS, POLL_MS, SPELL_MS } from '../history/constants.ts'
 import { followsWithinMs } from '../history/heal.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { beganInRecord, interruptionText, isAddressChange, isDisturbance } from '../history/interruptions.ts'
@@ -254,11 +254,9 @@ function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
 
 /** Returns the parts of a node's holds in which a watchdog may have fired. What comes after a hold is the client's own. */
 const longHolds = (history: RunHistory, node: string): Excuse[] =>
-  (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, to }): Excuse | [] => {
-    const text = `Trellis had held one of its threads for more than ${span(WATCHDOG_MS)}, at which a watchdog may end a sound client; shorten the hold, or turn the watchdog off`
-    return from + WATCHDOG_MS <= to
-      ? { node, from: from + WATCHDOG_MS, to, harm: 'wait', doubt: 'interrupted', text }
-      : []
+  (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, noticedFrom, to }): Excuse | [] => {
+    const text = `Trellis had held one of its threads for more than ${span(noticedFrom - from)}, at which a watchdog may end a sound client; shorten the hold, or turn the watchdog off`
+    return noticedFrom <= to ? { node, from: noticedFrom, to, harm: 'wait', doubt: 'interrupted', text } : []
   })
 
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'

@@ -5,7 +5,7 @@ import { LONGEST_LATENCY_MS } from '../../api/geography.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/link.ts'
 import { mayHaveLeader } from '../../api/promises.ts'
 import { onlySends } from '../faults/transactions/action.ts'
-import { DEEP_BLOCKS, POLL_MS, RESPONDS_WITHIN_MS } from '../history/constants.ts'
+import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
 import { oncePerHistory } from '../history/once.ts'
@@ -150,7 +150,7 @@ function undisturbed(
         ...timeline.stops,
         ...timeline.mayEnd,
         // Every node that waits for a function is held there for a moment, also one that the fault then spares.
-        ...timeline.heldThreads.map(held => ({ ...held, isUnproven: held.to - held.from < POLL_MS })),
+        ...timeline.heldThreads.map(held => ({ ...held, isUnproven: held.to < held.noticedFrom })),
         ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
         ...disturbing(cutOff.get(name) ?? []),
         ...probingOf(history, name),
