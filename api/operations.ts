@@ -78,6 +78,12 @@ export const sendResultSchema = z.object({
   isReplacement: z.literal(true).optional(),
 })
 
+/** One step funds each account of a workload, and a chain may lose its funding in a crash. */
+export const MAX_FUNDING_SENDS = 2_048
+/** What Trellis has signed in a transaction that prepares a workload. Such a transaction is no operation, and may get lost. */
+export const fundingSendSchema = sendResultSchema.pick({ changes: true, cost: true, price: true }).extend({ id: hash })
+export type FundingSend = z.infer<typeof fundingSendSchema>
+
 /** A transaction was looked up by its id. */
 const lookupResultSchema = z.object({
   kind: z.literal('lookup'),

@@ -1,3 +1,5 @@
+import type { FundingSend } from './operations.ts'
+
 /** How far a wallet has come with what must be on the chain before its first order. */
 export interface WalletPreparation {
   /**
@@ -11,4 +13,6 @@ export interface WalletPreparation {
   readonly cost?: string | undefined
   /** The accounts with the user's funds that this call has spent from, or that the orders will. */
   readonly payers?: readonly string[] | undefined
+  /** The transactions that this call has sent. The judge compares them with what the blocks have executed. */
+  readonly sends?: readonly FundingSend[] | undefined
 }

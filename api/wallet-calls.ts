@@ -4,7 +4,7 @@
 import { z } from 'zod'
 import { surveyRequestSchema, surveyResultSchema } from './answers.ts'
 import { executedBlockSchema, executedRequestSchema, MAX_EXECUTED_BLOCKS } from './executed-block.ts'
-import { blockResultsSchema, queryResultSchema, sendResultSchema } from './operations.ts'
+import { blockResultsSchema, fundingSendSchema, queryResultSchema, sendResultSchema } from './operations.ts'
 import type { Wallet } from './wallet.ts'
 
 export const WALLET_PATH = '/v1/wallet'
@@ -36,6 +36,7 @@ export const walletCalls = {
       reason: text.optional(),
       cost: amount.optional(),
       payers: z.array(text).max(MAX_PAYERS).optional(),
+      sends: z.array(fundingSendSchema).max(MAX_LISTED).optional(),
     }),
   },
   terms: {

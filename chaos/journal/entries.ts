@@ -35,6 +35,7 @@ const factsSchema = runRecordSchema
     history: true,
     historyBefore: true,
     workload: true,
+    funding: true,
     ownWorkload: true,
     generator: true,
     disagreement: true,

@@ -17,7 +17,13 @@ import { MAX_HASH_CHARS } from '../../api/hash.ts'
 import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import type { NodeEvent } from '../../api/observation.ts'
-import { blockReadingSchema, MAX_OPERATIONS, operationSchema } from '../../api/operations.ts'
+import {
+  blockReadingSchema,
+  fundingSendSchema,
+  MAX_FUNDING_SENDS,
+  MAX_OPERATIONS,
+  operationSchema,
+} from '../../api/operations.ts'
 import { ownWorkloadRunSchema } from '../../api/own-workload.ts'
 import { ranImagesSchema } from '../../api/ran-images.ts'
 import {
@@ -371,6 +377,8 @@ const nodeRecordSchema = z.object({
   /** Times in which events of a node may be missing. */
   gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
   workload: workloadSchema.optional(),
+  /** The transactions with which this run has funded the accounts of the workload and of its generator. */
+  funding: z.array(fundingSendSchema).max(MAX_FUNDING_SENDS).optional(),
   ownWorkload: ownWorkloadRunSchema.optional(),
   generator: generatorSchema.optional(),
   /** What the fault `transactions` was to send. Each is recorded before any node sees it. */

@@ -1,6 +1,7 @@
 // The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
 
 import type { Operation } from '../../api/operations.ts'
+import { MAX_FUNDING_SENDS } from '../../api/operations.ts'
 import type { Wallet, WalletPreparation, WalletTerms } from '../../api/wallet.ts'
 import { whyNotPermitted } from '../../api/wallet.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'
@@ -360,11 +361,17 @@ export class Workload {
     )
   }
 
-  /** Takes a step of a preparation within the limit on fees, and records who has paid. */
+  /** Takes a step of a preparation within the limit on fees, and records who has paid and what was sent. */
   async #spend<Step extends WalletPreparation>(
     takeStep: (budget: string | undefined) => Promise<Step>,
   ): Promise<Step | WalletPreparation> {
     const step = await this.#desk.prepare(takeStep)
+    const { record, append } = this.#parts
+    if (step.sends?.length)
+      append({
+        kind: 'facts',
+        facts: { funding: [...(record.funding ?? []), ...step.sends].slice(0, MAX_FUNDING_SENDS) },
+      })
     const known = this.#payers.length
     this.#payers = [...new Set([...this.#payers, ...(step.payers ?? [])])].slice(0, MAX_PAYERS)
     if (this.#payers.length > known) this.#record()

@@ -697,7 +697,20 @@ const signed = all(
 const executed = (fields: Partial<Result>) =>
   all(signed, blockHas(30, { id: 't30', spends: 'alice/1', fee: '5', changes: transfer('-105', '100'), ...fields }))
 
+const funded = (fields: Partial<Result>) =>
+  all(
+    run =>
+      void Object.assign(run, {
+        funding: [{ id: 't30', cost: '5', price: '2', changes: [{ key: 'bob', add: '100' }] }],
+      }),
+    reading(50, 'b', 30),
+    blockHas(30, { id: 't30', fee: '5', price: '2', changes: [{ key: 'bob', add: '100' }], ...fields }),
+  )
+
 testFindingAfter('results', chain, [
+  ['a funding as it was signed', 'passed', '', funded({})],
+  ['a funding at a higher price', 'proof', 'its price of gas is 20', funded({ price: '20' })],
+  ['a funding of another amount', 'proof', 'added 200 to bob', funded({ changes: [{ key: 'bob', add: '200' }] })],
   ['a fee on a chain whose receipts do not show it', 'passed', '', executed({ fee: '50' }), hidesFees],
   ['a tax', 'proof', /added 99 to bob .*receiptsShowFees/, executed({ changes: transfer('-105', '99') })],
   ['a tax that the chain declares', 'passed', '', executed({ changes: transfer('-105', '99') }), hidesFees],

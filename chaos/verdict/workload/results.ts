@@ -5,6 +5,7 @@ import { hashKey, shortHash } from '../../../api/hash.ts'
 import type { BlockReading } from '../../../api/operations.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
 import { moment, outsiders } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload.ts'
 import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
@@ -42,6 +43,8 @@ export function checkResults(history: RunHistory): CheckResult {
 
 const sendsOf = (history: RunHistory, id: string) => workloadOf(history).log.find(id)?.sends.slice(0, 1) ?? []
 
+const fundingOf = oncePerHistory(({ record }) => new Map(record.funding?.map(send => [hashKey(send.id), send])))
+
 function findContradiction(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
   for (const { node, end, transactions } of readings) {
     const wrong = transactions?.find(({ contradiction }) => contradiction !== undefined)
@@ -55,15 +58,16 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
 function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
   for (const { node, end, transactions = [] } of readings)
     for (const execution of transactions) {
-      const [send] = sendsOf(history, execution.id)
-      const departure = send && findDeparture(send, execution, history.record.testnet.receiptsShowFees)
-      if (!send || !departure) continue
+      const sends = sendsOf(history, execution.id)
+      const signed = sends[0] ?? fundingOf(history).get(hashKey(execution.id))
+      const departure = signed && findDeparture(signed, execution, history.record.testnet.receiptsShowFees)
+      if (!departure) continue
       return {
         text: `${node} did not execute ${shortHash(execution.id)} in block ${height} as it was signed: ${departure}`,
         limit: 'a transaction has the signed recipient, amount and nonce, and a fee within its signed limit',
         at: end,
         nodes: [node],
-        operations: [send],
+        operations: sends,
         symptom: 'wrong-receipt',
       }
     }

@@ -3,7 +3,7 @@
 import type { BlockResults, OperationOf } from '../../../api/operations.ts'
 import { sumByKey } from '../../history/replay.ts'
 
-type Send = OperationOf<'send'>
+type Send = Pick<OperationOf<'send'>, 'spends' | 'changes' | 'events' | 'cost' | 'price'>
 type Execution = BlockResults['transactions'][number]
 
 const TAX = 'if the chain takes a tax, set `promises.receiptsShowFees: false`'

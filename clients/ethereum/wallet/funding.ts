@@ -2,6 +2,7 @@
 // transaction, to the treasury. Each step follows from the state of the chain, so a later run uses what is left.
 
 import { z } from 'zod'
+import type { FundingSend } from '../../../api/operations.ts'
 import { type PreparationRequest, type WalletPreparation, withoutPermission } from '../../../api/wallet.ts'
 import { MAX_PAYERS } from '../../../api/wallet-calls.ts'
 import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from '../preset/accounts.ts'
@@ -25,6 +26,8 @@ const NO_PAYER = 'write a funded account in `exec.accounts`'
 
 type PricedCall = EthereumCall & { readonly gas: bigint }
 
+type ChangesOfCall = (from: string, nonce: bigint, call: EthereumCall) => FundingSend['changes']
+
 /** The transactions of the previous step, by their nonces. */
 interface FundingStep {
   readonly from: EthereumAccount
@@ -38,15 +41,18 @@ export class EthereumFunding {
   readonly #sender: EthereumSender
   readonly #accounts: EthereumAccounts
   readonly #payers: readonly EthereumAccount[] | undefined
+  readonly #changesOf: ChangesOfCall | undefined
   #awaited: FundingStep | undefined
 
-  /** Without `payers`, the accounts that the client has unlocked pay. */
+  /** Without `payers`, the accounts that the client has unlocked pay. `changesOf` is for accounts that are keys of the workload. */
   constructor(
     rpc: BatchingRpc,
     sender: EthereumSender,
     accounts: EthereumAccounts,
     payers?: readonly EthereumAccount[],
+    changesOf?: ChangesOfCall,
   ) {
+    this.#changesOf = changesOf
     this.#rpc = rpc
     this.#sender = sender
     this.#accounts = accounts
@@ -153,14 +159,19 @@ export class EthereumFunding {
     offer: GasOffer,
   ): Promise<WalletPreparation> {
     let nonce = first
+    const sends: FundingSend[] = []
     for (const call of calls) {
       const send = () => this.#sender.send(from, { ...call, nonce }, offer)
       // The first attempt may have had a type that the chain does not know.
-      const { outcome, reason } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
+      const { outcome, reason, id } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
+      const limits = { cost: String(call.gas * offer.price), price: String(offer.price) }
+      // A client that signs for an unlocked account may choose other fees.
+      if (outcome === 'ok' && id && from.privateKey)
+        sends.push({ id, ...limits, changes: this.#changesOf?.(from.address, nonce, call) })
       if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, sentAt: Date.now() }
-      else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting' }
+      else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting', sends }
       else if (call.to) return { state: 'failed', reason: `${from.address} could not fund the workload: ${reason}` }
     }
-    return { state: nonce > first ? 'waiting' : 'ready' }
+    return { state: nonce > first ? 'waiting' : 'ready', sends }
   }
 }

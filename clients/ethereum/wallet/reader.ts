@@ -77,14 +77,16 @@ export class EthereumReader {
   readonly keys: readonly string[]
   readonly #rpc: BatchingRpc
   readonly #contract: string
+  readonly #treasury: string
   readonly #senders: ReadonlySet<string | null | undefined>
 
-  constructor(rpc: BatchingRpc, { senders, contract }: EthereumAccounts) {
+  constructor(rpc: BatchingRpc, { senders, treasury, contract }: EthereumAccounts) {
     const addresses = senders.map(({ address }) => address)
     const slots = Array.from({ length: COUNTER_SLOTS }, (_, slot) => `${SLOT}${slot}`)
     this.keys = [...addresses, ...addresses.map(address => `${NONCE}${address}`), ...slots]
     this.#rpc = rpc
     this.#contract = contract
+    this.#treasury = treasury.address
     this.#senders = new Set(addresses)
   }
 
@@ -196,6 +198,7 @@ export class EthereumReader {
     const { hash: id, from, to, nonce, value, input, data, gas } = transaction
     const succeeded = receipt.status !== 0n
     const isOurs = this.#senders.has(from)
+    const isFunding = from === this.#treasury || to === this.#treasury
     const logs = receipt.logs ?? []
     const price = gasPriceOf(transaction, receipt, baseFee)
     const gasFee = receipt.gasUsed * price
@@ -218,12 +221,9 @@ export class EthereumReader {
       changes,
       events,
       receipt: [`gas ${receipt.gasUsed}`, fee && `fee ${fee}`, logsDigest].filter(Boolean).join(', '),
-      ...(isOurs && {
-        spends: `${from}/${nonce}`,
-        fee: String(gasFee),
-        price: String(price),
-        gas: Number(receipt.gasUsed),
-      }),
+      ...(isOurs && { spends: `${from}/${nonce}` }),
+      ...((isOurs || isFunding) && { fee: String(gasFee), price: String(price) }),
+      ...(isOurs && { gas: Number(receipt.gasUsed) }),
       ...(!succeeded && { failure: 'its receipt has the status 0' }),
       ...(!succeeded && receipt.gasUsed === gas && { isOutOfGas: true as const }),
       ...(isWrong && { contradiction: `its receipt has the logs [${logged}] instead of [${events}]` }),

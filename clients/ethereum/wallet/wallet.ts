@@ -79,7 +79,13 @@ export class EthereumWallet implements Wallet {
     this.#accounts = workloadAccountsOf(client, names)
     this.#sender = new EthereumSender(this.#rpc)
     this.#reader = new EthereumReader(this.#rpc, this.#accounts)
-    this.#funding = new EthereumFunding(this.#rpc, this.#sender, this.#accounts, client.accounts)
+    this.#funding = new EthereumFunding(
+      this.#rpc,
+      this.#sender,
+      this.#accounts,
+      client.accounts,
+      (...call) => this.#reader.effectsOf(...call).changes,
+    )
     this.#hasOverflowed = watchOverflow(this.#rpc, client.metricsUrl)
     this.#genesisHash = genesisHash
   }
