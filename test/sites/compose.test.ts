@@ -12,7 +12,7 @@ describe.skipIf(lacksDocker)('a Compose project', () => {
     const spec = {
       ...selecting('services', ['node0', 'node1', 'node2'], { dataPaths: ['/cometbft/{name}'] }),
       compose: { files: [cli.file('compose.yaml', JSON.stringify(project))] },
-      chaos: { watchWrites: true },
+      chaos: { watchWrites: true, coverage: true },
     }
     return { cli, spec, victims: ['node1', 'node2'], otherBuild, ownArguments, spareFile }
   })

@@ -20,15 +20,25 @@ export const claimedAt = (site: Site): Ability[] =>
 /** Deals the faults out to the victims. Each waits until its node has got over the one before, and has a new final block. */
 function faultsOf(abilities: readonly Ability[], site: SiteUnderTest) {
   const { victims } = site
-  const names = abilities.filter(ability => probes[ability].fault)
-  return names.map((ability, index) => {
-    const node = victims[index % victims.length] ?? victims[0]
+  const lastFaults = new Map<string, string>()
+  const faults = abilities
+    .filter(ability => probes[ability].fault)
+    .flatMap((ability, index) => {
+      const node = victims[index % victims.length] ?? victims[0]
+      const { fault, next } = probes[ability]
+      const name = ability.toLowerCase()
+      return [
+        { node, name, fields: fault?.(site, node) },
+        ...(next ? [{ node, name: `${name}-next`, fields: next }] : []),
+      ]
+    })
+  return faults.map(({ node, name, fields }, index) => {
     const nodes = { names: [node] }
-    const fields = probes[ability].fault?.(site, node)
     // The first fault hits all nodes.
-    const after = index === 0 ? undefined : names[Math.max(0, index - victims.length)]?.toLowerCase()
+    const after = index === 0 ? undefined : (lastFaults.get(node) ?? faults[0]!.name)
+    lastFaults.set(node, name)
     const when = { after, event: 'finalized', nodes, within: '2m', ...fields?.when }
-    return { name: ability.toLowerCase(), duration: '2s', select: nodes, ...fields, when }
+    return { name, duration: '2s', select: nodes, ...fields, when }
   })
 }
 

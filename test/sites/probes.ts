@@ -30,6 +30,8 @@ interface ProbedRun {
 export interface Probe {
   /** Returns the fields of its fault on this node. */
   readonly fault?: (site: SiteUnderTest, node: string) => { readonly when?: object; readonly [field: string]: unknown }
+  /** The fields of a second fault on the same node. Its name ends with `-next`. */
+  readonly next?: ReturnType<NonNullable<Probe['fault']>>
   /** Checks the record, or tries the ability on the testnet, which still runs. */
   readonly check?: (run: ProbedRun) => unknown
   /** Tries the ability on a testnet of its own. */
@@ -134,15 +136,14 @@ export const probes: Readonly<Record<Ability, Probe>> = {
   cpu: counted({ duration: '3s', cpu: { limit: '10m' } }),
   failpoint: {
     fault: () => ({ when: { event: 'disk', call: 'sync' }, kill: {} }),
-    check: async ({ site, record, name, node }) => {
+    next: { when: { event: 'function', name: 'BlockStore.SaveBlock' }, select: { pick: 'event-node' }, hold: {} },
+    check: ({ record, name }) => {
       expect(record.starts?.find(({ fault }) => fault === name)?.cause?.heldAt).toContain('before sync of')
       // Wherever the tracer can hold a client, it also sees its code.
       const functions = record.coverage?.programs.flatMap(({ files }) => files.flatMap(file => file.functions))
       const saveBlock = { name: expect.stringMatching(/BlockStore\.SaveBlock$/), ranAfterMs: 0 }
       expect(functions, record.coverage?.unseen.join()).toContainEqual(expect.objectContaining(saveBlock))
-      const when = { event: 'function', name: 'BlockStore.SaveBlock', nodes: { names: [node] }, within: '2m' }
-      const hold = { name, when, duration: '1s', select: { pick: 'event-node' }, hold: {} }
-      expectEffect({ record: await recordOf(site, { faults: [hold] }, '--on', 'net'), name })
+      expectEffect({ record, name: `${name}-next` })
     },
   },
   commands: {
