@@ -97,7 +97,11 @@ export function* idleValidators(simulation: Simulation): Generator<TrueFinding> 
       const isHidden = record.testnet.blocks === 'turns' && shown < MISSED_TURNS[0] + 1
       yield finding(missed.length, [MISSED_TURNS[0], isHidden ? Infinity : MISSED_TURNS[1]], 'turns')
     }
-    if (!node.votes && record.testnet.finality === 'instant')
-      yield finding(network.blocks.filter(({ madeAt }) => isWatched(madeAt)).length, UNSIGNED_BLOCKS, 'signatures')
+    if (!node.votes && record.testnet.finality === 'instant') {
+      const missed = network.blocks.filter(({ madeAt }) => isWatched(madeAt))
+      // Beside a validator with the quorum alone, a sound one of CometBFT has missed 45 blocks in a row. No record tells the two apart.
+      const isHidden = network.nodes.some(other => other !== node && other.weight >= other.ledger.rules.quorum)
+      yield finding(missed.length, [UNSIGNED_BLOCKS[0], isHidden ? Infinity : UNSIGNED_BLOCKS[1]], 'signatures')
+    }
   }
 }
