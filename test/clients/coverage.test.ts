@@ -7,6 +7,7 @@ import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { NEVER_RAN, type ProgramCoverage } from '../../api/coverage.ts'
 import { findNativeTracer } from '../../foundation/native-program.ts'
+import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { smallTestnet, testnetText } from '../sites/site.ts'
@@ -131,6 +132,15 @@ describe.skipIf(!(await hasClient('cometbft')))('CometBFT', { timeout: 600_000 }
     const shareOf = (name: string) => packages.flatMap(it => (it.name === name ? it.ran / it.all : []))[0]
     expect(shareOf('consensus')).toBeGreaterThan(0.4)
     expect(shareOf('statesync')).toBeLessThan(0.15)
+  })
+
+  test('reports its coverage with the command of the guide', async () => {
+    const guide = exampleOf('docs/guides/coverage.md')
+    const [command = ''] = guide.commands({ 'examples/clients/cometbft.yaml': guide.fileOf('Testnet') })
+    const { code, stdout, stderr } = await cli.run(...command.split(' ').slice(1))
+    expect(code, stdout + stderr).toBe(0)
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/\d+ % of cometbft ran: .* of them only under faults/)
+    expect(cli.read('ran.lcov')).toContain('TN:only_under_faults\n')
   })
 
   test('refuses a function that exists only inlined, before any fault', async () => {
