@@ -8,9 +8,11 @@ import { commandLine } from '../local/command-line.ts'
 import { expectVerdict, injectFaults } from './experiment.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
-const groups = `    - { name: validator, role: validator, count: 4 }
-    - { name: twin, role: twin, twinOf: validator }
-    - { name: copy, role: full }`
+// The sample application kvstore is not made for validators that misbehave, and has halted in this test.
+const client = 'client: { args: [--proxy_app, e2e] }'
+const groups = `    - { name: validator, role: validator, count: 4, ${client} }
+    - { name: twin, role: twin, twinOf: validator, ${client} }
+    - { name: copy, role: full, ${client} }`
 
 describe.skipIf(!(await hasClient('cometbft')))('four validators of CometBFT', () => {
   const cli = commandLine()

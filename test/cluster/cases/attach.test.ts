@@ -104,7 +104,7 @@ describe.skipIf('missing' in found)('pods that somebody else has made', () => {
 
   test('get a file from `init --pods` that selects them', async () => {
     const written = await trellis('init found --pods app=comet')
-    expect(written).toMatch(
+    expect(written, written).toMatch(
       /role: validator # found.*\n +count: 4\n +pods: \{ labels: \{ app: comet \}, port: 26657 \}/,
     )
     expect(await trellis('plan found/testnet.yaml')).toContain('comet-3')
