@@ -160,9 +160,8 @@ export class NodeClient {
 
   /** Returns what has run of its client, with times from `since`; undefined when the node has no coverage. */
   async coverage(since: number, options: NodeCallOptions): Promise<Coverage | undefined> {
-    const { adminUrl: base, adminToken: token, request } = this.endpoint
-    const call = { base, request, token, method: 'GET', path: `/v1/coverage?since=${since}` }
-    return await unlessMissing(coverageSchema, callNode({ ...call, maxBytes: MAX_COVERAGE_BYTES }, options))
+    const call = { ...this.#adminCall('GET', `/v1/coverage?since=${since}`), maxBytes: MAX_COVERAGE_BYTES }
+    return await unlessMissing(coverageSchema, callNode(call, options))
   }
 
   /** Returns why no failpoint can wait at this function of its client, with the fix; undefined if one can. */
@@ -295,8 +294,12 @@ export class NodeClient {
   }
 
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
+    return callNode({ ...this.#adminCall(method, path), body }, options)
+  }
+
+  #adminCall(method: string, path: string): NodeCall {
     const { adminUrl: base, adminToken: token, request } = this.endpoint
-    return callNode({ base, request, token, method, path, body }, options)
+    return { base, request, token, method, path }
   }
 
   #public(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {

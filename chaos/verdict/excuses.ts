@@ -54,6 +54,9 @@ export interface Excuse extends TimeSpan {
  */
 export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 
+/** What the end of a process takes for granted, whether an exit or a panic shows it. */
+export const crashPremises: readonly Premise[] = ['start', 'threads']
+
 const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
   ...unknownCommands(history),

@@ -33,7 +33,7 @@ import { chainHistories } from './chains/upstream.ts'
 import { disagreementClause, explained } from './disagreement/findings.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
-import type { Premise } from './excuses.ts'
+import { crashPremises, type Premise } from './excuses.ts'
 import { exercisedTypes } from './exercised.ts'
 import { testsOnChain, withGapsJudged } from './gaps.ts'
 import { knownFinds, unlessKnown, withoutKnown } from './known-bugs.ts'
@@ -119,7 +119,7 @@ const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>
   durability: ['start'],
   history: ['disk'],
   transactions: ['disk', 'chain'],
-  crash: ['start', 'threads'],
+  crash: crashPremises,
   alarms: ['start'],
   healed: ['disk'],
 }

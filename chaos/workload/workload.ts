@@ -1,7 +1,6 @@
 // The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
 
-import type { Operation } from '../../api/operations.ts'
-import { MAX_FUNDING_SENDS } from '../../api/operations.ts'
+import { MAX_FUNDING_SENDS, type Operation } from '../../api/operations.ts'
 import type { Wallet, WalletPreparation, WalletTerms } from '../../api/wallet.ts'
 import { whyNotPermitted } from '../../api/wallet.ts'
 import { MAX_PAYERS } from '../../api/wallet-calls.ts'

@@ -64,7 +64,7 @@ export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'in
   if (several.length > 1) return `has several functions \`${name}\`; write more of the name: ${quoted(several)}`
   const inlined = code.inlined.map(name => ({ name, address: 0 }))
   const [whole] = candidatesFor(inlined, name).keys()
-  const near = nearestNames(code.functions, whole ?? plainName(name)).map(each => `\`${each}\``)
+  const near = nearestFunctions(code.functions, whole ?? plainName(name)).map(each => `\`${each}\``)
   const others = near.join(', ')
   if (whole !== undefined)
     return `has \`${name}\` only inlined in its callers; name one of those, or a function such as ${others}`
@@ -73,7 +73,7 @@ export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'in
 }
 
 /** Compares the name with as many parts at the end of each other one. */
-function nearestNames(functions: readonly CodeFunction[], given: string): string[] {
+function nearestFunctions(functions: readonly CodeFunction[], given: string): string[] {
   const partsOf = (plain: string): string[] => plain.toLowerCase().split(/[/.:]+/)
   const wanted = partsOf(given)
   const text = wanted.join('.')

@@ -10,6 +10,7 @@ import { timelineOf } from '../../history/timeline.ts'
 import { unlike } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
+import { crashPremises } from '../excuses.ts'
 import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
@@ -36,7 +37,7 @@ export function checkAlarms(history: RunHistory): CheckResult {
   const violations = counted.map(({ node, event, text }) => {
     const limit = `if that is by design, set \`client.exec.alarms.${event.name}.except\``
     // A watchdog may panic, but it reports no race and violates no assertion.
-    const ofPanic = event.name === PANIC_ALARM && { premises: ['start', 'threads'] as const }
+    const ofPanic = event.name === PANIC_ALARM && { premises: crashPremises }
     return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit, ...ofPanic }
   })
   const allowed = all.flatMap(({ text, why }) => (why ? `${text}; that does not count, because ${why}` : []))

@@ -21,7 +21,7 @@ import {
   proofsOf,
   type Violation,
 } from '../answer.ts'
-import { findExcuse } from '../excuses.ts'
+import { crashPremises, findExcuse } from '../excuses.ts'
 import { alarmLines } from './alarm-text.ts'
 import { hasEndedWith } from './alarms.ts'
 
@@ -31,7 +31,7 @@ export function checkCrash(history: RunHistory): CheckResult {
     return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = (exit: NodeExit): boolean =>
-    (['start', 'threads'] as const).some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
+    crashPremises.some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
   const first = [
     ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
   ]
