@@ -15,16 +15,23 @@ export const NEVER_RAN = -1
 const ranAfterMs = z.int().min(NEVER_RAN)
 const text = z.string().max(4_096)
 
+const functionCoverageSchema = z.object({
+  name: z.string(),
+  line: z.int().min(0),
+  ranAfterMs,
+  /** The phases of a node's life in which it ran. */
+  during: z.array(z.enum(lifePhases)).max(lifePhases.length),
+  /** Present if a running node calls it every few blocks. */
+  isRegular: z.literal(true).optional(),
+})
+
 const fileCoverageSchema = z.object({
   path: text,
   package: text,
   /** The numbers of the lines that have code, in order, and for each its time. */
   lines: z.array(z.int().min(0)).max(MAX_LINES_OF_FILE),
   ranAfterMs: z.array(ranAfterMs).max(MAX_LINES_OF_FILE),
-  /** `during`: the phases of a node's life in which it ran. */
-  functions: z
-    .array(z.object({ name: z.string(), line: z.int().min(0), ranAfterMs, during: z.array(z.enum(lifePhases)).max(4) }))
-    .max(MAX_LINES_OF_FILE),
+  functions: z.array(functionCoverageSchema).max(MAX_LINES_OF_FILE),
 })
 
 const programCoverageSchema = z.object({
@@ -46,6 +53,7 @@ export const coverageSchema = z.object({
 export type Coverage = z.infer<typeof coverageSchema>
 export type ProgramCoverage = z.infer<typeof programCoverageSchema>
 export type FileCoverage = z.infer<typeof fileCoverageSchema>
+export type FunctionCoverage = z.infer<typeof functionCoverageSchema>
 export type CodeUnit = ProgramCoverage['unit']
 
 /** How many lines or functions there are, how many of them ran, and how many of those did not before the faults. */
@@ -86,7 +94,7 @@ const mergeFile = (file: FileCoverage, other: FileCoverage): FileCoverage => ({
   functions: file.functions.map((each, index) => {
     const same = other.functions[index] ?? each
     const during = lifePhases.filter(phase => each.during.includes(phase) || same.during.includes(phase))
-    return { ...each, ranAfterMs: sooner(each.ranAfterMs, same.ranAfterMs), during }
+    return { ...same, ...each, ranAfterMs: sooner(each.ranAfterMs, same.ranAfterMs), during }
   }),
 })
 

@@ -13,6 +13,7 @@ export type LifeThemeName = 'epochs' | 'validators' | 'releases' | 'time'
 export type ThemeName =
   | LifeThemeName
   | 'transactions'
+  | 'functions'
   | 'plain'
   | 'one kind'
   | 'one validator'
@@ -83,6 +84,8 @@ export interface SearchReport {
     readonly assertions: number
     /** Whether each type of generated transactions has succeeded, without the types that were left out. */
     readonly transactionTypes?: Readonly<Record<string, boolean>> | undefined
+    /** The different functions of the clients at which a thread was held, with or without a crash. */
+    readonly functions?: number
     /** Present once a run has shown the crash points of the clients: how many there are, and those at which a crash has failed. */
     readonly crashPoints?: {
       readonly known: number

@@ -9,6 +9,10 @@
 #define MAX_PROGRAMS 16
 /** A new process starts without breakpoints if its program has not been read after this time. */
 #define TABLE_WITHIN_MS 60000
+/** A function is regular if it runs for so many of the first blocks of a process. runtime/code/points.ts has the same number. */
+#define REGULAR_BLOCKS 3
+/** In so many blocks, one of five validators has three turns. */
+#define FIRST_BLOCKS 16
 
 /** A table is a shared mapping of a file, so a kill loses nothing. runtime/code/points.ts writes and reads it. */
 struct point {
@@ -22,6 +26,8 @@ struct point {
   uint8_t is_read, is_counted, is_function;
   /** As bits, the phases in which a thread has reached it. */
   uint8_t phases;
+  /** For how many of the first blocks of one process a thread has reached it, and the number of the last of these. */
+  uint8_t blocks, last_block;
 };
 _Static_assert(sizeof(struct point) == 24, "runtime/code/points.ts has the same layout");
 
@@ -51,6 +57,8 @@ static int image_count;
 #define EACH_IMAGE for (struct image *image = images; image < images + image_count; image++)
 
 static bool is_watching;
+/** The number of new blocks that the client has had since it started, as far as it can be one of the first. */
+static uint8_t block;
 
 static struct image *find_image(pid_t process) {
   EACH_IMAGE if (image->process == process) return image;
@@ -60,6 +68,12 @@ static struct image *find_image(pid_t process) {
 static int open_memory(pid_t process) { return open(problem("/proc/%d/mem", process), O_RDWR | O_CLOEXEC); }
 
 void breakpoints_update(void) { EACH_IMAGE image->needs_update = true; }
+
+void breakpoints_on_phase(bool has_changed) {
+  if (phase != RUNNING) block = 0;
+  else if (block <= FIRST_BLOCKS) block++;
+  if (has_changed || block <= FIRST_BLOCKS) breakpoints_update();
+}
 
 /** "code" begins the watch. Before the answer comes a notice of each process that runs. */
 const char *code_request(const char *arguments) {
@@ -149,10 +163,15 @@ const char *continue_request(const char *arguments) {
   return NULL;
 }
 
-/** A line is counted once. A function is counted once in each phase, so that a search knows when it can be awaited. */
+/** Whether a call would count for the present block. */
+static bool counts_for_block(const struct point *point) {
+  return block > 0 && block <= FIRST_BLOCKS && point->blocks < REGULAR_BLOCKS && point->last_block != block;
+}
+
+/** A line is counted once. A function is counted in each phase and for the first blocks, so that a search knows when it can be awaited. */
 static bool is_wanted(const struct executable *program, size_t index, unsigned due_failpoints) {
   const struct point *point = &program->points[index];
-  bool is_new = point->is_function ? !(point->phases >> phase & 1) : point->reached_at == 0;
+  bool is_new = point->is_function ? !(point->phases >> phase & 1) || counts_for_block(point) : point->reached_at == 0;
   return (point->is_counted && is_new) || program->failpoints[index] & due_failpoints;
 }
 
@@ -213,6 +232,11 @@ bool breakpoints_on_trap(const struct tracee *tracee) {
   if (BREAKPOINT_ADVANCES) set_next_instruction(tracee->thread, address);
   if (point->reached_at == 0) point->reached_at = now_ms();
   point->phases |= 1 << phase;
+  if (counts_for_block(point)) {
+    // A later block than the present one was that of an earlier process.
+    point->blocks = point->last_block < block ? point->blocks + 1 : 1;
+    point->last_block = block;
+  }
   failpoint_on_function(tracee, program->failpoints[point - program->points]);
   return true;
 }

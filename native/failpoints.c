@@ -38,8 +38,9 @@ static bool awaits_call;
 const char *phase_request(const char *arguments) {
   enum phase given = atoi(arguments);
   if (given < STARTING || given > STOPPING) return "bad request";
-  if (given != phase) breakpoints_update();
+  bool has_changed = given != phase;
   phase = given;
+  breakpoints_on_phase(has_changed);
   phase_began = now_ms();
   return NULL;
 }

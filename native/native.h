@@ -337,6 +337,8 @@ const char *continue_request(const char *arguments);
 double breakpoints_step(void);
 /** Makes the next step set the breakpoints that are wanted by then. */
 void breakpoints_update(void);
+/** Called when a phase begins. Each new block begins the phase of running again. */
+void breakpoints_on_phase(bool has_changed);
 /** Takes the failpoint in this slot from all functions. */
 void breakpoints_forget(int slot);
 void breakpoints_on_exec(struct tracee *tracee);

@@ -48,7 +48,7 @@ const BEHIND_BLOCKS = 5
 /** The call must come within so many block intervals, or this time, once the client has started. */
 const AWAITED = { blocks: 10, ms: 10_000 }
 /** The failpoint is armed meanwhile. */
-const LEAD = '0.3s'
+export const FAILPOINT_LEAD_MS = 300
 const DOWN_MS = 500
 /** A call, or a further occurrence of one, is no step of a block if it comes for fewer of them. */
 const RARE_BELOW_SHARE = 1 / 8
@@ -88,10 +88,14 @@ export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: nu
     ? { name: `power-loss-${number}`, powerLoss: {} }
     : { name: `kill-${number}`, kill: {} }
 
+/** Returns the time within which a client that takes `startMs` to start comes to a regular failpoint. */
+export const awaitedMs = ({ blockIntervalMs }: TestnetFacts, startMs = 0): number =>
+  2 * startMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs)
+
 /** Returns the `when` that holds the first of these nodes at the point. */
-export function failpointOf(point: CrashPoint, names: string[], { blockIntervalMs }: TestnetFacts, laterMs = 0) {
-  const { during, call, file, occurrence, hold, startMs = 0 } = point
-  const within = tenthsText(laterMs + 2 * startMs + Math.max(AWAITED.ms, AWAITED.blocks * blockIntervalMs))
+export function failpointOf(point: CrashPoint, names: string[], testnet: TestnetFacts, laterMs = 0) {
+  const { during, call, file, occurrence, hold, startMs } = point
+  const within = tenthsText(laterMs + awaitedMs(testnet, startMs))
   const place = { call, file, ...(occurrence > 1 && { occurrence }), ...(hold && { hold }) }
   return { event: 'disk', ...place, during, nodes: { names }, within } as const
 }
@@ -102,7 +106,9 @@ export function crashAt(point: CrashPoint, node: string, mayLosePower: boolean, 
   const select = { names: [node] }
   const when = failpointOf(point, [node], testnet, downMs)
   const crash = { ...crashFor(point, mayLosePower, 2), when, duration: tenthsText(DOWN_MS), select }
-  return downMs > 0 ? [{ name: 'kill-1', at: LEAD, duration: tenthsText(downMs), select, kill: {} }, crash] : [crash]
+  return downMs > 0
+    ? [{ name: 'kill-1', at: tenthsText(FAILPOINT_LEAD_MS), duration: tenthsText(downMs), select, kill: {} }, crash]
+    : [crash]
 }
 
 /** Returns the point at which a fault of this testnet ends the node that it holds; undefined for any other fault. */

@@ -7,7 +7,7 @@ import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
 import type { StageDraw } from './draw.ts'
-import { drawSituation, type StageSituation, shortFaults, situations } from './situations.ts'
+import { drawSituation, type StageSituation, shortSilences, situations } from './situations.ts'
 
 /** The peers are then still in the same round. */
 const BRIEFLY_DOWN = '0.2s'
@@ -51,7 +51,7 @@ const crashesFor = ({ points, mayLosePower }: StageTerms): WrittenFault[] =>
 const during = (
   situation: StageSituation,
   count: number,
-  silence?: (typeof shortFaults)['pauses' | 'cuts'],
+  silence?: (typeof shortSilences)['pauses' | 'cut'],
 ): CrashForm => ({
   takes: [count, 'steps'],
   kinds: [situation.kind, silence?.kind ?? 'kill'],
@@ -118,9 +118,9 @@ const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
   },
   {
     stages: [
-      during(situations.unevenLinks, 2, shortFaults.cuts),
+      during(situations.unevenLinks, 2, shortSilences.cut),
       during(situations.unevenLinks, 2),
-      during(situations.unevenLinks, 2, shortFaults.pauses),
+      during(situations.unevenLinks, 2, shortSilences.pauses),
       during(situations.bareQuorum, 3),
     ].flatMap(form => [alone, alone, alone, form]),
     closing: [],

@@ -20,7 +20,7 @@ import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses, endsProcess, skewsClocks } from '../model/traits.ts'
 import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
-import { atNextBlock } from './situations.ts'
+import { atEffect } from './situations.ts'
 
 /** Draws one stage. It is called with further attempts until the chain must survive the result. An empty stage is no result. */
 export type StageDraw = (choose: FaultChoices, attempt: number) => WrittenFault[]
@@ -165,7 +165,8 @@ export function drawRepeated(
   const everyMs = onceMs + choose.blocks(chance.between(1.2, 2.2))
   const times = Math.max(2, Math.min(MAX_SERIES, Math.round(choose.blocks(REPEATED_BLOCKS) / everyMs)))
   const repeat = { times, every: tenthsText(everyMs), targets: 'same' } as const
-  const when = endsProcess(writtenTraits(action)) && atNextBlock([victim], choose)
+  // Without a new block in between, a crash could cure what the one before has done.
+  const when = endsProcess(writtenTraits(action)) && atEffect('finalized', [victim], choose)
   return [
     {
       name: `${nameOfKind(kind)}-1`,

@@ -3,16 +3,14 @@
 import type { CalendarEntry } from '../../api/calendar.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { historyOf } from '../faults/history-of.ts'
 import { crossingsOf, positionAt } from '../history/boundaries.ts'
+import { reportsRounds } from '../history/consensus-rounds.ts'
 import type { RunHistory } from '../history/history.ts'
 import { heightAt } from '../history/rounds.ts'
 import { timelinesOf } from '../history/timeline.ts'
-import type { RunRecord } from '../journal/record.ts'
 import { highestHead } from '../model/convergence.ts'
 import type { CompiledFault } from '../model/link-rules.ts'
 import type { Weights } from '../model/quorum.ts'
-import { coverageOfAll } from '../model/run-coverage.ts'
 import { stagesOf } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { isSynced } from '../model/triggers.ts'
@@ -131,8 +129,8 @@ function stateOfEntry({ name, unit, lasts }: CalendarEntry): [string, NotableSta
 }
 
 /** Adds what a drawn run has tried to the state. Returns the number of its faults that took effect. */
-export function noteTried(state: SearchState, record: RunRecord, verdict: Verdict): number {
-  const history = historyOf(record)
+export function noteTried(state: SearchState, history: RunHistory, verdict: Verdict): number {
+  const { record } = history
   const { tried } = state
   const reached = Object.entries(statesOf(record.testnet)).flatMap(([name, { isIn }]) => (isIn(history) ? name : []))
   state.reached = [...new Set([...state.reached, ...reached])]
@@ -167,7 +165,7 @@ export function noteTried(state: SearchState, record: RunRecord, verdict: Verdic
   }
   for (const { symptom } of verdict.known ?? []) state.known = [...new Set(state.known).add(symptom)]
   noteGaps(state, history, verdict)
-  state.coverage = coverageOfAll([state, record])
+  if (reportsRounds(record)) state.reportsRounds = true
   state.crashPoints ??= []
   noteCrashPoints(state.crashPoints, history, verdict)
   return kinds.length

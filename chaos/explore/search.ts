@@ -1,6 +1,7 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
 import type { ThemeName } from '../../api/search.ts'
+import { historyOf } from '../faults/history-of.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -11,6 +12,7 @@ import {
   withBegunStages,
 } from './candidate.ts'
 import { confirm, formsToTry, isCertain } from './confirm.ts'
+import { noteCode } from './functions/note.ts'
 import { noteTried } from './reached.ts'
 import { adoptForm, REPETITIONS, repeatFind, shrinkOnce, tryGuesses } from './shrink.ts'
 import { type Confirmed, countRun, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
@@ -175,7 +177,9 @@ function noteDrawn(
   // When an awaited event does not come, the faults behind it in its stage do not begin.
   const hasMostFaults = 2 * (record?.windows.length ?? 0) >= drawn.faults.length
   const isWhole = hasMostFaults && stagesIn(candidate).length === stagesIn(drawn.candidate).length
-  countRun(state, verdict, record ? noteTried(state, record, verdict) : 0, isWhole ? drawn.theme : undefined)
+  const history = record && historyOf(record)
+  countRun(state, verdict, history ? noteTried(state, history, verdict) : 0, isWhole ? drawn.theme : undefined)
+  if (history) noteCode(state, drawn, history, verdict)
   if (verdict.result === 'passed' && !hasPassedOn(state, candidate.testnet))
     state.passedOn = [...state.passedOn, candidate.testnet].slice(-MAX_PASSED_TESTNETS)
   const [finding] = failuresOf(verdict)

@@ -89,16 +89,23 @@ function smallerLists(items: readonly string[], most: number): string[][] {
   ]
 }
 
-/** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it. */
+/** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it, or keeps its failpoint. */
 function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
   const planned = new Map(
     faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => [writtenName(fault), timeInStage(fault)]),
   )
   const stages = stagesIn(candidate).map(stage => {
+    const keptBefore = (name: string | undefined): string | undefined =>
+      name === undefined || names.includes(name)
+        ? name
+        : keptBefore(stage.find(each => each.name === name)?.when?.after)
     const kept = stage.flatMap((fault): WrittenFault[] => {
       if (!names.includes(fault.name)) return []
       const after = fault.when?.after
-      return [after === undefined || names.includes(after) ? fault : startingAt(fault, planned.get(fault.name)!)]
+      if (after === undefined || names.includes(after)) return [fault]
+      if (!fault.when || !isFailpoint(fault.when)) return [startingAt(fault, planned.get(fault.name)!)]
+      const before = keptBefore(after)
+      return [{ ...fault, when: { ...without(fault.when, 'after'), ...(before && { after: before }) } }]
     })
     // Nothing needs the wait before the first fault.
     const earliestMs = Math.min(...kept.flatMap(({ at = '0s', when }) => (when?.after ? [] : milliseconds(at))))

@@ -2,9 +2,13 @@
 // is decided in its first round, and a spare validator covers for one that fails. Most code of consensus runs only when that is not so.
 
 import type { SearchKind } from '../../api/search.ts'
+import { shuffled } from '../../foundation/random.ts'
 import { type FaultChoices, tenthsText, type WrittenAction } from '../faults/choices.ts'
 import { isolation } from '../faults/partition/partition.ts'
+import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
+
+type Effect = Extract<TriggerEvent, 'stalled' | 'later-round' | 'finalized'>
 
 /** The long fault of a stage. */
 export interface StageSituation {
@@ -13,8 +17,11 @@ export interface StageSituation {
   nodes(choose: FaultChoices): string[]
   /** Whether its nodes are stopped, so that no short fault can hit them. */
   readonly stops?: 'meanwhile' | 'for-good'
-  /** Whether each short fault waits for a new block. At a fixed time it might cure a node, or hit one that is still starting. */
-  readonly awaitsBlocks?: true
+  /**
+   * What each short fault waits for. At a fixed time it might come before the situation has had its effect, cure a node, or hit one that
+   * is still starting.
+   */
+  readonly effect: Effect
 }
 
 const JITTER_SHARE = 0.7
@@ -29,31 +36,48 @@ const unevenDelay =
 
 export const situations = {
   /** Some messages arrive before the first timeout of a usual client and some after it, so the nodes disagree about each round. */
-  unevenLinks: { kind: 'latency', action: unevenDelay(0.4, 0.9), nodes: choose => choose.nodes('all') },
+  unevenLinks: {
+    kind: 'latency',
+    action: unevenDelay(0.4, 0.9),
+    nodes: choose => choose.nodes('all'),
+    effect: 'stalled',
+  },
   /** A height takes several rounds, until the timeouts have grown. */
-  slowLinks: { kind: 'latency', action: unevenDelay(1.4, 1.8), nodes: choose => choose.nodes('all') },
+  slowLinks: {
+    kind: 'latency',
+    action: unevenDelay(1.4, 1.8),
+    nodes: choose => choose.nodes('all'),
+    effect: 'later-round',
+  },
   /** A block takes some ten writes, so most crashes fall between two of them. */
   slowDisks: {
     kind: 'disk',
     action: choose => ({ disk: { delay: `${Math.round(choose.blocks(0.1))}ms` } }),
     nodes: choose => choose.nodes('all'),
-    awaitsBlocks: true,
+    effect: 'finalized',
   },
   /** No side has the quorum, so a validator returns to the very height at which it has signed. */
   noQuorum: {
     kind: 'partition',
     action: () => ({ partition: { shape: 'isolate', each: 'alone' } }),
     nodes: choose => choose.nodes('blocking'),
+    effect: 'stalled',
   },
   /** Each block needs every vote, and the rounds of the absent proposers fail. */
-  bareQuorum: { kind: 'pause', action: () => ({ pause: {} }), nodes: choose => choose.unneeded(), stops: 'meanwhile' },
+  bareQuorum: {
+    kind: 'pause',
+    action: () => ({ pause: {} }),
+    nodes: choose => choose.unneeded(),
+    stops: 'meanwhile',
+    effect: 'finalized',
+  },
   /** The same, but no validator returns that could end a halt. Only the last stage of a run can have it. */
   lastingBareQuorum: {
     kind: 'kill',
     action: () => ({ kill: {} }),
     nodes: choose => choose.unneeded(),
     stops: 'for-good',
-    awaitsBlocks: true,
+    effect: 'finalized',
   },
 } as const satisfies Record<string, StageSituation>
 
@@ -79,78 +103,86 @@ interface Series {
   readonly times: number
 }
 
-const crash = { targets: 'each', lasts: 0.3, every: 4, times: 4 } as const
-const silence = { targets: 'each', lasts: 3, every: 4.5, times: 4 } as const
+const crash = { targets: 'each', lasts: 0.3, every: 4 } as const
+const crashOfAll = { ...crash, targets: 'all', every: 6, times: 1 } as const
+const silence = { targets: 'each', lasts: 3, every: 4.5 } as const
 
-/** Most have their plain form. A harsher one that fails without the situation would only end the run early. */
-export const shortFaults = {
-  kills: { ...crash, kind: 'kill', action: () => ({ kill: {} }) },
+export const shortCrashes = {
+  kills: { ...crash, kind: 'kill', action: () => ({ kill: {} }), times: 3 },
   powerLosses: { ...crash, kind: 'powerLoss', action: () => ({ powerLoss: {} }), times: 2 },
-  tornWrites: {
+  tornWrite: {
     ...crash,
     kind: 'powerLoss',
     action: ({ space }) => ({ powerLoss: space.repairsTornLogs ? { torn: true } : {} }),
-  },
-  killOfAll: { ...crash, kind: 'kill', action: () => ({ kill: {} }), targets: 'all', every: 6, times: 1 },
-  powerLossOfAll: {
-    ...crash,
-    kind: 'powerLoss',
-    action: () => ({ powerLoss: {} }),
-    targets: 'all',
-    every: 6,
     times: 1,
   },
-  pauses: { ...silence, kind: 'pause', action: () => ({ pause: {} }) },
-  cuts: { ...silence, kind: 'partition', action: () => isolation },
-  /** These outlast the connections, so the messages that were on their way are lost. */
-  longCuts: { ...silence, kind: 'partition', action: () => isolation, lasts: 7, every: 10, times: 2 },
+  killOfAll: { ...crashOfAll, kind: 'kill', action: () => ({ kill: {} }) },
+  powerLossOfAll: { ...crashOfAll, kind: 'powerLoss', action: () => ({ powerLoss: {} }) },
+} as const satisfies Record<string, Series>
+
+/** These end no process. They get stages of their own, because a restart would cure what they leave behind. */
+export const shortSilences = {
+  pauses: { ...silence, kind: 'pause', action: () => ({ pause: {} }), times: 3 },
+  cut: { ...silence, kind: 'partition', action: () => isolation, times: 1 },
+  /** It outlasts the connections, so the messages that were on their way are lost. */
+  longCut: { ...silence, kind: 'partition', action: () => isolation, lasts: 7, every: 10, times: 1 },
   /** One validator gets the messages of rounds that the others have left, and they get its own late. */
-  lags: { ...silence, kind: 'latency', action: unevenDelay(0.8, 1.1), lasts: 11, every: 12, times: 2 },
+  lag: { ...silence, kind: 'latency', action: unevenDelay(0.8, 1.1), lasts: 11, every: 12, times: 1 },
   /** The end of each is a step back. Only one clock may be wrong. */
-  clockSteps: { ...silence, kind: 'clock', action: () => ({ clock: { ahead: '1h' } }), targets: 'same', every: 6 },
+  clockSteps: {
+    ...silence,
+    kind: 'clock',
+    action: () => ({ clock: { ahead: '1h' } }),
+    targets: 'same',
+    every: 6,
+    times: 2,
+  },
 } as const satisfies Record<string, Series>
 
 export interface Strain {
   readonly situation: StageSituation
   readonly series: readonly Series[]
-  /** Whether the situation alone is not worth a stage, so that no attempt leaves a series out. */
-  readonly needsSeries?: boolean
 }
 
-/** The situation has so many block intervals to take effect before the first series, and lasts at least so many. */
-const LEAD_BLOCKS = 4
-const LEAST_BLOCKS = 24
+/** Returns a strain for each situation with all these short faults, so that every pair of them meets in one run. */
+export const everyPair = (some: readonly StageSituation[], series: Readonly<Record<string, Series>>): Strain[] =>
+  some.map(situation => ({ situation, series: Object.values(series) }))
+
+/** A situation takes about so many block intervals to have its effect, and a round as many to fail. */
+const EFFECT_BLOCKS = 4
 /** From this attempt on, the chain may refuse one of the series, and each is left out by chance. */
 const WHOLE_ATTEMPTS = 2
-/** A node that is well has a new block within so many block intervals after a short fault. */
+/** An effect comes within so many block intervals after a short fault, as does a new block of a node that is well. */
 const RECOVERY_BLOCKS = 20
 
 /**
- * Returns a `when` that waits for a new block of these nodes, so that a fault cannot cure what the one before has done to them.
- * Returns undefined for a chain whose blocks take longer to become final.
+ * Returns a `when` that waits for the effect at one of these nodes. A stall stands for a later round that the nodes would not report.
+ * Returns undefined for a chain whose blocks are not final at once, and which goes on without a quorum.
  */
-export function atNextBlock(names: readonly string[], choose: FaultChoices): WrittenFault['when'] {
-  if (choose.space.testnet.finality !== 'instant') return undefined
-  const within = tenthsText(choose.blocks(RECOVERY_BLOCKS) + 2 * (choose.space.startMs ?? 0))
+export function atEffect(effect: Effect, names: readonly string[], choose: FaultChoices): WrittenFault['when'] {
+  const { testnet, startMs = 0, reportsRounds } = choose.space
+  if (testnet.finality !== 'instant') return undefined
+  const event = effect === 'later-round' && !reportsRounds ? 'stalled' : effect
+  const within = tenthsText(choose.blocks(RECOVERY_BLOCKS) + 2 * startMs)
   const delay = tenthsText(choose.blocks(choose.chance.between(0, 1)))
-  return { event: 'finalized', nodes: { names: [...names] }, within, delay }
+  return { event, nodes: { names: [...names] }, within, delay }
 }
 
-/** Returns a stage with the situation, in which its series follow each other. */
-export function drawStrain(strain: Strain, choose: FaultChoices, attempt: number): WrittenFault[] {
+/** Returns a stage with the situation, in which its series follow each other in any order; an empty one if it has no series. */
+export function drawStrain({ situation, series }: Strain, choose: FaultChoices, attempt: number): WrittenFault[] {
   const { chance } = choose
-  const { running, faultsFor } = drawSituation(strain.situation, choose)
+  const { running, faultsFor } = drawSituation(situation, choose)
   const validators = running.flatMap(({ name, weight }) => (weight > 0 ? name : []))
   const text = (blocks: number): string => tenthsText(choose.blocks(blocks))
   const faults: WrittenFault[] = []
-  let blocks = LEAD_BLOCKS
-  for (const { kind, action, targets, lasts, every, times } of strain.series) {
-    if (attempt >= WHOLE_ATTEMPTS && !strain.needsSeries && chance.is(0.3)) continue
+  let blocks = EFFECT_BLOCKS
+  for (const { kind, action, targets, lasts, every, times } of shuffled(series, chance.rng)) {
+    if (attempt >= WHOLE_ATTEMPTS && chance.is(0.3)) continue
     const after = faults.at(-1)?.name
-    const block = strain.situation.awaitsBlocks && atNextBlock(validators, choose)
+    const effect = atEffect(situation.effect, validators, choose)
     faults.push({
       name: `${nameOfKind(kind)}-${faults.length + 1}`,
-      ...(block ? { when: { ...(after && { after }), ...block } } : { at: text(blocks) }),
+      ...(effect ? { when: { ...(after && { after }), ...effect } } : { at: text(blocks) }),
       duration: text(lasts),
       ...(times > 1 && { repeat: { times, every: text(every) } }),
       select: {
@@ -160,7 +192,7 @@ export function drawStrain(strain: Strain, choose: FaultChoices, attempt: number
       }[targets],
       ...action(choose),
     })
-    blocks += times * every
+    blocks += times * (every + (effect?.event === 'later-round' ? EFFECT_BLOCKS : 0))
   }
-  return [...faultsFor(choose.blocks(faults.length > 0 ? blocks : LEAST_BLOCKS)), ...faults]
+  return faults.length > 0 ? [...faultsFor(choose.blocks(blocks)), ...faults] : []
 }

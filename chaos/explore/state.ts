@@ -5,7 +5,9 @@ import type { SearchKind, ThemeName } from '../../api/search.ts'
 import type { VariedValue } from '../../api/variations.ts'
 import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
+import type { MetPairs } from './combinations.ts'
 import type { CrashPoint } from './crash-points.ts'
+import type { CorpusRun } from './functions/corpus.ts'
 import type { DraftClues } from './transactions/as-recorded.ts'
 
 /** An experiment that has failed once. */
@@ -96,6 +98,17 @@ export interface SearchState {
   firstCrashRun?: number
   /** What the drawn runs have run of the clients' code. */
   coverage?: Coverage | undefined
+  /** The runs that have reached new code. */
+  corpus?: CorpusRun[]
+  /** The number of the first run that was drawn from it. */
+  firstFunctionRun?: number
+  /** How often a failpoint was drawn at each function, and the functions at which one has held a thread. */
+  readonly drawnFunctions: Record<string, number>
+  heldFunctions?: string[]
+  /** The themes and variations that runs were drawn with together. */
+  readonly metPairs: MetPairs
+  /** Present once a node has reported its consensus round. */
+  reportsRounds?: true
   /** Notable states. */
   reached: string[]
   /** With the reason. */
@@ -135,6 +148,8 @@ export const newSearch = (seed: string): SearchState => ({
   passedOn: [],
   injected: [],
   inconclusive: {},
+  drawnFunctions: {},
+  metPairs: {},
   reached: [],
   notDrawn: {},
   toConfirm: [],

@@ -125,6 +125,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     tried: {
       ...tried,
       assertions: tried.assertions.length - missed.length,
+      ...(state.heldFunctions && { functions: state.heldFunctions.length }),
       ...(reachable(state).length > 0 && { crashPoints: crashPointsOf(state) }),
     },
     seed,

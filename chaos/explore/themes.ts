@@ -4,12 +4,11 @@
 import type { SearchKind, ThemeName } from '../../api/search.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
-import { restartsWhileSyncing } from '../faults/pairs.ts'
 import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
 import type { CrashPoint } from './crash-points.ts'
 import { crashRun } from './crash-runs.ts'
 import { drawFaults, drawOne, drawRepeated, drawVariant, isOfKinds, type StageDraw } from './draw.ts'
-import { drawStrain, type Strain, shortFaults, situations } from './situations.ts'
+import { drawStrain, everyPair, type Strain, shortCrashes, shortSilences, situations } from './situations.ts'
 
 export interface Theme {
   readonly name: ThemeName
@@ -19,6 +18,8 @@ export interface Theme {
   readonly closing: readonly StageDraw[]
   /** Whether the testnet stays as the user wrote it, without the drawn variations. */
   readonly isAsWritten?: boolean
+  /** Whether it gets only variations that rule out no fault. The first run of a theme does, because a short search has no other. */
+  readonly needsAllFaults?: boolean
   /** Whether it has only one validator, whatever else is drawn. */
   readonly hasOneValidator?: boolean
   /** Whether it gets a late node that starts from a snapshot, if its preset can have one. */
@@ -73,25 +74,9 @@ const CALM_BLOCKS = { first: 8, most: 256 }
 /** A silence lasts so many times as long as the timer that it shall set off. */
 const PAST_TIMER = 1.1
 
-/** A race of messages comes only about once in such a stage (ADR 123), so two of the first runs have them. They end no process. */
-const RACES: readonly Strain[] = [
-  { situation: situations.unevenLinks, series: [] },
-  { situation: situations.unevenLinks, series: [shortFaults.lags] },
-]
-/** The stages of the first run with failed rounds. Later runs combine the same parts by chance. */
-const STRAINS: readonly Strain[] = [
-  { situation: situations.noQuorum, series: [shortFaults.powerLosses, shortFaults.powerLossOfAll] },
-  { situation: situations.unevenLinks, series: [shortFaults.kills] },
-  { situation: situations.unevenLinks, series: [shortFaults.pauses] },
-  { situation: situations.slowLinks, series: [shortFaults.kills, shortFaults.killOfAll] },
-  { situation: situations.unevenLinks, series: [shortFaults.longCuts] },
-  ...RACES,
-]
-
+const { unevenLinks, slowLinks, slowDisks, noQuorum, lastingBareQuorum } = situations
 /** No spare node reminds a validator of what it has missed. */
-const NEEDED_CRASH: Strain = { situation: situations.lastingBareQuorum, series: [shortFaults.kills] }
-/** Only some crashes fall between two writes, and a start on a slow disk takes this many block intervals. */
-const SOLE_CRASHES = { times: 6, every: 8 }
+const NEEDED_CRASH: Strain = { situation: lastingBareQuorum, series: [shortCrashes.kills] }
 
 /** The first runs. */
 export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
@@ -138,7 +123,8 @@ export function themeOf(number: number, terms: ThemeTerms): Theme {
   const earlier = Array.from({ length: number }, (_, run) => nameOf(run))
   const turn = earlier.slice(name === 'crash points' ? firstCrashRun : 0).filter(other => other === name).length
   const draws = new ThemeDraws(number, terms)
-  return draws.of(name, turn) ?? draws.mixed(Math.floor(number / cycle.length))
+  const theme = draws.of(name, turn)
+  return theme ? { ...theme, needsAllFaults: turn === 0 } : draws.mixed(Math.floor(number / cycle.length))
 }
 
 class ThemeDraws {
@@ -156,8 +142,8 @@ class ThemeDraws {
   of(name: ThemeName, turn: number): Theme | undefined {
     if (name === 'plain') return this.#plain()
     if (name === 'crash points') return this.#crashPoints(turn)
-    if (name === 'failed rounds') return this.#failedRounds(turn)
-    if (name === 'one validator') return this.#oneValidator(turn)
+    if (name === 'failed rounds') return this.#failedRounds()
+    if (name === 'one validator') return this.#oneValidator()
     if (name === 'timers') return this.#timers(turn)
     if (name === 'one kind') return this.#oneKind(turn)
     if (name === 'mixed') return this.mixed(turn)
@@ -183,56 +169,39 @@ class ThemeDraws {
       name: 'old chain',
       stages: turn === 0 ? [...this.#plainest(Object.values(silences)), ...wear] : [...wear, ...wear].map(afterCalm),
       closing: this.#plainest([longAbsence, crashes.wipeOne, crashes.powerLossOfAll]),
-      isAsWritten: turn === 0,
     }
   }
 
   #noRestart(turn: number): Theme {
     const planned = Object.values({ ...silences, ...impairments }).map(({ kind }) => kind)
     const others = this.#calmKinds.filter(kind => !planned.includes(kind))
-    const first = [...this.#plainest(Object.values(impairments), others), ...this.#strained(RACES)]
+    const usual =
+      turn === 0
+        ? this.#plainest(Object.values(impairments), others)
+        : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0)
     return {
       name: 'no restart',
-      stages: turn === 0 && first.length > 0 ? first : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0),
-      closing: this.#strained([
-        {
-          situation: situations.lastingBareQuorum,
-          series: [shortFaults.pauses, shortFaults.longCuts, shortFaults.clockSteps],
-        },
-      ]),
-      isAsWritten: turn === 0,
+      stages: [...usual, ...this.#strained(everyPair([unevenLinks, slowLinks], shortSilences))],
+      closing: this.#strained(everyPair([lastingBareQuorum], shortSilences)),
     }
   }
 
-  /** Heights take several rounds, or find no quorum, while nodes crash, freeze or lose their peers. */
-  #failedRounds(turn: number): Theme | undefined {
-    const chance = this.#chance('strains')
-    const { lastingBareQuorum, slowDisks: _, ...passing } = situations
-    const some = () => [chance.pick(Object.values(shortFaults))]
-    const drawn = STRAINS.map(() => ({ situation: chance.pick(Object.values(passing)), series: some() }))
-    const stages = this.#strained(turn === 0 ? STRAINS : drawn)
-    const closing = this.#strained([
-      { situation: lastingBareQuorum, series: [shortFaults.kills, shortFaults.powerLossOfAll] },
-    ])
-    return stages.length > 0 ? { name: 'failed rounds', stages, closing, isAsWritten: turn === 0 } : undefined
+  /** Heights take several rounds, or find no quorum, while nodes crash. */
+  #failedRounds(): Theme | undefined {
+    const stages = this.#strained(everyPair([noQuorum, slowLinks, unevenLinks, slowDisks], shortCrashes))
+    const closing = this.#strained(everyPair([lastingBareQuorum], shortCrashes))
+    return stages.length > 0 ? { name: 'failed rounds', stages, closing } : undefined
   }
 
   /** A sole validator waits for no votes, and no peer can give back what it loses. Most clients have separate code for this case. */
-  #oneValidator(turn: number): Theme | undefined {
-    const { kinds } = this.#terms
-    const onSlowDisks = (crash: Strain['series'][number]): StageDraw[] => {
-      if (!kinds.includes(crash.kind)) return []
-      const strain = { situation: situations.slowDisks, series: [{ ...crash, ...SOLE_CRASHES }], needsSeries: true }
-      return kinds.includes('disk') ? this.#strained([strain]) : [this.#repeated(crash.kind)]
-    }
+  #oneValidator(): Theme | undefined {
+    const repeated = this.#terms.kinds.filter(kind => Object.values(shortCrashes).some(crash => crash.kind === kind))
     const stages = [
-      ...onSlowDisks(shortFaults.kills),
-      ...this.#plainest([restartsWhileSyncing]),
-      ...onSlowDisks(shortFaults.tornWrites),
+      ...this.#strained(everyPair([slowDisks], shortCrashes)),
+      ...repeated.map(kind => this.#repeated(kind)),
     ]
-    const closing = this.#strained([NEEDED_CRASH])
-    if (stages.length + closing.length === 0) return undefined
-    return { name: 'one validator', stages, closing, isAsWritten: turn === 0, hasOneValidator: true }
+    const closing = this.#strained(everyPair([lastingBareQuorum], shortCrashes))
+    return stages.length > 0 ? { name: 'one validator', stages, closing, hasOneValidator: true } : undefined
   }
 
   /** Nodes are silent for a little longer than one of their timers. Such runs have a long time limit for each heal. */
@@ -258,7 +227,7 @@ class ThemeDraws {
     const { kinds, crashPoints, unfinished } = this.#terms
     if (crashPoints.length === 0 || !kinds.includes('kill')) return undefined
     const terms = { run: this.#number, turn, unfinished, kinds, chance: this.#chance('points') }
-    return { name: 'crash points', ...crashRun(crashPoints, terms), isAsWritten: turn === 0 }
+    return { name: 'crash points', ...crashRun(crashPoints, terms) }
   }
 
   mixed(turn: number): Theme {
@@ -310,15 +279,13 @@ class ThemeDraws {
     }
   }
 
-  /** Returns a stage for each strain whose situation is allowed, with those of its series that are. */
+  /** Returns a stage for each strain with those of its series that are allowed, if its situation and any of them are. */
   #strained(strains: readonly Strain[]): StageDraw[] {
     const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => this.#terms.kinds.includes(kind)
     return strains
-      .filter(({ situation }) => isAllowed(situation))
-      .map(
-        strain => (choose, attempt) =>
-          drawStrain({ ...strain, series: strain.series.filter(isAllowed) }, choose, attempt),
-      )
+      .map(({ situation, series }) => ({ situation, series: series.filter(isAllowed) }))
+      .filter(({ situation, series }) => isAllowed(situation) && series.length > 0)
+      .map(strain => (choose, attempt) => drawStrain(strain, choose, attempt))
   }
 
   #victim(space: SearchSpace): string {

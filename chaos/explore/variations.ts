@@ -18,19 +18,28 @@ import {
 import type { Chance } from '../../foundation/chance.ts'
 import { isOlder } from '../../foundation/versions.ts'
 import type { WrittenTestnet } from './candidate.ts'
+import type { Levels } from './combinations.ts'
 
 type Spec = WrittenTestnet['spec']
 type Group = Spec['groups'][number]
 
-/** A change of the testnet, and the value by which a report names it. */
-type Change = { readonly value: VariedValue; readonly spec: Spec } | undefined
+/** A change of the testnet, and the value by which a report names it. Changes with the same `level` are alike, and one without gets into no pair. */
+type Change = { readonly value: VariedValue; readonly level?: string; readonly spec: Spec } | undefined
 
 /** With more, few runs fit on a machine. Seven validators can spare two. */
 const MOST_VALIDATORS = 7
+/** With fewer, a quorum of two thirds needs every one of them. */
+const FEWEST_WITH_SPARE = 4
 /** The longest name of a group, less the suffix of a part. */
 const PART_NAME_CHARS = 18
 
-/** The share of the runs that get each. Any two meet soon, and a chain without transactions hides many bugs. */
+/** Transactions per second. */
+const LOADS = [
+  ['low', 2, 10],
+  ['high', 20, 50],
+] as const
+
+/** The share of the runs that get each, once all pairs have occurred. A chain without transactions hides many bugs. */
 const shares: Readonly<Record<BuiltInVariation, number>> = { size: 0.4, weights: 0.35, load: 0.75, lateNode: 0.4 }
 
 const countOf = (groups: readonly Group[]): number => groups.reduce((sum, { count = 1 }) => sum + count, 0)
@@ -65,16 +74,20 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
     const most = MOST_VALIDATORS - countOf(spec.groups.filter(isProducer).slice(1))
     if (most < 1) return undefined
     // A sole validator has code paths of its own in most clients, so a third of the sizes are one, as in CometBFT's generator.
-    return resized(spec, most === 1 || chance.is(1 / 3) ? 1 : chance.whole(2, most))
+    // It has a theme of its own, and most faults of the others need peers.
+    if (most === 1 || chance.is(1 / 3)) return resized(spec, 1)
+    const count = chance.whole(2, most)
+    return { ...resized(spec, count), level: count < FEWEST_WITH_SPARE ? 'few' : 'many' }
   },
   lateNode(spec, chance) {
     if (hasLateGroup(spec)) return undefined
     const height = chance.whole(10, 40)
-    return { value: `at height ${height}`, spec: withLateGroup(spec, { joins: { height } }) }
+    return { value: `at height ${height}`, level: 'joins', spec: withLateGroup(spec, { joins: { height } }) }
   },
   load(spec, chance) {
-    const rate = Math.round(chance.logarithmic(2, 50))
-    return spec.load ? undefined : { value: `${rate}/s`, spec: { ...spec, load: { rate } } }
+    const [level, lowest, highest] = chance.pick(LOADS)
+    const rate = Math.round(chance.logarithmic(lowest, highest))
+    return spec.load ? undefined : { value: `${rate}/s`, level, spec: { ...spec, load: { rate } } }
   },
   weights(spec, chance) {
     const count = countOf(spec.groups.filter(isProducer))
@@ -84,12 +97,14 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
     const { numerator, denominator } = fractionParts(spec.chain?.finality?.quorum ?? '2/3')
     const quorum = numerator / denominator
     const heavy = (share: number): number[] => [Math.ceil((usual * (count - 1) * share) / (1 - share))]
-    const drawn = chance.pick([
-      () => Array.from({ length: count }, () => Math.ceil(usual * chance.logarithmic(1 / 4, 2))),
-      // The first validator alone blocks the quorum, or alone has it.
-      () => heavy(1 - quorum + chance.between(0, 0.1)),
-      () => heavy(Math.min(0.99, quorum + chance.between(0.01, 0.1))),
-    ])()
+    const [level, drawWeights] = chance.pick(
+      Object.entries({
+        uneven: () => Array.from({ length: count }, () => Math.ceil(usual * chance.logarithmic(1 / 4, 2))),
+        'one blocks the quorum': () => heavy(1 - quorum + chance.between(0, 0.1)),
+        'one has the quorum': () => heavy(Math.min(0.99, quorum + chance.between(0.01, 0.1))),
+      }),
+    )
+    const drawn = drawWeights()
     const left = [...drawn]
     const groups = spec.groups.map(group => {
       const own = isProducer(group) ? left.splice(0, group.count ?? 1) : []
@@ -98,25 +113,28 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
       const weighted = own.map((weight, index) => ({ ...overrides.find(it => it.index === index), index, weight }))
       return { ...group, overrides: [...weighted, ...overrides.filter(({ index }) => index >= own.length)] }
     })
-    return { value: Array.from({ length: count }, (_, at) => drawn[at] ?? usual).join(':'), spec: { ...spec, groups } }
+    const value = Array.from({ length: count }, (_, at) => drawn[at] ?? usual).join(':')
+    return { value, level, spec: { ...spec, groups } }
   },
 }
 
-/** Returns the testnet with some of the variations, and their values by their names. It leaves out a change that is not valid. */
+/** Returns the testnet with some of the variations, and their values and levels by their names. It leaves out a change that is not valid. */
 export function drawTestnet(
   written: WrittenTestnet,
   variations: Variations,
   chance: Chance,
   isValid: (testnet: WrittenTestnet) => boolean,
-): { readonly testnet: WrittenTestnet; readonly values: Record<string, VariedValue> } {
+): { readonly testnet: WrittenTestnet; readonly values: Record<string, VariedValue>; readonly levels: Levels } {
   let { spec } = written
   const values: Record<string, VariedValue> = {}
+  const levels: Record<string, string> = {}
   const apply = (name: string, share: number, draw: () => Change): void => {
     const change = chance.is(share) ? draw() : undefined
     const changed = change && (values.lateNode ? withJoinAfterSnapshot(change.spec) : change.spec)
     if (changed && isValid({ ...written, spec: changed })) {
       spec = changed
       values[name] = change.value
+      if (change.level) levels[name] = change.level
     }
   }
   const applyBuiltIn = (name: BuiltInVariation): void =>
@@ -128,7 +146,7 @@ export function drawTestnet(
   // It names single nodes, which a split of their group would renumber.
   applyBuiltIn('weights')
   values.lateNode &&= `at height ${spec.groups.find(({ joins }) => joins)!.joins!.height}`
-  return { testnet: { ...written, spec }, values }
+  return { testnet: { ...written, spec }, values, levels }
 }
 
 /** The drawn late node may have to wait for the snapshot that it starts from. */
@@ -145,7 +163,7 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
   if (since && spec.groups.some(group => isOlder(valueAt(group, ['client', 'version']), since))) return undefined
   const [name, alternative] = chance.pick(Object.entries(oneOf))
   if (nodes === 'late' && !spec.groups.some(({ joins }) => joins)) return undefined
-  if (nodes !== 'some') return { value: name, spec: withAlternative(spec, alternative, nodes) }
+  if (nodes !== 'some') return { value: name, level: name, spec: withAlternative(spec, alternative, nodes) }
   // A client that refuses the setting then stops the start of the testnet, and does not look like a late node that crashes.
   const surely = chance.pick(spec.groups.filter(({ joins, role }) => !joins && role !== 'twin'))
   const taken = new Set(spec.groups.map(group => group.name))
@@ -164,6 +182,7 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
   })
   return {
     value: `${name} on ${changed} of ${countOf(groups)} nodes`,
+    level: name,
     spec: { ...withChainOf(alternative, spec), groups },
   }
 }

@@ -17,6 +17,8 @@ export interface SearchSpace extends StoragePromises {
   readonly isBrief?: boolean
   /** The longest time that a client has needed from its start to its first answer, as far as runs have shown it. */
   readonly startMs?: number
+  /** Whether a run has shown that the nodes report their consensus rounds. */
+  readonly reportsRounds?: boolean | undefined
   /** A height that the chain has most likely passed when the stage begins. */
   readonly height?: number
 }

@@ -92,13 +92,6 @@ const bareQuorum: Variant = {
   ],
 }
 
-/** A node syncs from nothing, and is shut down in the middle of that. */
-export const restartsWhileSyncing: Variant = {
-  kind: 'wipe',
-  draw: wipeOne,
-  meets: [slowCatchUp, duringCatchUp('restart', 'itself', 3)],
-}
-
 export const pairs: readonly Variant[] = [
   // A slow disk widens the time between two writes, and between an answer and the write that it depends on.
   ...crashes.map(
@@ -123,21 +116,6 @@ export const pairs: readonly Variant[] = [
       {
         kind: 'kill',
         draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most'), [0.15, 0.35]),
-      },
-    ],
-  },
-  // Over links that are slower than its timeouts, a height takes many rounds, which a validator has to recall after a crash.
-  {
-    kind: 'latency',
-    draw: choose => ({
-      action: { latency: { delay: `${Math.round(choose.blocks(choose.chance.between(0.7, 1.3)))}ms` } },
-      nodes: choose.nodes('all'),
-      durationMs: choose.blocks(choose.chance.between(14, 20)),
-    }),
-    meets: [
-      {
-        kind: 'kill',
-        draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most'), [0.8, 0.9]),
       },
     ],
   },
@@ -170,7 +148,7 @@ export const pairs: readonly Variant[] = [
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('restart', 'itself')] },
   { kind: 'kill', weight: 2, draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp('kill', 'itself', 3)] },
-  restartsWhileSyncing,
+  { kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp('restart', 'itself', 3)] },
   { kind: 'partition', draw: fallBehind(isolation), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'peers')] },
   bareQuorum,

@@ -124,4 +124,4 @@ export const allVariants: readonly Variant[] = [
   ...allFaultTypes.flatMap(({ search }) => search?.variants ?? []),
   ...pairs,
 ]
-export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind)), ...lifeKinds, 'transactions']
+export const searchKinds = [...new Set(allVariants.map(({ kind }) => kind)), 'hold', ...lifeKinds, 'transactions']

@@ -40,3 +40,7 @@ export function lastRound(samples: readonly Sample[]): ConsensusRound | undefine
   if (!last || told?.startedAt !== last.startedAt) return undefined
   return told.consensus!.height > last.head.height ? told.consensus : undefined
 }
+
+/** Returns whether any node of the run has reported a round. */
+export const reportsRounds = ({ samples }: Pick<RunRecord, 'samples'>): boolean =>
+  samples.some(({ status }) => status?.consensus)

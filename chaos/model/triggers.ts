@@ -2,7 +2,7 @@
 
 import { didYouMean } from '../../api/explain.ts'
 import { failpointText } from '../../api/failpoints.ts'
-import type { NodeEvent } from '../../api/observation.ts'
+import type { ConsensusRound, NodeEvent } from '../../api/observation.ts'
 import { hasSignatureOf } from '../../api/signers.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -14,6 +14,15 @@ import type { RunNode, TestnetFacts } from './testnet-facts.ts'
 import { stopsNodes } from './traits.ts'
 import { type ExperimentFault, isFailpoint, type Trigger, type TriggerEvent } from './values.ts'
 
+/** What a sample shows of a node. `stillMs`: for how long its head has been the same during the wait. */
+export interface SampledState {
+  readonly stillMs: number
+  readonly consensus: ConsensusRound | undefined
+}
+
+/** A block is overdue after so many block intervals. */
+const STALLED_INTERVALS = 2
+
 interface EventType {
   /** What a node did, for people. */
   readonly did: string
@@ -24,6 +33,8 @@ interface EventType {
    * for an event that only the samples show.
    */
   readonly heightIn?: (report: NodeEvent, node: RunNode, finalized: number) => number | undefined
+  /** Returns whether a node in this state has the event. Present for an event that is a state, which no node reports by itself. */
+  readonly isIn?: (state: SampledState, testnet: Pick<TestnetFacts, 'blockIntervalMs'>) => boolean
   /** Why these nodes of this chain never have the event. */
   readonly whyNever?: (testnet: TestnetFacts, nodes: readonly RunNode[]) => string | undefined
 }
@@ -76,6 +87,16 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
     heightIn: (report, _, finalized) =>
       report.kind === 'finalized' && report.height > finalized ? report.height : undefined,
     whyNever: ({ finality }) => (finality === 'none' ? 'blocks of this chain are never final' : undefined),
+  },
+  stalled: {
+    did: 'stalled',
+    recurs: false,
+    isIn: ({ stillMs }, { blockIntervalMs }) => stillMs >= STALLED_INTERVALS * blockIntervalMs,
+  },
+  'later-round': {
+    did: 'reported a later round',
+    recurs: false,
+    isIn: ({ consensus }) => (consensus?.round ?? 0) > 0,
   },
   'validators-changed': {
     did: 'saw the validator set change',

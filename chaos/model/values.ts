@@ -113,6 +113,8 @@ export const triggerEvents = [
   'signed',
   'reorged',
   'finalized',
+  'stalled',
+  'later-round',
   'validators-changed',
   'disk',
   'log',

@@ -62,6 +62,7 @@ function triedTexts(tried: SearchReport['tried']): string[] {
     `${plural(restarts, 'restart')}, ${plural(blocks, 'block')}${reached}`,
     `the oldest chain had ${plural(oldestChain, 'block')}, and the oldest process ran for ${age(longestLife * 1_000)}`,
     operations.length > 0 ? `checked: ${operations.join(', ')}` : 'no transaction was checked',
+    ...(tried.functions ? [`threads were held at ${plural(tried.functions, 'function')}`] : []),
     ...(crashPoints ? [`${survivedText(crashPoints)}${untried > 0 ? `, ${untried} not tested` : ''}`] : []),
   ]
 }

@@ -4,6 +4,7 @@ import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { commandRunOf } from '../history/command-runs.ts'
+import { reportsRounds } from '../history/consensus-rounds.ts'
 import { heightAt } from '../history/rounds.ts'
 import { validatorsAt } from '../history/validator-sets.ts'
 import type { FaultStart, RecordedEvent } from '../journal/record.ts'
@@ -11,7 +12,15 @@ import { type CompiledFault, isLasting } from '../model/link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../model/run-length.ts'
 import { heaviestNodes, matchingNodes } from '../model/select.ts'
 import { isMomentary, isOverOnceInjected } from '../model/traits.ts'
-import { eventTypes, holdsDuringDelay, holdsNode, isSynced, watchedNodes, watchedText } from '../model/triggers.ts'
+import {
+  eventTypes,
+  holdsDuringDelay,
+  holdsNode,
+  isSynced,
+  type SampledState,
+  watchedNodes,
+  watchedText,
+} from '../model/triggers.ts'
 import { type ExperimentFault, isFailpoint, type Trigger } from '../model/values.ts'
 import { whyUnreachable } from './client-code.ts'
 import type { Failpoint } from './failpoint.ts'
@@ -108,7 +117,7 @@ async function waitForCause(
   if (event === undefined) return { at: now() }
   const refusal = isFailpoint(when) && (await failpoint.arm(deadline))
   if (refusal) return refusal
-  const { did, heightIn, recurs } = eventTypes[event]
+  const { did, heightIn, isIn, recurs } = eventTypes[event]
   const watched = new Map(watchedNodes(compiled.fault, testnet.nodes).map(node => [node.name, node]))
   const finalized = session.record.samples.reduce(
     (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
@@ -123,12 +132,16 @@ async function waitForCause(
         // The node's clock may be a little ahead.
         return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height, ...held }
       })
-    : firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
+    : isIn
+      ? firstInState(session, end, watched, since, state => isIn(state, testnet))
+      : firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
   const cause = await waitFor(`the event \`${event}\``, first)
   if (cause) return cause
   const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
   if (isUnobservable) return 'no node reports who produces its blocks (docs/guides/own-client.md)'
+  if (event === 'later-round' && !reportsRounds(session.record))
+    return 'no node has reported a consensus round: wait for `stalled`, or report `consensus` (docs/guides/own-client.md)'
   const noFunction = !signal.aborted && (await whyUnreachable(session, compiled.fault))
   if (noFunction) return noFunction
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
@@ -152,6 +165,33 @@ async function firstEvent<T>(
   await pause(deadline - now(), AbortSignal.any([signal, found.signal]))
   recorder.listeners.delete(listener)
   return result
+}
+
+/** Waits for a sample from after `since` in which one of the nodes is in the state. */
+function firstInState(
+  { sampler }: Session,
+  { deadline, signal }: WaitEnd,
+  watched: ReadonlyMap<string, unknown>,
+  since: number,
+  isIn: (state: SampledState) => boolean,
+): Promise<Cause | undefined> {
+  const heads = new Map<string, { readonly hash: string; readonly firstAt: number }>()
+  return sampler.until(
+    rounds => {
+      const round = rounds.at(-1)
+      for (const [node, { head, consensus }] of round?.digests ?? []) {
+        const at = round?.answeredAt.get(node) ?? 0
+        if (!watched.has(node) || at < since) continue
+        const before = heads.get(node)
+        const firstAt = before?.hash === head.hash ? before.firstAt : at
+        heads.set(node, { hash: head.hash, firstAt })
+        if (isIn({ stillMs: at - firstAt, consensus })) return { at, node, height: head.height }
+      }
+      return undefined
+    },
+    deadline,
+    signal,
+  )
 }
 
 /** Returns the start of the fault of `when.after` if it acts only then, as a restart does. Quick nodes are back before it is lifted. */

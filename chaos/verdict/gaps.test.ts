@@ -24,6 +24,7 @@ import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { noteTried } from '../explore/reached.ts'
 import { countRun, newSearch } from '../explore/state.ts'
 import { reportOf } from '../explore/summary.ts'
+import { historyOf } from '../faults/history-of.ts'
 import { passes } from './answer.ts'
 import { gapWarnings, withGapsJudged } from './gaps.ts'
 import { judge } from './judge.ts'
@@ -125,7 +126,7 @@ test.each<[string, RecordChange[], string, RegExp]>([
   const state = newSearch('seed')
   for (const record of runs.map(change => runWith(change))) {
     const verdict = judge(record)
-    countRun(state, verdict, noteTried(state, record, verdict))
+    countRun(state, verdict, noteTried(state, historyOf(record), verdict))
   }
   const goals = { states: [], kinds: [], leastFaults: 0 }
   const placeOf = (folder: string) => ({ folder, command: '' })

@@ -10,7 +10,9 @@ import type { ProgramCode } from './code.ts'
 import { plainName } from './names.ts'
 
 /** The layout of `struct point` in native/breakpoints.c, in bytes. */
-const POINT = { offset: 0, reachedAt: 8, isCounted: 17, isFunction: 18, phases: 19, size: 24 }
+const POINT = { offset: 0, reachedAt: 8, isCounted: 17, isFunction: 18, phases: 19, blocks: 20, size: 24 }
+/** The tracer counts the blocks of a function up to this number. */
+const REGULAR_BLOCKS = 3
 
 /** What the points of a program mean. Each line and each function lists its points by their places in the table. */
 interface PointLegend extends Omit<ProgramCoverage, 'files'> {
@@ -90,6 +92,7 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
   const firstTime = (places: readonly number[]): number => places.map(timeOf).reduce(sooner)
   const phasesOf = (places: readonly number[]) =>
     lifePhases.filter((_, bit) => places.some(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)))
+  const isRegular = (place: number): boolean => table.readUInt8(place * POINT.size + POINT.blocks) >= REGULAR_BLOCKS
   return {
     ...program,
     files: files.map(({ lines, functions, ...file }) => ({
@@ -101,6 +104,7 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
         line,
         ranAfterMs: firstTime(places),
         during: phasesOf(places),
+        ...(places.some(isRegular) && { isRegular: true as const }),
       })),
     })),
   }

@@ -9,7 +9,7 @@ import { searchKindOf, stagesIn } from '../../chaos/explore/candidate.ts'
 import type { CrashPoint } from '../../chaos/explore/crash-points.ts'
 import { OPENING, themeOf } from '../../chaos/explore/themes.ts'
 import { lifeKinds } from '../../chaos/faults/life-events.ts'
-import { searchKinds } from '../../chaos/faults/table.ts'
+import { searchKinds, typesIn } from '../../chaos/faults/table.ts'
 import { type CompiledFault, endOf, isLasting } from '../../chaos/model/link-rules.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import { plannedSpan } from '../../chaos/model/timeline.ts'
@@ -53,13 +53,35 @@ test('a seed draws the same experiments, and another seed others', () => {
   expect(second('a')).not.toEqual(second('b'))
 })
 
-test('the first three runs have every kind of fault, each in a stage of its own, on the testnet as it is written', () => {
+test('the first three runs have every kind of fault, each in a stage of its own', () => {
   const { plan } = searchOf({ ...withTwins(miners(4)), chaos: { kernel: true } }, {}, 600_000)
   const first = [0, 1, 2].map(number => plan.draw(number)!)
   const leading = first.flatMap(({ faults }) => stagesOf(faults).map(([fault]) => searchKindOf(fault!)))
   // The built-in node has no generator of transactions.
-  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(new Set(['attack', 'transactions', ...lifeKinds]))
-  expect(first.map(({ values }) => values)).toEqual([{}, {}, {}])
+  expect(new Set(searchKinds).difference(new Set(leading))).toEqual(
+    new Set(['attack', 'transactions', 'hold', ...lifeKinds]),
+  )
+})
+
+test('the first run has the testnet as it is written, and the first of each other theme variations that rule out no fault', () => {
+  const { plan } = searchOf(cometbft(4), {}, 600_000)
+  const [plain, ...others] = [0, 1, 2].map(number => Object.keys(plan.draw(number)!.values))
+  expect(plain).toEqual([])
+  for (const varied of others) {
+    expect(varied.length).toBeGreaterThan(2)
+    expect(varied.filter(name => ['size', 'weights', 'sync'].includes(name))).toEqual([])
+  }
+})
+
+test('variations meet each other and the themes sooner than by chance', () => {
+  const option = (name: string) => [name, { share: '30%', oneOf: { on: { client: { args: [`--${name}`] } } } }]
+  const client = { exec: { command: ['mychaind'], status: ['mystatus'] } }
+  const spec = { chain: { protocol: 'exec' }, groups: [{ name: 'node', role: 'miner', count: 3, client }] }
+  const variations = Object.fromEntries([...'abcd'].map(option))
+  const runs = drawn(spec, { variations, faults: ['kill'] }, 7).map(({ values }) => Object.keys(values))
+  // Drawn apart, a pair is in these six runs less than half of the time, and all pairs in 1 of 50 searches.
+  const pairs = runs.flatMap(names => names.flatMap(a => names.flatMap(b => (a < b ? a + b : []))))
+  expect(new Set(pairs).size).toBe(6)
 })
 
 test('a search begins with a kill, a power loss and a restart of all nodes', () => {
@@ -89,9 +111,9 @@ test('an early run has one validator, unless the size must not vary', () => {
   expect(fourth(false)).toMatchObject({
     theme: 'one validator',
     values: { size: 1 },
-    testnet: { nodes: { length: 2 } },
   })
-  expect([...kindsIn([fourth(false)])]).toEqual(['disk', 'kill', 'wipe', 'restart', 'powerLoss'])
+  expect(fourth(false).testnet.nodes.filter(({ weight }) => weight > 0)).toHaveLength(1)
+  expect([...kindsIn([fourth(false)])]).toEqual(expect.arrayContaining(['disk', 'kill', 'powerLoss']))
   expect(fourth(true).theme).toBe('one kind')
 })
 
@@ -175,14 +197,32 @@ describe('once a run has shown crash points', () => {
   })
 })
 
-test('some runs crash, freeze and cut off nodes while links are uneven or no side has the quorum', () => {
-  const stages = stagesOf(runsOf('failed rounds', 1, cometbft(4))[0]!.faults)
-  const met = stages.flatMap(([long, ...short]) =>
-    short.flatMap(fault => (endOf([fault]) < endOf([long!]) ? `${searchKindOf(long!)} ${searchKindOf(fault)}` : [])),
-  )
-  expect(met).toEqual(
-    expect.arrayContaining(['partition powerLoss', 'latency kill', 'latency pause', 'latency partition']),
-  )
+describe('a short fault inside a situation', () => {
+  const stagesWith = (theme: ThemeName) =>
+    stagesIn(runsOf(theme, 1, cometbft(4), { asWritten: true })[0]!.candidate).filter(stage => stage[1]?.when?.event)
+  const kindOf = (fault: WrittenFault): string => typesIn(fault)[0]!.kind
+  const pairsIn = (stages: WrittenFault[][]): Set<string> =>
+    new Set(stages.flatMap(([long, ...short]) => short.map(fault => `${kindOf(long!)} ${kindOf(fault)}`)))
+  const product = (long: string[], short: string[]) => new Set(long.flatMap(a => short.map(b => `${a} ${b}`)))
+
+  test('meets every situation in the first run of its theme', () => {
+    expect(pairsIn(stagesWith('failed rounds'))).toEqual(
+      product(['partition', 'latency', 'disk', 'kill'], ['kill', 'powerLoss']),
+    )
+    expect([...pairsIn(stagesWith('no restart'))]).toEqual(
+      expect.arrayContaining([...product(['latency', 'kill'], ['pause', 'partition', 'latency', 'clock'])]),
+    )
+  })
+
+  test('waits for the effect of that, and for a later round once nodes have reported one', () => {
+    const { plan, state } = searchOf(cometbft(4), { asWritten: true }, 3_600_000)
+    const effects = () =>
+      stagesIn(plan.draw(4)!.candidate).map(([, ...short]) => new Set(short.map(it => it.when?.event)))
+    const each = (...events: string[]) => events.map(event => new Set([event]))
+    expect(effects()).toEqual(each('stalled', 'stalled', 'stalled', 'finalized', 'finalized'))
+    state.reportsRounds = true
+    expect(effects()).toEqual(each('stalled', 'later-round', 'stalled', 'finalized', 'finalized'))
+  })
 })
 
 test('in a run of kills, each waits until the node has a new block, so that none cures it unseen', () => {

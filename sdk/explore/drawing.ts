@@ -12,10 +12,13 @@ import {
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
+import { notePairs, withMostNewPairs } from '../../chaos/explore/combinations.ts'
 import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
-import { type PlaceInSearch, placeAmongTransactions, placeOfRun } from '../../chaos/explore/life/order.ts'
+import { type CorpusRun, hasFunctions, mostPromisingFirst } from '../../chaos/explore/functions/corpus.ts'
+import { functionsTheme, HOLD, strikesAmong } from '../../chaos/explore/functions/theme.ts'
 import { lifeTheme, lifeThemesOf } from '../../chaos/explore/life/stories.ts'
+import { interleaved, type PlaceInSearch, placeAmongTransactions, placeOfRun } from '../../chaos/explore/order.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { OPENING, owedThemes, type Theme, themeOf } from '../../chaos/explore/themes.ts'
@@ -23,6 +26,7 @@ import { TRANSACTIONS, transactionsTheme, withTransactions } from '../../chaos/e
 import type { SearchSpace } from '../../chaos/faults/choices.ts'
 import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
+import { withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { disturbsForGood } from '../../chaos/model/link-rules.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { Chance } from '../../foundation/chance.ts'
@@ -37,7 +41,7 @@ import { findDrawableLife } from './life.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
-import { testnetsFor } from './testnets.ts'
+import { type DrawnTestnet, testnetsFor } from './testnets.ts'
 
 const USUAL_FINDS = 10
 /** Draws of the testnet of one run. */
@@ -54,6 +58,16 @@ const WHOLE_EVERY = 5
 const LIFE_SAMPLES = 8
 /** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
 const LEAST_FAULTS = 50
+
+interface DueTheme {
+  readonly theme: Theme
+  /** All chance of the run derives from it. */
+  readonly key: string
+  /** Its place among the ordinary runs. */
+  readonly number?: number
+  /** The run of the corpus whose testnet it takes. */
+  readonly source?: CorpusRun | undefined
+}
 
 export type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
@@ -105,6 +119,17 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
     if (lifeKinds.includes(kind)) return life.refusals.get(kind)
+    if (kind === HOLD) {
+      if (written.others) return 'a search of several testnets learns no functions'
+      if (kinds.length === 1) return 'it needs another kind, whose runs show the functions of the client'
+      const when = { event: 'function', name: 'any' } as const
+      const held = { name: kind, when, duration: '1s', select: { pick: 'event-node' }, hold: {} } as const
+      const checked = check(candidateOf(written, [held]))
+      if (typeof checked === 'string') return checked
+      return withCoverage(written).spec.chaos?.coverage
+        ? undefined
+        : 'only `chaos.coverage` shows the functions of the client'
+    }
     if (kind === TRANSACTIONS) {
       const checked = check(candidateOf(written, [{ name: kind, duration: '30s', transactions: {} }]))
       return typeof checked === 'string' ? checked : undefined
@@ -139,7 +164,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const drawnKinds = kinds.filter(kind => notDrawn.every(([other]) => other !== kind))
   const lifeThemes = lifeThemesOf(drawnKinds, life.hasNearBoundary)
   const generates = drawnKinds.includes(TRANSACTIONS)
-  const placeOf = (run: number): PlaceInSearch =>
+  const usualPlaceOf = (run: number): PlaceInSearch =>
     (generates ? placeAmongTransactions : placeOfRun)(run, lifeThemes, ordinaryAmong(drawnKinds).length > 0)
 
   const planOf: Drawing['planOf'] = (state, leftMs) => {
@@ -163,8 +188,13 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const others = kindsLeft().filter(kind => !avoided.includes(kind))
       return others.length > 0 ? others : kindsLeft()
     }
-    /** Returns the theme of a run, and the key from which its chance derives. */
-    const themeAt = (run: number): { theme: Theme; key: string; number?: number } => {
+    const placeOf = (run: number): PlaceInSearch =>
+      interleaved('functions', state.firstFunctionRun ?? Number.POSITIVE_INFINITY, usualPlaceOf)(run)
+    const themeAt = (run: number): DueTheme => {
+      const [source] = mostPromisingFirst(state.corpus?.filter(hasFunctions) ?? [])
+      // The runs that have begun keep their places, and so does one that begins again.
+      const isNewest = run >= state.next - 1
+      if (source && isNewest && strikesAmong(kindsLeft()).length > 0) state.firstFunctionRun ??= run
       const place = placeOf(run)
       const kinds = kindsOfRun(run)
       const inUse = (theme: Theme): Theme => (kinds.includes(TRANSACTIONS) ? withTransactions(theme) : theme)
@@ -172,6 +202,11 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         const { theme: name, turn } = place
         const key = `${name}-${turn}`
         const chance = new Chance(`${seed}/${key}`)
+        if (name === 'functions') {
+          const allowed = strikesAmong(kinds).length > 0 ? kinds : kindsLeft()
+          const terms = { kinds: allowed, drawn: state.drawnFunctions, chance }
+          return { theme: source ? functionsTheme(source, terms) : { name, stages: [], closing: [] }, key, source }
+        }
         const theme =
           name === 'transactions' ? transactionsTheme(turn, kinds, chance) : inUse(lifeTheme(name, turn, kinds, chance))
         return { theme, key }
@@ -195,17 +230,27 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const draw: SearchPlan['draw'] = run => {
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
-      const { theme, key, number } = themeAt(run)
-      const { crashPoints = [] } = state
+      const { theme, key, number, source } = themeAt(run)
+      const { crashPoints = [], reportsRounds } = state
       const startMs = Math.max(0, ...crashPoints.map(({ startMs = 0 }) => startMs))
-      // Not every combination of the settings is a valid testnet, or can have the faults that are due.
-      for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
-        const { variant, values, isReduced } = settingsOf(new Chance(`${seed}/${key}/settings/${attempt}`), {
+      const due = { theme: theme.name, run }
+      const testnetAt = (attempt: number): DrawnTestnet => {
+        if (source) return { variant: source.testnet, values: source.values, levels: {}, isReduced: false }
+        const terms = {
           reduce: mayReduce && (number ?? run) % WHOLE_EVERY !== 0 && attempt === 0,
           isAsWritten: theme.isAsWritten && attempt === 0,
+          needsAllFaults: theme.needsAllFaults && attempt === 0,
           hasOneValidator: theme.hasOneValidator,
           hasSnapshotNode: theme.hasSnapshotNode && attempt === 0,
-        })
+        }
+        const drawOther = (other: number) =>
+          settingsOf(new Chance(`${seed}/${key}/settings/${attempt}/${other}`), terms)
+        return attempt === 0 ? withMostNewPairs(drawOther, state.metPairs, due) : drawOther(0)
+      }
+      if (source) source.uses++
+      // Not every combination of the settings is a valid testnet, or can have the faults that are due.
+      for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
+        const { variant, values, levels, isReduced } = testnetAt(attempt)
         const own = isDeterministic
           ? withSeed(candidateOf(variant, []), `${seed}-${number === undefined ? key : number + 1}`).testnet
           : variant
@@ -214,13 +259,16 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           terms &&
           drawRun(theme, {
             ...terms,
-            space: { ...terms.space, startMs },
+            space: { ...terms.space, startMs, reportsRounds },
             key: `${seed}/${key}/${attempt}`,
             leftMs: leftMs(),
           })
         if (!checked) continue
         empty = 0
         if (number !== undefined) reservePoints(crashPoints, checked, number)
+        notePairs(state.metPairs, levels, due)
+        for (const name of checked.faults.flatMap(({ fault }) => fault.when?.name ?? []))
+          state.drawnFunctions[name] = (state.drawnFunctions[name] ?? 0) + 1
         return { ...checked, values, isReduced }
       }
       if (++empty < MAX_DRAW_ATTEMPTS) return undefined
@@ -268,7 +316,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
 }
 
 const ordinaryAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
-  kinds.filter(kind => kind !== TRANSACTIONS && !lifeKinds.includes(kind))
+  kinds.filter(kind => kind !== TRANSACTIONS && kind !== HOLD && !lifeKinds.includes(kind))
 
 const attempts = () => Array(MAX_DRAW_ATTEMPTS).keys()
 

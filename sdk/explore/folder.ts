@@ -18,7 +18,7 @@ import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
 const SEARCH_STATE_FILE = 'search.json'
-const STATE_VERSION = 5
+const STATE_VERSION = 6
 
 /** The names that a search gives to files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/

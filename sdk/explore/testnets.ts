@@ -4,6 +4,7 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { blockKeepers } from '../../api/state-sync.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import {
   hasAlternatives,
   isBuiltInVariation,
@@ -13,6 +14,7 @@ import {
 } from '../../api/variations.ts'
 import { type Assignment, valuesOf, variedFields, withValues } from '../../api/vary.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
+import type { Levels } from '../../chaos/explore/combinations.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import { drawTestnet, resized, withAlternative, withSnapshotNode } from '../../chaos/explore/variations.ts'
 import { Chance } from '../../foundation/chance.ts'
@@ -29,15 +31,18 @@ interface TestnetTerms {
   readonly reduce?: boolean
   /** Draws only the varied fields. */
   readonly isAsWritten?: boolean | undefined
+  /** Draws nothing that could rule out a fault: no other validators or weights, and no node that lacks old blocks. */
+  readonly needsAllFaults?: boolean | undefined
   /** Leaves one validator in the first group, if the size may vary. */
   readonly hasOneValidator?: boolean | undefined
   /** Adds a late node that starts from a snapshot, if the variations allow both. No other node then does. */
   readonly hasSnapshotNode?: boolean | undefined
 }
 
-interface DrawnTestnet {
+export interface DrawnTestnet {
   readonly variant: WrittenTestnet
-  readonly values: Record<string, VariedValue>
+  readonly values: Readonly<Record<string, VariedValue>>
+  readonly levels: Levels
   readonly isReduced: boolean
 }
 
@@ -63,21 +68,31 @@ export function testnetsFor(
   const reduction = Object.entries(reducedValues(written))
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
-  const mustKeepBlocks = blockKeepers(searched.testnet.spec)?.length !== 0
-  return (chance, { reduce = false, isAsWritten = false, hasOneValidator = false, hasSnapshotNode = false } = {}) => {
+  const ownKeepers = blockKeepers(searched.testnet.spec)
+  /** Unless the file has none, some node must keep the blocks that one which falls behind needs. */
+  const hasKeepers = (spec: Testnet['spec']): boolean => ownKeepers?.length === 0 || blockKeepers(spec)?.length !== 0
+  const keepsAllBlocks = (spec: Testnet['spec']): boolean => (ownKeepers ? hasKeepers(spec) : !blockKeepers(spec))
+  return (chance, { reduce = false, isAsWritten, needsAllFaults, hasOneValidator, hasSnapshotNode } = {}) => {
     const isReduced = reduce && !hasOneValidator && reduction.length > 0
-    const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
+    const chosen = drawAll(chance)
+    const assignments = [...chosen, ...(isReduced ? reduction : [])]
     const varied = withValues(testnetKind, written, assignments)
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
     const given = 'value' in varied ? varied.value : written
     const sole = hasOneValidator && variations.size && !hasSize ? resized(given.spec, 1) : undefined
     const joined = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(given.spec) : undefined
-    const late = joined && isValid({ ...given, spec: joined.spec }, mustKeepBlocks) ? joined : undefined
-    const { testnet, values } = drawTestnet(
+    const late = joined && isValid({ ...given, spec: joined.spec }, hasKeepers) ? joined : undefined
+    const open = {
+      ...variations,
+      ...((hasSize || sole) && { size: false }),
+      ...(needsAllFaults && { size: false, weights: false }),
+      ...(late && { sync: false }),
+    }
+    const { testnet, values, levels } = drawTestnet(
       { ...given, spec: (sole ?? late ?? given).spec },
-      isAsWritten ? {} : { ...variations, ...((hasSize || sole) && { size: false }), ...(late && { sync: false }) },
+      isAsWritten ? {} : open,
       chance,
-      drawn => isValid(drawn, mustKeepBlocks),
+      drawn => isValid(drawn, needsAllFaults ? keepsAllBlocks : hasKeepers),
     )
     return {
       variant: testnet,
@@ -87,15 +102,15 @@ export function testnetsFor(
         ...values,
         ...valuesOf(assignments),
       },
+      levels: { ...levels, ...Object.fromEntries(chosen.map(({ field, value }) => [field, `${value}`])) },
       isReduced,
     }
   }
 }
 
-/** `mustKeepBlocks`: some node must have the blocks that one which falls behind needs. */
-function isValid(testnet: WrittenTestnet, mustKeepBlocks = false): boolean {
+function isValid(testnet: WrittenTestnet, accepts: (spec: Testnet['spec']) => boolean = () => true): boolean {
   const checked = checkWritten(testnet)
-  return 'value' in checked && !(mustKeepBlocks && blockKeepers(checked.value.spec)?.length === 0)
+  return 'value' in checked && accepts(checked.value.spec)
 }
 
 function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Variations): Variations {

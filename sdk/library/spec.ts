@@ -3011,7 +3011,7 @@ export interface ExperimentDocument {
          */
         blocks?: number
         /**
-         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held. `function`: a thread of its client begins the function with this `name`, and only that thread is held.
+         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block. `stalled`: it has had no new block for two block intervals of the wait. `later-round`: it reports a consensus round above 0. `validators-changed`: it has the first block that shows a change of the validator set. `disk`: its client makes a `call`, and is held there. `log`: its client prints a `line`, and is held. `function`: a thread of its client begins the function with this `name`, and only that thread is held.
          */
         event?:
           | 'syncing'
@@ -3019,6 +3019,8 @@ export interface ExperimentDocument {
           | 'signed'
           | 'reorged'
           | 'finalized'
+          | 'stalled'
+          | 'later-round'
           | 'validators-changed'
           | 'disk'
           | 'log'

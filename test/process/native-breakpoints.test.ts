@@ -76,6 +76,22 @@ describe.skipIf('problem' in tracer)('breakpoints', () => {
     expect((await second.host.code!.coverage(0))!.unseen).toEqual([expect.stringContaining('has no package absent')])
   })
 
+  test('tell the functions that run for block after block from those that ran once', async () => {
+    const { dataDir, untilMore } = newFolder()
+    const client = await tracedClient({ tracer, dataDir, coverage: { packages: [] } })
+    client.host.setPhase('run')
+    client.start([program])
+    const regular = async () => {
+      await untilMore('blocks', 2)
+      client.host.setPhase('run')
+      const { programs } = (await client.host.code!.coverage(0))!
+      return programs.flatMap(({ files }) => files.flatMap(({ functions }) => functions)).filter(each => each.isRegular)
+    }
+    const named = (name: string) => expect.objectContaining({ name })
+    await expect.poll(regular, soon).toContainEqual(named('store_block'))
+    expect(await regular()).not.toContainEqual(named('main'))
+  })
+
   test('hold the thread that reaches a function of a running process, while the other goes on', async () => {
     const { dataDir, countIn, untilMore } = newFolder()
     const client = await tracedClient({ tracer, dataDir })

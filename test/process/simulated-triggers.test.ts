@@ -117,6 +117,22 @@ test('a process that answers before its restart is over counts as restarted too'
   expect(record.windows[1]?.targets).toEqual(['miner-3'])
 })
 
+test('a fault waits until a node has stalled', async () => {
+  const { record } = await run(
+    '{ name: cut, at: 1s, duration: 10s, select: { names: [miner-3] }, partition: { shape: isolate } }',
+    '{ name: crash, when: { event: stalled, nodes: { names: [miner-3] } }, duration: 2s, select: { pick: event-node }, kill: {} }',
+  )
+  const { cause } = hitOf(record, 'crash')
+  const heads = record.samples.filter(({ node, at }) => node === 'miner-3' && at > cause.at - 1_000 && at <= cause.at)
+  expect(new Set(heads.map(({ status }) => status?.head.height))).toEqual(new Set([cause.height]))
+})
+
+test('a wait for a later round says so if no node reports its rounds', async () => {
+  const never = '{ name: never, when: { event: later-round, within: 5s }, duration: 2s, kill: {} }'
+  const { verdict } = await simulate(yamlOf(never), testnet)
+  expect(verdict.reason).toContain('no node has reported a consensus round: wait for `stalled`')
+})
+
 test('a node is isolated a moment after its reorg', async () => {
   const { record, verdict } = await run(
     '{ name: split, duration: 10s, partition: { shape: halves } }',

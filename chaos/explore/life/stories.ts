@@ -142,7 +142,7 @@ export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly Sea
     name,
     stages: scenes.flatMap(stageOf),
     closing: ENDING.flatMap(stageOf),
-    isAsWritten: turn === 0,
+    needsAllFaults: turn === 0,
     isStory: true,
   }
 }

@@ -1,10 +1,10 @@
-// Which runs of a search are about generated transactions, and which about the life of the chain. The others keep their order, and what a seed draws for them.
+// Which runs of a search are about functions, which about generated transactions, and which about the life of the chain. The others keep their order, and what a seed draws for them.
 
-import type { LifeThemeName } from '../../../api/search.ts'
+import type { LifeThemeName } from '../../api/search.ts'
 
 /** `turn` counts the earlier runs of the same theme, and `number` the earlier ordinary runs. */
 export type PlaceInSearch =
-  | { readonly theme: LifeThemeName | 'transactions'; readonly turn: number }
+  | { readonly theme: LifeThemeName | 'transactions' | 'functions'; readonly turn: number }
   | { readonly number: number }
 
 /** After its first run, a theme gets another one for about so many ordinary runs. */
@@ -29,18 +29,28 @@ export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrd
   return step < between ? { number: 1 + rounds * between + step } : lifeRun(themes.length + rounds)
 }
 
-/** One of so many runs is about generated transactions, and so is the very first: most outages have needed one. */
-const TRANSACTIONS_EVERY = 3
+/** Transactions and functions each get one of so many runs. */
+const EVERY = 3
 
-/** Does the same as `placeOfRun` for a chain with generated transactions. */
+/** Gives the theme every third run from the `first` on. `others` places the rest, which it counts without those. */
+export function interleaved(
+  theme: 'transactions' | 'functions',
+  first: number,
+  others: (run: number) => PlaceInSearch,
+): (run: number) => PlaceInSearch {
+  return run => {
+    if (run < first) return others(run)
+    const turn = Math.floor((run - first) / EVERY)
+    return (run - first) % EVERY === 0 ? { theme, turn } : others(run - turn - 1)
+  }
+}
+
+/** Does the same as `placeOfRun` for a chain with generated transactions. They get the very first run: most outages have needed one. */
 export function placeAmongTransactions(
   run: number,
   themes: readonly LifeThemeName[],
   hasOrdinary: boolean,
 ): PlaceInSearch {
   if (themes.length === 0 && !hasOrdinary) return { theme: 'transactions', turn: run }
-  const turn = Math.floor(run / TRANSACTIONS_EVERY)
-  return run % TRANSACTIONS_EVERY === 0
-    ? { theme: 'transactions', turn }
-    : placeOfRun(run - turn - 1, themes, hasOrdinary)
+  return interleaved('transactions', 0, other => placeOfRun(other, themes, hasOrdinary))(run)
 }

@@ -1,0 +1,44 @@
+// Chooses the testnet of a run so that each pair of a theme and a variation, and of two variations, occurs early. Most failures that
+// depend on settings need only two of them. Source: Cohen et al., "The AETG System" (IEEE TSE 1997).
+
+/** What a testnet has of each variation that it was drawn with, such as `{ load: 'high' }`. What the file says is no level. */
+export type Levels = Readonly<Record<string, string>>
+
+/** The number of the first run that had each pair. */
+export type MetPairs = Record<string, number>
+
+/** So many testnets are drawn for a run, and the one with the most new pairs is taken. */
+const CANDIDATES = 12
+/** If so many of them have no new pair, hardly any is left, and the shares of the variations decide. */
+const FUTILE_CANDIDATES = 3
+const MAX_PAIRS = 4_096
+
+function pairsOf(theme: string, levels: Levels): string[] {
+  const own = Object.entries(levels).map(([name, level]) => `${name}: ${level}`)
+  const all = [theme, ...own.sort()]
+  return all.flatMap((first, index) => all.slice(index + 1).map(second => `${first} + ${second}`))
+}
+
+/** Returns the testnet with the most pairs that no run before this one had. `draw` returns another for each number. */
+export function withMostNewPairs<Drawn extends { readonly levels: Levels }>(
+  draw: (number: number) => Drawn,
+  met: Readonly<MetPairs>,
+  { theme, run }: { readonly theme: string; readonly run: number },
+): Drawn {
+  const scored = (number: number) => {
+    const drawn = draw(number)
+    return { drawn, gain: pairsOf(theme, drawn.levels).filter(pair => (met[pair] ?? run) >= run).length }
+  }
+  let best = scored(0)
+  for (let number = 1; number < (best.gain > 0 ? CANDIDATES : FUTILE_CANDIDATES); number++) {
+    const other = scored(number)
+    if (other.gain > best.gain) best = other
+  }
+  return best.drawn
+}
+
+/** Adds the pairs of a run that was drawn. */
+export function notePairs(met: MetPairs, levels: Levels, { theme, run }: { theme: string; run: number }): void {
+  for (const pair of pairsOf(theme, levels).slice(0, Math.max(0, MAX_PAIRS - Object.keys(met).length)))
+    met[pair] ??= run
+}

@@ -1,0 +1,108 @@
+// The corpus of a search: the drawn runs that have reached new code of the client, with the stages that did (ADR 171).
+
+import {
+  type Coverage,
+  type FileCoverage,
+  type FunctionCoverage,
+  MAX_FUNCTION_NAME_CHARS,
+  NEVER_RAN,
+} from '../../../api/coverage.ts'
+import type { VariedValue } from '../../../api/variations.ts'
+import { type Candidate, stagesIn, type WrittenFault, withEnd } from '../candidate.ts'
+
+/** When there are more, the run that promises least is dropped. */
+const MAX_CORPUS_RUNS = 12
+/** A search tries only a few hundred functions in an hour. */
+const MAX_FUNCTIONS_OF_LIST = 2_048
+
+/** A function that ran only under faults. `afterMs` counts from the first fault of its stage. */
+export interface StageFunction extends Pick<FunctionCoverage, 'name' | 'during'> {
+  readonly afterMs: number
+}
+
+export interface CorpusStage {
+  readonly faults: readonly WrittenFault[]
+  /** The lines that no run had reached before this stage. */
+  readonly newLines: number
+  /** The functions that the run first called in this stage, and that no run has called before its faults. */
+  readonly functions: readonly StageFunction[]
+}
+
+export interface CorpusRun {
+  readonly testnet: Candidate['testnet']
+  readonly values: Readonly<Record<string, VariedValue>>
+  /** Those of its stages, and those that its settings reached before any fault. */
+  readonly newLines: number
+  /** The functions that the nodes of this testnet call every few blocks. */
+  readonly regular: readonly string[]
+  readonly stages: readonly CorpusStage[]
+  /** The runs that were drawn from it. */
+  uses: number
+}
+
+export interface CoveredRun extends Pick<CorpusRun, 'values'> {
+  readonly candidate: Candidate
+  readonly coverage: Coverage
+  /** When each stage had its first fault, by the number of the stage, on the clock of the coverage. */
+  readonly stageStarts: ReadonlyMap<number, number>
+  /** Its last stage would only fail again. */
+  readonly hasFailed: boolean
+}
+
+/** Returns each file of the coverage beside the same file in the earlier one. */
+function filesBeside(coverage: Coverage, earlier: Coverage | undefined): [FileCoverage, FileCoverage | undefined][] {
+  return coverage.programs.flatMap(({ id, files }) => {
+    const known = earlier?.programs.find(program => program.id === id)
+    return files.map((file, index): [FileCoverage, FileCoverage | undefined] => [file, known?.files[index]])
+  })
+}
+
+/** Returns the corpus with the run, if that has reached code which the `earlier` runs have not. */
+export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: Coverage | undefined): CorpusRun[] {
+  const { candidate, values, stageStarts } = run
+  const files = filesBeside(run.coverage, earlier)
+  const newTimes = files.flatMap(([file, known]) =>
+    file.ranAfterMs.filter((ms, line) => ms !== NEVER_RAN && (known?.ranAfterMs[line] ?? NEVER_RAN) === NEVER_RAN),
+  )
+  const functions = files
+    .flatMap(([file, known]) =>
+      file.functions.map((each, index) => ({ ...each, isOfCalm: known?.functions[index]?.ranAfterMs === 0 })),
+    )
+    .filter(({ name }) => name.length <= MAX_FUNCTION_NAME_CHARS)
+  const starts = [...stageStarts].sort(([a], [b]) => a - b)
+  const stages = starts.slice(0, run.hasFailed ? -1 : undefined).flatMap(([number, fromMs], index): CorpusStage[] => {
+    const toMs = starts[index + 1]?.[1] ?? Number.POSITIVE_INFINITY
+    const isInStage = (ms: number): boolean => ms > 0 && ms >= fromMs && ms < toMs
+    const faults = stagesIn(candidate).find(([first]) => (first?.stage ?? 1) === number)
+    const newLines = newTimes.filter(isInStage).length
+    const own = functions
+      .filter(({ ranAfterMs, isOfCalm }) => isInStage(ranAfterMs) && !isOfCalm)
+      .map(({ name, during, ranAfterMs }) => ({ name, during, afterMs: Math.round(ranAfterMs - fromMs) }))
+    // In another run, further stages follow.
+    return faults && newLines > 0
+      ? [{ faults: faults.map(withEnd), newLines, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
+      : []
+  })
+  const newLines = stages.reduce((sum, stage) => sum + stage.newLines, newTimes.filter(ms => ms === 0).length)
+  if (newLines === 0) return [...corpus]
+  const regular = functions.flatMap(({ name, isRegular, ranAfterMs }) => (isRegular && ranAfterMs === 0 ? name : []))
+  const added = {
+    testnet: candidate.testnet,
+    values,
+    newLines,
+    regular: [...new Set(regular)].slice(0, MAX_FUNCTIONS_OF_LIST),
+    stages,
+    uses: 0,
+  }
+  return mostPromisingFirst([...corpus, added]).slice(0, MAX_CORPUS_RUNS)
+}
+
+/** The first run reaches thousands of new lines whatever it does, so only their order of magnitude counts. */
+const promiseOf = ({ newLines, uses }: CorpusRun): number => Math.log1p(newLines) / (1 + uses)
+
+export const mostPromisingFirst = (corpus: readonly CorpusRun[]): CorpusRun[] =>
+  corpus.toSorted((a, b) => promiseOf(b) - promiseOf(a))
+
+/** Returns whether a failpoint could wait at any function of the run. */
+export const hasFunctions = ({ regular, stages }: CorpusRun): boolean =>
+  regular.length > 0 || stages.some(({ functions }) => functions.length > 0)

@@ -1,0 +1,39 @@
+// What a search learns about the code of the clients from a drawn run.
+
+import type { Verdict } from '../../../api/verdict.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { coverageOfAll } from '../../model/run-coverage.ts'
+import type { SearchState } from '../state.ts'
+import { type CoveredRun, hasFunctions, withRun } from './corpus.ts'
+import { HOLD } from './theme.ts'
+
+/** Adds the run's coverage to the state, and the run to the corpus if it has reached new code. */
+export function noteCode(
+  state: SearchState,
+  drawn: Pick<CoveredRun, 'candidate' | 'values'>,
+  history: RunHistory,
+  { result }: Verdict,
+): void {
+  const { record, windows, injecting, compiled } = history
+  const { coverage } = record
+  const held = (record.starts ?? []).flatMap(
+    ({ fault, cause }) => (cause && compiled.get(fault)?.fault.when?.name) ?? [],
+  )
+  if (held.length > 0) state.heldFunctions = [...new Set([...(state.heldFunctions ?? []), ...held])]
+  if (coverage && !drawn.candidate.testnet.others) {
+    const byStage = Map.groupBy(windows, ({ compiled }) => compiled.fault.stage?.number ?? 1)
+    const stageStarts = new Map(
+      byStage.entries().map(([number, own]) => {
+        const firstAt = Math.min(...own.map(window => window.record.plannedStart))
+        return [number, firstAt - injecting]
+      }),
+    )
+    const run = { ...drawn, coverage, stageStarts, hasFailed: result === 'failed' }
+    const hadFunctions = state.corpus?.some(hasFunctions)
+    state.corpus = withRun(state.corpus ?? [], run, state.coverage)
+    // Only a run shows whether Trellis can see inside the client.
+    if (!state.corpus.some(hasFunctions)) state.notDrawn[HOLD] = coverage.unseen[0] ?? 'no run has shown a function'
+    else if (!hadFunctions) delete state.notDrawn[HOLD]
+  }
+  state.coverage = coverageOfAll([state, record])
+}

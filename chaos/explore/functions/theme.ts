@@ -1,0 +1,135 @@
+// The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a run of the corpus,
+// and repeats those of its stages that reached the most new code (ADR 171).
+
+import type { SearchKind } from '../../../api/search.ts'
+import { milliseconds } from '../../../api/units.ts'
+import type { Chance } from '../../../foundation/chance.ts'
+import { shuffled } from '../../../foundation/random.ts'
+import { type FaultChoices, tenthsText } from '../../faults/choices.ts'
+import type { WrittenFault } from '../candidate.ts'
+import { awaitedMs, FAILPOINT_LEAD_MS } from '../crash-points.ts'
+import type { StageDraw } from '../draw.ts'
+import { STRONG_ATTEMPTS, type Theme } from '../themes.ts'
+import type { CorpusRun, CorpusStage, StageFunction } from './corpus.ts'
+
+export const HOLD: SearchKind = 'hold'
+
+/** The other threads get so far ahead before a crash. It outlasts the usual time between two flushes of a store. */
+const HEAD_START = '0.3s'
+const BRIEFLY_DOWN = '0.2s'
+
+/** What follows when a thread has reached its function. A hold is too short for a watchdog, so a crash in it fails the run. */
+const strikes: Readonly<Record<SearchKind, Partial<WrittenFault>>> = {
+  kill: { when: { delay: HEAD_START }, duration: BRIEFLY_DOWN, kill: {} },
+  hold: { duration: '0.6s', hold: {} },
+  powerLoss: { when: { delay: HEAD_START }, duration: BRIEFLY_DOWN, powerLoss: {} },
+}
+
+/** Returns those of the kinds that can follow a function. */
+export const strikesAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
+  Object.keys(strikes).filter(kind => kinds.includes(kind))
+
+/** A run has so many stages with regular functions, and as many from the corpus. Together they fit into one experiment. */
+const STAGES_OF_EACH = 5
+const REGULAR_IN_STAGE = 7
+const ADDED_TO_STAGE = 3
+/** A stage may take so many times as long to reach a function as it did before. */
+const LATER_FACTOR = 1.5
+
+interface FunctionTerms {
+  /** The kinds of faults that the run may have. */
+  readonly kinds: readonly SearchKind[]
+  /** How often each function was drawn before. */
+  readonly drawn: Readonly<Record<string, number>>
+  readonly chance: Chance
+}
+
+function faultAt(kind: SearchKind, number: number, when: WrittenFault['when']): WrittenFault {
+  const strike = strikes[kind]
+  return {
+    name: `function-${number}`,
+    ...strike,
+    when: { event: 'function', ...when, ...strike?.when },
+    select: { pick: 'event-node' },
+  }
+}
+
+/** All nodes wait for a function. Where the chain need not survive a crash of each of them, only one does. */
+const watchedAt = (attempt: number, choose: FaultChoices) =>
+  attempt < STRONG_ATTEMPTS / 2 ? {} : { nodes: { names: choose.nodes('one') } }
+
+/** Each function is awaited at a node that has had a new block since its start, so no crash cures a node unseen. */
+const regularStage =
+  (names: readonly string[], kind: SearchKind): StageDraw =>
+  (choose, attempt) => {
+    const watched = watchedAt(attempt, choose)
+    const within = tenthsText(awaitedMs(choose.space.testnet, choose.space.startMs))
+    return names.map((name, index) =>
+      faultAt(kind, index + 1, {
+        name,
+        during: 'run',
+        ...watched,
+        within,
+        ...(index > 0 && { after: `function-${index}` }),
+      }),
+    )
+  }
+
+/** Its failpoints are armed before the first of these faults. */
+const afterLead = (faults: readonly WrittenFault[]): WrittenFault[] =>
+  faults.map(fault =>
+    fault.when ? fault : { ...fault, at: tenthsText(milliseconds(fault.at ?? '0s') + FAILPOINT_LEAD_MS) },
+  )
+
+/**
+ * Returns the stage with failpoints at some of the functions that it has reached. Every second attempt arms them only after its first
+ * fault, which may have to stand alone. A stage that allows none is repeated as it was.
+ */
+const repeatedStage =
+  ({ faults }: CorpusStage, functions: readonly StageFunction[], kinds: readonly SearchKind[]): StageDraw =>
+  (choose, attempt) => {
+    if (attempt >= 2 * STRONG_ATTEMPTS) return attempt === 2 * STRONG_ATTEMPTS ? [...faults] : []
+    const { chance, space } = choose
+    const after = attempt % 2 === 1 ? faults[0]?.name : undefined
+    const taken = Math.max(...faults.map(({ name }) => Number(/^function-(\d+)$/.exec(name)?.[1] ?? 0)))
+    const added = functions.flatMap(({ name, during: phases, afterMs }, index) => {
+      // A crash would only cut a shutdown short, and a hold lets its threads race.
+      const possible = phases.every(phase => phase === 'stop') ? kinds.filter(kind => kind === HOLD) : kinds
+      const during = after ? undefined : phases.find(phase => phase === 'start' || phase === 'catch-up')
+      // A node may have to start again for each of the other functions.
+      const restartsMs = functions.length * (space.startMs ?? 0)
+      const within = tenthsText(LATER_FACTOR * afterMs + restartsMs + awaitedMs(space.testnet, space.startMs))
+      const when = { name, ...(after && { after }), ...(during && { during }), within }
+      return possible.length > 0
+        ? faultAt(chance.pick(possible), taken + index + 1, { ...when, ...watchedAt(Math.floor(attempt / 2), choose) })
+        : []
+    })
+    return [...afterLead(faults), ...added]
+  }
+
+/** Returns a run on the testnet of this run of the corpus. It takes the functions first that were drawn least often. */
+export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: FunctionTerms): Theme {
+  const possible = strikesAmong(kinds)
+  const leastDrawn = <T>(items: readonly T[], nameOf: (item: T) => string): T[] =>
+    items.toSorted((a, b) => (drawn[nameOf(a)] ?? 0) - (drawn[nameOf(b)] ?? 0))
+  const regular = leastDrawn(shuffled(source.regular, chance.rng), name => name)
+  // A stage that has reached much code has a greater chance.
+  const chosen = source.stages
+    .map(stage => ({ stage, rank: Math.log1p(stage.newLines) * chance.rng() }))
+    .sort((a, b) => b.rank - a.rank)
+    .slice(0, STAGES_OF_EACH)
+  // They keep their order, because one may change the validators or the release for the next.
+  const repeated = source.stages
+    .filter(stage => chosen.some(each => each.stage === stage))
+    .map(stage => {
+      const isOfRun = ({ during }: StageFunction): number => Number(during.includes('run'))
+      const ofRecoveryFirst = shuffled(stage.functions, chance.rng).sort((a, b) => isOfRun(a) - isOfRun(b))
+      return repeatedStage(stage, leastDrawn(ofRecoveryFirst, ({ name }) => name).slice(0, ADDED_TO_STAGE), possible)
+    })
+  const stages = Array.from({ length: STAGES_OF_EACH }, (_, index) => {
+    const names = regular.slice(index * REGULAR_IN_STAGE, (index + 1) * REGULAR_IN_STAGE)
+    const kind = possible[index % possible.length]
+    return [...(kind && names.length > 0 ? [regularStage(names, kind)] : []), ...repeated.slice(index, index + 1)]
+  })
+  return { name: 'functions', stages: stages.flat(), closing: [], isStory: true }
+}
