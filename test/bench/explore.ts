@@ -1,15 +1,12 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
-// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, `real-BUG-broken`, `real-BUG-fixed`, those in life.ts, `healthy-node`, `healthy-cometbft`, `coverage-cost` and `speed`. Each bug gets one search, five with
+// `--only` selects among `node-BUG`, `chain-BUG`, `race-BUG`, `held-out-BUG-now`, `held-out-BUG-older`, those in real-searches.ts and life.ts, `healthy-node`, `healthy-cometbft`, `coverage-cost` and `speed`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, that of a real release 15, or SEARCH_FOR. SEARCH_JOBS sets its `--jobs`. With FOUND=FOLDER the finds stay there.
 // Without `--long`, only the first search for a bug goes on after its first find, and only for SHRINK_FOR, to shrink it.
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { faultsTried } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
-import { releaseOf } from '../../clients/families/presets.ts'
-import { buildProgram } from '../../sdk/local/programs.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { heldOutBugs } from '../mutants/held-out.ts'
@@ -18,7 +15,7 @@ import { races } from '../mutants/races.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { coverageCostRows } from './clients/coverage-cost.ts'
 import { lifeRows } from './life.ts'
-import { exampleWith, realBugs } from './real-bugs.ts'
+import { realSearchRows } from './real-searches.ts'
 import { type Bench, type BenchOptions, median, type Row } from './row.ts'
 import { type Searched, search, withFile } from './searched.ts'
 import { checkoutOf } from './versus/builds.ts'
@@ -60,7 +57,7 @@ export const explore: Bench = async options => {
     ...bugRows('chain', searches.chain, '>= 80 %'),
     ...bugRows('race', searches.race, '>= 80 %'),
   ]
-  rows.push(...(await heldOutRows(options)), ...(await realRows(options)), ...(await lifeRows(options)))
+  rows.push(...(await heldOutRows(options)), ...(await realSearchRows(options)), ...(await lifeRows(options)))
   if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
   if (only.test('healthy-cometbft'))
     rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
@@ -134,28 +131,6 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
     },
     { name: `${family}: median size of a shrunk experiment`, value: median(sizesOf(all)), unit: 'faults', aim: '<= 2' },
   ]
-}
-
-/** An old release has several bugs, so the search goes on after a find. Only the logs of the nodes tell which bug it is. */
-async function realRows(options: BenchOptions): Promise<Row[]> {
-  const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
-  const limits = ['--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
-  const rows: Row[] = []
-  for (const [bug, [preset, broken, fixed]] of Object.entries(realBugs))
-    for (const [column, version] of Object.entries({ broken, fixed })) {
-      if (!options.only.test(`real-${bug}-${column}`)) continue
-      await buildProgram(preset, releaseOf(preset, version), options.say)
-      // The name is the seed.
-      const name = `real-${bug}-${column}-${randomUUID().slice(0, 8)}`
-      const { report, foundAfterSeconds } = await withFile(exampleWith(preset, version), file =>
-        search(name, [file, ...limits], options),
-      )
-      const value = Math.round(foundAfterSeconds ?? report.seconds)
-      const finds = report.finds.map(({ verdict }) => verdict.reason).join('; ')
-      const text = `${version}, ${faultsTried(report.tried)} faults: ${finds ? `from ${value} s on, ${finds}` : 'nothing'}`
-      rows.push({ name: `real-${bug}`, unit: 's', column, value, text })
-    }
-  return rows
 }
 
 /**

@@ -24,6 +24,8 @@ export async function withFile<T>(testnet: string, use: (file: string) => Promis
 
 interface SearchTerms {
   readonly launcher?: string | undefined
+  /** The folder of the search. Default: one below FOUND, or else one that is removed. */
+  readonly out?: string
   /** The search is stopped so long after its first find. */
   readonly shrinkMs?: number | undefined
   /** It is stopped when this accepts a line of its progress. */
@@ -35,10 +37,14 @@ export async function search(
   name: string,
   args: readonly string[],
   { say }: BenchOptions,
-  { launcher, shrinkMs, isEnough }: SearchTerms = {},
+  {
+    launcher,
+    out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found',
+    shrinkMs,
+    isEnough,
+  }: SearchTerms = {},
 ): Promise<Searched> {
   const cli = commandLine(realNodes, launcher)
-  const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
   const began = performance.now()
   let foundAfterSeconds: number | undefined
   try {

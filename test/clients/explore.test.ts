@@ -1,4 +1,4 @@
-// A search on real processes of a client with a planted bug.
+// Searches on real processes: of a client with a planted bug, and inside CometBFT.
 // @module-tag full
 // @module-tag judging
 import { globSync, symlinkSync } from 'node:fs'
@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest'
 import type { SearchReport } from '../../api/search.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
+import { clientYaml, hasClient } from './testnet.ts'
 
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
@@ -32,3 +33,31 @@ test('reports proof at once', { timeout: 600_000 }, async () => {
   expect(cli.read('found/1-crash/testnet.yaml')).toContain('../../chain/main.ts')
   expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
 })
+
+test.skipIf(!(await hasClient('cometbft')))(
+  'holds and kills nodes at the functions that its first run has shown',
+  { timeout: 900_000 },
+  async () => {
+    const testnet = cli.file(
+      'comet.yaml',
+      clientYaml('cometbft', 'net', '    - { name: node, role: validator, count: 2 }'),
+    )
+    const limits = ['--runs', '2', '--jobs', '1', '--for', '12m', '--as-written']
+    const { stdout } = await cli.start([
+      'explore',
+      testnet,
+      '--faults',
+      'kill,hold',
+      ...limits,
+      '--out',
+      'inside',
+      '-o',
+      'json',
+    ]).ended
+    const { tried, runs, coverage } = JSON.parse(stdout) as SearchReport
+    expect(runs.failed, stdout).toBe(0)
+    expect(coverage?.programs[0]?.onlyUnderFaults).toBeGreaterThan(0)
+    expect(tried.faults.hold).toBeGreaterThan(0)
+    expect(tried.functions).toBeGreaterThan(10)
+  },
+)

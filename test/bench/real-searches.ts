@@ -1,0 +1,117 @@
+// Searches releases of other projects for their public bugs. `--only` selects among `real-BUG` and `unseen-BUG`. The finds and the result
+// of each bug stay in the cache folder, so a later call continues with the next bug. Any change of the product starts all of them anew.
+import { hash, randomUUID } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { $ } from 'zx'
+import { type Find, faultsTried } from '../../api/search.ts'
+import { milliseconds } from '../../api/units.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { releaseOf } from '../../clients/families/presets.ts'
+import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
+import { buildProgram } from '../../sdk/local/programs.ts'
+import { commandLine, realNodes } from '../local/command-line.ts'
+import { exampleWith, type RealBug, realBugs, unseenBugs } from './real-bugs.ts'
+import type { Bench, BenchOptions, Row } from './row.ts'
+import { search } from './searched.ts'
+
+const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
+/** The fixed release gets the experiment of a find so many times. */
+const FIXED_RUNS = 3
+/** No run of a search fits into less. */
+const LEAST_LEFT_MS = 60_000
+/** The folders whose code decides what a search finds. */
+const PRODUCT = ['api', 'chaos', 'clients', 'local', 'native', 'runtime', 'sdk', 'testnet']
+
+interface Outcome {
+  readonly seconds: number
+  readonly faults: number
+  /** The first find that the fixed release does not show. */
+  readonly find?: { readonly reason: string; readonly folder: string }
+  /** The reasons of the finds that it shows too. */
+  readonly others: readonly string[]
+}
+
+async function folderOfProduct(): Promise<string> {
+  const git = $({ cwd: packageFolder(), quiet: true })
+  const sources = await Promise.all([git`git ls-files --stage ${PRODUCT}`.text(), git`git diff ${PRODUCT}`.text()])
+  return join(cacheFolder(), 'real-searches', hash('sha256', JSON.stringify([sources, SEARCH_FOR])).slice(0, 12))
+}
+
+/** Returns whether the experiment of the find fails in the same way with the fixed release. */
+async function showsWhenFixed({ folder, finding }: Find, [, broken, fixed]: RealBug): Promise<boolean> {
+  const cli = commandLine(realNodes)
+  try {
+    const testnet = cli.file('fixed.yaml', readFileSync(join(folder, 'testnet.yaml'), 'utf8').replaceAll(broken, fixed))
+    for (let count = 0; count < FIXED_RUNS; count++) {
+      const args = ['chaos', 'run', join(folder, 'experiment.yaml'), '--on', testnet, '-o', 'json']
+      const { stdout, stderr } = await cli.start(args).ended
+      if (stdout === '') throw new Error(`${folder} has no verdict with ${fixed}:\n${stderr}`)
+      const { findings } = JSON.parse(stdout) as Verdict
+      if (findings.some(({ id, passed }) => id === finding && passed === false)) return true
+    }
+    return false
+  } finally {
+    await cli.remove()
+  }
+}
+
+/** An old release has several bugs, so the search goes on after a find that the fixed release shows too. */
+async function searchFor(name: string, bug: RealBug, folder: string, options: BenchOptions): Promise<Outcome> {
+  const [preset, broken, fixed] = bug
+  for (const version of [broken, fixed]) await buildProgram(preset, releaseOf(preset, version), options.say)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  const file = join(folder, 'net.yaml')
+  writeFileSync(file, exampleWith(preset, broken))
+  const seed = `${name}-${randomUUID().slice(0, 8)}`
+  const others = new Map<string, string>()
+  let leftMs = milliseconds(SEARCH_FOR)
+  for (;;) {
+    const limits = ['--for', `${leftMs}ms`, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
+    const args = [file, ...limits, ...(others.size > 0 ? ['--resume'] : [])]
+    const { report } = await search(seed, args, options, { out: join(folder, 'found'), shrinkMs: 0 })
+    const outcome = () => ({ seconds: report.seconds, faults: faultsTried(report.tried), others: [...others.values()] })
+    const unjudged = report.finds.filter(find => !others.has(find.folder))
+    for (const find of unjudged) {
+      const { reason } = find.verdict
+      if (!(await showsWhenFixed(find, bug))) return { ...outcome(), find: { reason, folder: find.folder } }
+      others.set(find.folder, reason)
+    }
+    leftMs = milliseconds(SEARCH_FOR) - 1_000 * report.seconds
+    if (unjudged.length === 0 || leftMs < LEAST_LEFT_MS) return outcome()
+  }
+}
+
+function rowOf(name: string, [, broken]: RealBug, { seconds, faults, find, others }: Outcome): Row {
+  const result = find ? `after ${seconds} s, ${find.reason} (${find.folder})` : `nothing in ${seconds} s`
+  const besides = others.length > 0 ? `; also in the fixed release: ${others.join('; ')}` : ''
+  const text = `${broken}, ${faults} faults: ${result}${besides}`
+  return { name, unit: '', column: 'search', value: Number(find !== undefined), text }
+}
+
+const families = [
+  { prefix: 'unseen', bugs: unseenBugs, aim: '>= 5' },
+  { prefix: 'real', bugs: realBugs, aim: '>= 7' },
+]
+
+/** Only a reader can tell whether a find has the symptom of the bug's report, so the count is an upper bound. */
+export const realSearchRows: Bench = async options => {
+  const rows: Row[] = []
+  for (const { prefix, bugs, aim } of families) {
+    const own: Row[] = []
+    for (const [key, bug] of Object.entries(bugs)) {
+      const name = `${prefix}-${key}`
+      if (!options.only.test(name)) continue
+      const folder = join(await folderOfProduct(), name)
+      const stored = join(folder, 'outcome.json')
+      if (!existsSync(stored)) writeFileSync(stored, JSON.stringify(await searchFor(name, bug, folder, options)))
+      own.push(rowOf(name, bug, JSON.parse(readFileSync(stored, 'utf8'))))
+    }
+    const value = own.filter(row => row.value > 0).length
+    const name = `${prefix} bugs with a find that the fixed release does not show`
+    if (own.length > 0) rows.push(...own, { name, value, unit: `of ${own.length}`, aim })
+  }
+  return rows
+}
