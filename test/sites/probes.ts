@@ -62,8 +62,8 @@ function withArguments(byte: string, buildOf?: (site: SiteUnderTest) => SiteUnde
   return {
     fault: site => {
       const args = [...(site.ownArguments ?? []), `--p2p.unconditional_peer_ids=${peerId}`]
-      // The fault must outlast the start of the client, which takes up to 12 s in a container on a busy machine.
-      return { duration: '15s', replace: { ...buildOf?.(site), args } }
+      // The fault must outlast the start of the client. In a container with coverage, a busy machine has needed more than 15 s for that.
+      return { duration: '40s', replace: { ...buildOf?.(site), args } }
     },
     check: async run => {
       const starts = async () => (await logOf(run)).match(/Adding unconditional peer ids.*/g) ?? []
