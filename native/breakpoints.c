@@ -69,7 +69,15 @@ static int open_memory(pid_t process) { return open(problem("/proc/%d/mem", proc
 
 void breakpoints_update(void) { EACH_IMAGE image->needs_update = true; }
 
+/** What each process calls only once is not regular, however many processes there are. */
+static void forget_blocks(const struct executable *program) {
+  for (struct point *point = program->points; point < program->points + program->count; point++)
+    if (point->blocks > 0 && point->blocks < REGULAR_BLOCKS) point->blocks = point->last_block = 0;
+}
+
 void breakpoints_on_phase(bool has_changed) {
+  if (phase == STARTING)
+    for (int number = 0; number < program_count; number++) forget_blocks(&programs[number]);
   if (phase != RUNNING) block = 0;
   else if (block <= FIRST_BLOCKS) block++;
   if (has_changed || block <= FIRST_BLOCKS) breakpoints_update();
@@ -98,6 +106,7 @@ const char *program_request(const char *arguments) {
   given.points = map_file(arguments + length, table.st_size);
   given.failpoints = given.points ? calloc(given.count, sizeof *given.failpoints) : NULL;
   if (!given.failpoints) return problem("%s: %s", arguments + length, strerror(errno));
+  forget_blocks(&given);
   programs[program_count++] = given;
   return NULL;
 }
@@ -233,8 +242,7 @@ bool breakpoints_on_trap(const struct tracee *tracee) {
   if (point->reached_at == 0) point->reached_at = now_ms();
   point->phases |= 1 << phase;
   if (counts_for_block(point)) {
-    // A later block than the present one was that of an earlier process.
-    point->blocks = point->last_block < block ? point->blocks + 1 : 1;
+    point->blocks++;
     point->last_block = block;
   }
   failpoint_on_function(tracee, program->failpoints[point - program->points]);

@@ -14,6 +14,7 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../model/timeline.ts'
 import { actsOnProcesses, endsProcess, skewsClocks } from '../model/traits.ts'
 import { watchedNodes } from '../model/triggers.ts'
+import { isFailpoint } from '../model/values.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
 import { findJailedTarget, mayBeJailed } from './jailed.ts'
@@ -96,7 +97,7 @@ function whyBeyond(
     const others = faults.filter(other => other !== compiled)
     // The earliest start of a fault that waits for this one is its very end, which is no overlap.
     const mayOverlap = (other: CompiledFault): boolean =>
-      other.fault.when?.after?.fault !== compiled.fault.name && overlap(plannedSpan(other), plannedSpan(compiled))
+      other.fault.when?.after?.fault !== compiled.fault.name && overlap(possibleSpan(other), possibleSpan(compiled))
     if (traits.standsAlone && others.some(mayOverlap))
       return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
@@ -112,7 +113,7 @@ function whyBlocksMayLack(
   storage: StoragePromises,
 ): string | undefined {
   const { keepers } = storage
-  const stopped = new Set(faults.flatMap(({ traits, selected }) => (actsOnProcesses(traits) ? [...selected] : [])))
+  const stopped = new Set(faults.flatMap(fault => (actsOnProcesses(fault.traits) ? mayHit(fault, testnet) : [])))
   if (storage.joinsBySnapshot && testnet.nodes.every(({ name, joins }) => joins || stopped.has(name)))
     return 'a node that joins may give up its state sync while no peer answers'
   if (!keepers) return undefined
@@ -120,7 +121,8 @@ function whyBlocksMayLack(
   if (wiped.size > 0 && keepers.every(name => wiped.has(name)))
     return 'no peer of a wiped node is sure to have the blocks that it needs'
   const lengthMs = endOf(faults) - Math.min(...faults.map(fault => plannedSpan(fault).from))
-  const mayFallBehind = (name: string): boolean => faults.some(fault => actsOnLinks(fault) || fault.selected.has(name))
+  const mayFallBehind = (name: string): boolean =>
+    faults.some(fault => actsOnLinks(fault) || mayHit(fault, testnet).includes(name))
   return storage.prunesBlocks && lengthMs > KEPT_BLOCKS * testnet.blockIntervalMs && keepers.every(mayFallBehind)
     ? 'all nodes that keep old blocks might fall further behind than the others keep them'
     : undefined
@@ -173,12 +175,19 @@ const hasWrongClock = ({ traits }: CompiledFault): boolean => skewsClocks(traits
 const hasValidator = (names: ReadonlySet<string>, { nodes }: TestnetFacts): boolean =>
   nodes.some(({ name, weight }) => weight > 0 && names.has(name))
 
+/** A failpoint may be reached at any time of its wait. */
+function possibleSpan(compiled: CompiledFault): TimeSpan {
+  const { when } = compiled.fault
+  const { from, to } = plannedSpan(compiled)
+  return { from, to: to + (isFailpoint(when) ? (when?.withinMs ?? 0) : 0) }
+}
+
 const overlap = (a: TimeSpan, b: TimeSpan): boolean => a.from <= b.to && b.from <= a.to
 
 function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean {
   const { from, to } = plannedSpan(wipe)
   const afterMs = actsOnLinks(other) ? AFTER_WIPE_BLOCKS * blockIntervalMs : 0
-  return overlap(plannedSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
+  return overlap(possibleSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
 }
 
 function whyNotStoppedForGood(

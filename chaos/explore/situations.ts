@@ -192,7 +192,9 @@ export function drawStrain({ situation, series }: Strain, choose: FaultChoices, 
       }[targets],
       ...action(choose),
     })
-    blocks += times * (every + (effect?.event === 'later-round' ? EFFECT_BLOCKS : 0))
+    // Each repetition waits for the effect anew.
+    const waitBlocks = effect ? EFFECT_BLOCKS * (effect.event === 'later-round' ? 2 : 1) : 0
+    blocks += times * Math.max(every, lasts + waitBlocks)
   }
   return faults.length > 0 ? [...faultsFor(choose.blocks(blocks)), ...faults] : []
 }

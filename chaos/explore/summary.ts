@@ -20,6 +20,7 @@ import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
 import { knownClause } from '../verdict/known-bugs.ts'
 import type { WrittenFault } from './candidate.ts'
 import { type CrashPoint, crashPointText, groupsWithoutPoints, MAX_CRASH_POINTS, MAX_TRIES } from './crash-points.ts'
+import { notDrawnOf } from './functions/note.ts'
 import { type Confirmed, distinctFinds, type SearchState, type UnconfirmedFailure } from './state.ts'
 import { draftsIn, draftsOf } from './transactions/lists.ts'
 
@@ -102,7 +103,8 @@ interface Circumstances {
   readonly placeOf: PlaceOfFailure
 }
 
-export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
+export function reportOf(given: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
+  const state = { ...given, notDrawn: notDrawnOf(given, goals.kinds) }
   const { seed, seconds, runs, reducedRuns, furtherRuns, tried } = state
   const missed = tried.assertions.filter(({ isReached }) => !isReached)
   const doubted = ({ name, finding, verdict }: UnconfirmedFailure, why: string) => ({

@@ -42,6 +42,13 @@ const hold: RecordChange = run => {
 }
 const heldThroughout = all(hold, held('b', times.inject, times.lifted))
 const crashes = (node: string, at: number) => all(ends([node], at), restarted([node], at + 100))
+/** The node does not end within five seconds of its signal, and is killed at this time. */
+const hangsInShutdown =
+  (node: string, at: number): RecordChange =>
+  run => {
+    crashes(node, at)(run)
+    Object.assign(run.exits!.at(-1)!, { askedBy: 'experiment', sent: ['SIGTERM', 'SIGKILL'], tookMs: 5_000 })
+  }
 const alarm = (name: string, at: number) => withEvent('b', { kind: 'alarm', at, name, text: 'stuck', lines: ['stuck'] })
 
 testFinding('effect', [
@@ -62,6 +69,8 @@ testFinding('crash', [
     alarm('panic', times.lifted - 50),
     ends(['b'], times.lifted + 100, 2, 'stuck'),
   ],
+  ['a shutdown that waits for a hold', 'interrupted', 'had held', heldThroughout, hangsInShutdown('b', 28_000)],
+  ['a shutdown that hangs after a hold', 'promise', 'b', heldThroughout, hangsInShutdown('b', times.lifted + 6_000)],
   ['of another node', 'proof', 'c crashed', heldThroughout, crashes('c', 25_000)],
   ['late in a hold and again later', 'proof', 'b crashed', heldThroughout, crashes('b', 25_000), crashes('b', 30_000)],
 ])

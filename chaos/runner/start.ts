@@ -175,16 +175,18 @@ function firstInState(
   since: number,
   isIn: (state: SampledState) => boolean,
 ): Promise<Cause | undefined> {
-  const heads = new Map<string, { readonly hash: string; readonly firstAt: number }>()
+  const heads = new Map<string, { readonly key: string; readonly firstAt: number }>()
   return sampler.until(
     rounds => {
       const round = rounds.at(-1)
-      for (const [node, { head, consensus }] of round?.digests ?? []) {
+      for (const [node, { head, startedAt, consensus }] of round?.digests ?? []) {
         const at = round?.answeredAt.get(node) ?? 0
         if (!watched.has(node) || at < since) continue
         const before = heads.get(node)
-        const firstAt = before?.hash === head.hash ? before.firstAt : at
-        heads.set(node, { hash: head.hash, firstAt })
+        // A node that was down has not waited for a block meanwhile.
+        const key = `${startedAt} ${head.hash}`
+        const firstAt = before?.key === key ? before.firstAt : at
+        heads.set(node, { key, firstAt })
         if (isIn({ stillMs: at - firstAt, consensus })) return { at, node, height: head.height }
       }
       return undefined

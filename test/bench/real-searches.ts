@@ -17,45 +17,67 @@ import type { Bench, BenchOptions, Row } from './row.ts'
 import { search } from './searched.ts'
 
 const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
-/** The fixed release gets the experiment of a find so many times. */
-const FIXED_RUNS = 3
+/** Both releases get the experiment of a find so many times. */
+const REPETITIONS = 3
 /** No run of a search fits into less. */
 const LEAST_LEFT_MS = 60_000
 /** The folders whose code decides what a search finds. */
-const PRODUCT = ['api', 'chaos', 'clients', 'local', 'native', 'runtime', 'sdk', 'testnet']
+const PRODUCT = [
+  'api',
+  'chaos',
+  'clients',
+  'examples/clients',
+  'foundation',
+  'local',
+  'native',
+  'runtime',
+  'sdk',
+  'testnet',
+]
 
 interface Outcome {
   readonly seconds: number
   readonly faults: number
-  /** The first find that the fixed release does not show. */
+  /** The first find whose experiment passes with the fixed release. */
   readonly find?: { readonly reason: string; readonly folder: string }
-  /** The reasons of the finds that it shows too. */
+  /** The reasons of the other finds. */
   readonly others: readonly string[]
 }
 
 async function folderOfProduct(): Promise<string> {
   const git = $({ cwd: packageFolder(), quiet: true })
   const sources = await Promise.all([git`git ls-files --stage ${PRODUCT}`.text(), git`git diff ${PRODUCT}`.text()])
-  return join(cacheFolder(), 'real-searches', hash('sha256', JSON.stringify([sources, SEARCH_FOR])).slice(0, 12))
+  return join(
+    cacheFolder(),
+    'real-searches',
+    hash('sha256', JSON.stringify([sources, SEARCH_FOR, SEARCH_JOBS])).slice(0, 12),
+  )
 }
 
-/** Returns whether the experiment of the find fails in the same way with the fixed release. */
-async function showsWhenFixed({ folder, finding }: Find, [, broken, fixed]: RealBug): Promise<boolean> {
+/** Runs the experiment of the find with this release, and returns for each run whether it failed in the same way; null where it is open. */
+async function repeatWith(
+  version: string,
+  { folder, finding }: Find,
+  [, broken]: RealBug,
+): Promise<(boolean | null)[]> {
   const cli = commandLine(realNodes)
   try {
-    const testnet = cli.file('fixed.yaml', readFileSync(join(folder, 'testnet.yaml'), 'utf8').replaceAll(broken, fixed))
-    for (let count = 0; count < FIXED_RUNS; count++) {
-      const args = ['chaos', 'run', join(folder, 'experiment.yaml'), '--on', testnet, '-o', 'json']
-      const { stdout, stderr } = await cli.start(args).ended
-      if (stdout === '') throw new Error(`${folder} has no verdict with ${fixed}:\n${stderr}`)
-      const { findings } = JSON.parse(stdout) as Verdict
-      if (findings.some(({ id, passed }) => id === finding && passed === false)) return true
-    }
-    return false
+    const testnet = cli.file('net.yaml', readFileSync(join(folder, 'testnet.yaml'), 'utf8').replaceAll(broken, version))
+    const args = ['chaos', 'run', join(folder, 'experiment.yaml'), '--on', testnet, '-o', 'json']
+    return await Array.fromAsync(Array(REPETITIONS).keys(), async () => {
+      // A release refuses a function that it does not have.
+      const { result, findings = [] } = JSON.parse((await cli.start(args).ended).stdout || '{}') as Partial<Verdict>
+      return (
+        findings.some(({ id, passed }) => id === finding && passed === false) || (result === 'passed' ? false : null)
+      )
+    })
   } finally {
     await cli.remove()
   }
 }
+
+const timesText = (runs: readonly (boolean | null)[]): string =>
+  `${runs.filter(Boolean).length} of ${runs.filter(each => each !== null).length} conclusive runs`
 
 /** An old release has several bugs, so the search goes on after a find that the fixed release shows too. */
 async function searchFor(name: string, bug: RealBug, folder: string, options: BenchOptions): Promise<Outcome> {
@@ -76,8 +98,12 @@ async function searchFor(name: string, bug: RealBug, folder: string, options: Be
     const unjudged = report.finds.filter(find => !others.has(find.folder))
     for (const find of unjudged) {
       const { reason } = find.verdict
-      if (!(await showsWhenFixed(find, bug))) return { ...outcome(), find: { reason, folder: find.folder } }
-      others.set(find.folder, reason)
+      const whenFixed = await repeatWith(fixed, find, bug)
+      if (whenFixed.includes(false) && !whenFixed.includes(true)) {
+        const again = `again in ${timesText(await repeatWith(broken, find, bug))}, and fixed in ${timesText(whenFixed)}`
+        return { ...outcome(), find: { reason: `${reason}; ${again}`, folder: find.folder } }
+      }
+      others.set(find.folder, `${reason} (${timesText(whenFixed)} of ${find.folder})`)
     }
     leftMs = milliseconds(SEARCH_FOR) - 1_000 * report.seconds
     if (unjudged.length === 0 || leftMs < LEAST_LEFT_MS) return outcome()
@@ -86,7 +112,7 @@ async function searchFor(name: string, bug: RealBug, folder: string, options: Be
 
 function rowOf(name: string, [, broken]: RealBug, { seconds, faults, find, others }: Outcome): Row {
   const result = find ? `after ${seconds} s, ${find.reason} (${find.folder})` : `nothing in ${seconds} s`
-  const besides = others.length > 0 ? `; also in the fixed release: ${others.join('; ')}` : ''
+  const besides = others.length > 0 ? `; not cleared by the fixed release: ${others.join('; ')}` : ''
   const text = `${broken}, ${faults} faults: ${result}${besides}`
   return { name, unit: '', column: 'search', value: Number(find !== undefined), text }
 }
@@ -96,7 +122,7 @@ const families = [
   { prefix: 'real', bugs: realBugs, aim: '>= 7' },
 ]
 
-/** Only a reader can tell whether a find has the symptom of the bug's report, so the count is an upper bound. */
+/** Only a reader can tell whether a find has the symptom of the bug's report, and which of two bugs of one release it is. So the count is an upper bound. */
 export const realSearchRows: Bench = async options => {
   const rows: Row[] = []
   for (const { prefix, bugs, aim } of families) {

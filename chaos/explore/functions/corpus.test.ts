@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { type Coverage, NEVER_RAN } from '../../../api/coverage.ts'
-import type { Candidate } from '../candidate.ts'
+import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { type CoveredRun, mostPromisingFirst, withRun } from './corpus.ts'
 
 /** Each function has one line, and first ran at this time. */
@@ -30,10 +30,10 @@ const coverageOf = (times: Record<string, number>): Coverage => ({
   ],
 })
 
-const faults = [
+const faults: WrittenFault[] = [
   { name: 'pause-1', duration: '5s', pause: {} },
   { name: 'partition-1', stage: 2, duration: '5s', partition: {} },
-  { name: 'kill-1', stage: 3, kill: {} },
+  { name: 'kill-1', stage: 3, duration: '1s', kill: {} },
 ]
 const candidate = { testnet: { spec: {} }, experiment: { spec: { faults } } } as Candidate
 const stageStarts = new Map([
@@ -60,7 +60,7 @@ test('a run is kept with its regular functions, and with the stages that reached
       regular: ['commit'],
       stages: [
         { faults: [{ name: 'partition-1' }], functions: [{ name: 'redial', afterMs: 500 }] },
-        { faults: [{ name: 'kill-1', duration: '10s' }], functions: [{ name: 'replay', afterMs: 1_000 }] },
+        { faults: [{ name: 'kill-1' }], functions: [{ name: 'replay', afterMs: 1_000 }] },
       ],
     },
   ])
@@ -83,6 +83,11 @@ test('a function that another run called before its faults is not one of a stage
 
 test('the stage in which a run failed is not repeated', () => {
   expect(stagesOf([], runWith({ hasFailed: true }), undefined)).toEqual(['partition-1'])
+})
+
+test('a stage that leaves nodes down is not repeated', () => {
+  const lasting = withFaults(candidate, faults.with(2, { name: 'kill-1', stage: 3, kill: {} }))
+  expect(stagesOf([], runWith({ candidate: lasting }), undefined)).toEqual(['partition-1'])
 })
 
 test('a run that reached little comes before one that reached much and was used', () => {

@@ -78,9 +78,9 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
     const own = functions
       .filter(({ ranAfterMs, isOfCalm }) => isInStage(ranAfterMs) && !isOfCalm)
       .map(({ name, during, ranAfterMs }) => ({ name, during, afterMs: Math.round(ranAfterMs - fromMs) }))
-    // In another run, further stages follow.
-    return faults && newLines > 0
-      ? [{ faults: faults.map(withEnd), newLines, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
+    // No other stage could follow one that leaves nodes down.
+    return faults && newLines > 0 && faults.every(fault => withEnd(fault).duration === fault.duration)
+      ? [{ faults, newLines, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
       : []
   })
   const newLines = stages.reduce((sum, stage) => sum + stage.newLines, newTimes.filter(ms => ms === 0).length)

@@ -1,5 +1,6 @@
 // What a search learns about the code of the clients from a drawn run.
 
+import type { SearchKind } from '../../../api/search.ts'
 import type { Verdict } from '../../../api/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { coverageOfAll } from '../../model/run-coverage.ts'
@@ -29,11 +30,16 @@ export function noteCode(
       }),
     )
     const run = { ...drawn, coverage, stageStarts, hasFailed: result === 'failed' }
-    const hadFunctions = state.corpus?.some(hasFunctions)
     state.corpus = withRun(state.corpus ?? [], run, state.coverage)
-    // Only a run shows whether Trellis can see inside the client.
-    if (!state.corpus.some(hasFunctions)) state.notDrawn[HOLD] = coverage.unseen[0] ?? 'no run has shown a function'
-    else if (!hadFunctions) delete state.notDrawn[HOLD]
   }
   state.coverage = coverageOfAll([state, record])
+}
+
+/** Returns the kinds that were left out, with the reasons. Only a run shows whether Trellis can see inside the client, as a hold needs. */
+export function notDrawnOf(
+  { notDrawn, coverage, corpus = [] }: SearchState,
+  kinds: readonly SearchKind[],
+): SearchState['notDrawn'] {
+  if (!coverage || !kinds.includes(HOLD) || corpus.some(hasFunctions)) return notDrawn
+  return { [HOLD]: coverage.unseen[0] ?? 'no run has shown a function of the client', ...notDrawn }
 }

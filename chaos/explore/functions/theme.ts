@@ -6,6 +6,8 @@ import { milliseconds } from '../../../api/units.ts'
 import type { Chance } from '../../../foundation/chance.ts'
 import { shuffled } from '../../../foundation/random.ts'
 import { type FaultChoices, tenthsText } from '../../faults/choices.ts'
+import { writtenTraits } from '../../faults/table.ts'
+import { endsProcess } from '../../model/traits.ts'
 import type { WrittenFault } from '../candidate.ts'
 import { awaitedMs, FAILPOINT_LEAD_MS } from '../crash-points.ts'
 import type { StageDraw } from '../draw.ts'
@@ -54,15 +56,21 @@ function faultAt(kind: SearchKind, number: number, when: WrittenFault['when']): 
   }
 }
 
-/** All nodes wait for a function. Where the chain need not survive a crash of each of them, only one does. */
-const watchedAt = (attempt: number, choose: FaultChoices) =>
-  attempt < STRONG_ATTEMPTS / 2 ? {} : { nodes: { names: choose.nodes('one') } }
+/**
+ * All nodes wait for a function, but one that joins later cannot crash before that. Where the chain need not survive a crash of each of
+ * them, only one waits.
+ */
+function watchedAt(attempt: number, kind: SearchKind, choose: FaultChoices) {
+  if (attempt >= STRONG_ATTEMPTS / 2) return { nodes: { names: choose.nodes('one') } }
+  const mayBeAny = kind === HOLD || choose.present.length === choose.space.testnet.nodes.length
+  return mayBeAny ? {} : { nodes: { names: choose.nodes('all') } }
+}
 
 /** Each function is awaited at a node that has had a new block since its start, so no crash cures a node unseen. */
 const regularStage =
   (names: readonly string[], kind: SearchKind): StageDraw =>
   (choose, attempt) => {
-    const watched = watchedAt(attempt, choose)
+    const watched = watchedAt(attempt, kind, choose)
     const within = tenthsText(awaitedMs(choose.space.testnet, choose.space.startMs))
     return names.map((name, index) =>
       faultAt(kind, index + 1, {
@@ -92,16 +100,17 @@ const repeatedStage =
     const { chance, space } = choose
     const after = attempt % 2 === 1 ? faults[0]?.name : undefined
     const taken = Math.max(...faults.map(({ name }) => Number(/^function-(\d+)$/.exec(name)?.[1] ?? 0)))
+    const hasShutdown = faults.map(writtenTraits).some(traits => endsProcess(traits) && traits.process !== 'kill')
     const added = functions.flatMap(({ name, during: phases, afterMs }, index) => {
-      // A crash would only cut a shutdown short, and a hold lets its threads race.
-      const possible = phases.every(phase => phase === 'stop') ? kinds.filter(kind => kind === HOLD) : kinds
       const during = after ? undefined : phases.find(phase => phase === 'start' || phase === 'catch-up')
+      // A crash would have to wait for the end of a shutdown that reaches the function. A hold lets its threads race.
+      const kind = chance.pick(hasShutdown && !during ? kinds.filter(kind => kind === HOLD) : kinds)
       // A node may have to start again for each of the other functions.
       const restartsMs = functions.length * (space.startMs ?? 0)
       const within = tenthsText(LATER_FACTOR * afterMs + restartsMs + awaitedMs(space.testnet, space.startMs))
       const when = { name, ...(after && { after }), ...(during && { during }), within }
-      return possible.length > 0
-        ? faultAt(chance.pick(possible), taken + index + 1, { ...when, ...watchedAt(Math.floor(attempt / 2), choose) })
+      return kind
+        ? faultAt(kind, taken + index + 1, { ...when, ...watchedAt(Math.floor(attempt / 2), kind, choose) })
         : []
     })
     return [...afterLead(faults), ...added]

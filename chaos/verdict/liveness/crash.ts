@@ -85,7 +85,9 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
   // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
   const { from, to } = shutdownOf(exit)
-  return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, said)
+  // It may also have waited for a thread that Trellis held.
+  const statement = { ...said, premises: ['threads'] as const, arose: { from, to } }
+  return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, statement)
 }
 
 /** Where the supervisor reports no ends, a new process shows that the one before it has crashed. */
