@@ -106,3 +106,15 @@ test('the record holds the interval that was measured, and the block rate counts
   expect(record.testnet.blockIntervalMs / 1_500).toBeCloseTo(1, 0.6)
   expect(judge(record).phases.at(-1)?.blockRate).toBeCloseTo(1, 0.4)
 })
+
+test('a wiped node that reaches its halt and ends between two samples leaves no gap', () => {
+  const record = recordOf('wipe-after-upgrade')
+  const { halts } = historyOf(record)
+  for (const sample of record.samples) {
+    const halt = halts.find(({ node, from, to }) => node === sample.node && from <= sample.at && sample.at <= to)
+    const hasStartedAgain = halt && (sample.status?.startedAt ?? 0) > halt.from
+    // Only the wiped node is seen to start again before its upgrade, and it is not seen at the halt before that.
+    if (halt && hasStartedAgain === (halt.fault === 'v2')) sample.status = null
+  }
+  expect(judge(record)).toMatchObject({ result: 'passed', reason: expect.stringContaining('on one chain') })
+})

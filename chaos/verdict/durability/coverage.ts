@@ -38,8 +38,14 @@ export function findMissingCrashPromise(testnet: TestnetFacts): Gap | undefined 
   return { reason, fix: 'set `promises.survivesCrash: blocks` if they do', isPromised: false }
 }
 
+/** Whether the client ended by itself to wait for an upgrade. No fault was meant to test what it keeps then. */
+const isEndAtHalt = ({ halts }: RunHistory, { node, stops, last, answers }: RestartOnData): boolean =>
+  stops.length === 0 &&
+  halts.some(halt => halt.node === node && halt.from <= (answers[0] ?? last).at && last.at <= halt.to)
+
 /** Returns the count for the tick, the clauses that explain it, and the gaps. */
-export function measureCoverage(history: RunHistory, restarts: readonly RestartOnData[]) {
+export function measureCoverage(history: RunHistory, all: readonly RestartOnData[]) {
+  const restarts = all.filter(restart => restart.stake || !isEndAtHalt(history, restart))
   const unpromised = findMissingCrashPromise(history.record.testnet)
   const partial = findPartialRestarts(history.windows.map(({ compiled }) => compiled))
   if (unpromised && (hasEndedProcess(history) || partial.length > 0)) return { basis: [], gaps: [unpromised] }

@@ -141,14 +141,14 @@ describe.skipIf('missing' in exampled)('a Cosmos SDK chain in a cluster', () => 
 
   test('executes generated transactions, and their written list again', async () => {
     const experiments = new Experiments(testnet)
-    await experiments.apply('generate', { faults: [{ name: 'load', duration: '12s', transactions: { rate: 5 } }] })
+    await experiments.apply('generate', { faults: [{ name: 'load', duration: '30s', transactions: { rate: 5 } }] })
     const { phase, message } = await experiments.untilOver('generate', 300_000)
     expect(phase, message).toBe('Passed')
     const first = await experiments.record('generate')
     expect(typesThatSucceeded(judge(first)).length).toBeGreaterThan(3)
 
     // The API server must keep the content of a draft, which has no schema.
-    const written = { name: 'load', duration: '20s', ...recordedAsFault(first, 'load', Infinity) }
+    const written = { name: 'load', duration: '45s', ...recordedAsFault(first, 'load', Infinity) }
     const second = await experiments.untilRecorded('again', { ...withoutWaiting, faults: [written] })
     expect(labelsThatSucceeded(second).length).toBeGreaterThan(3)
   })
