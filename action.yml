@@ -6,10 +6,13 @@ inputs:
     description: The file of a Testnet, which is started for the run. An experiment can also use the name of one that runs
     required: false
   experiment:
-    description: The file of a ChaosExperiment, or a folder of them. Set either this or `search`
+    description: The file of a ChaosExperiment, or a folder of them. Set this, `search` or `merge`
     required: false
   search:
     description: How long to search for experiments that break the testnet, such as 20m
+    required: false
+  merge:
+    description: A folder with the artifacts of all shards of a suite, whose results are joined
     required: false
   options:
     description: More options of `trellis chaos run` or `trellis explore`, separated by white space. No shell reads them
@@ -58,6 +61,7 @@ runs:
         INPUT_TESTNET: ${{ inputs.testnet }}
         INPUT_EXPERIMENT: ${{ inputs.experiment }}
         INPUT_SEARCH: ${{ inputs.search }}
+        INPUT_MERGE: ${{ inputs.merge }}
         INPUT_OPTIONS: ${{ inputs.options }}
       run: exec "$GITHUB_ACTION_PATH/node_modules/.bin/node" "$GITHUB_ACTION_PATH/tools/action/main.ts"
     - name: Upload the results

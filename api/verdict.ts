@@ -306,13 +306,32 @@ export interface Comparison {
   readonly runs: readonly ComparedRun[]
   /** The portable experiments of a folder that do not fit the testnet, and so were not run. */
   readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
+  /** Present when these runs are one part of a suite. */
+  readonly shard?: Shard
+  /** The values of the runs that `--rerun` has left out. */
+  readonly passedBefore?: readonly ComparedRun['values'][]
+}
+
+export interface Shard {
+  /** Shards are counted from 1. */
+  readonly number: number
+  readonly of: number
+  /** A digest of the runs of the whole suite, and their number. */
+  readonly suite: string
+  readonly suiteRuns: number
 }
 
 export interface ComparedRun {
+  /** Its place in the whole suite, from 1. Default: its place among these runs. */
+  readonly number?: number
   /** The values of this run, by the fields of the matrix. */
   readonly values: Readonly<Record<string, string | number>>
   readonly seconds: number
   readonly verdict: Verdict
+  /** The path of its HTML report. In a file it is relative to that file. */
+  readonly report?: string
+  /** Present when an attempt beside more runs was inconclusive, because the machine was late or its testnet did not become steady. */
+  readonly isRepeated?: true
 }
 
 /** Exit codes of the command; 3 is usage or environment. */

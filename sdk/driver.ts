@@ -139,7 +139,8 @@ export interface StartedTestnet {
   /** Lets it outlive this process. */
   detach?(): void
   readonly local?: {
-    /** Its state folder. */
+    /** Its state root, and its state folder in that. */
+    readonly root: string
     readonly folder: string
     /** The file through which Prometheus finds the nodes. */
     readonly metricsTargets: string
@@ -162,6 +163,8 @@ export interface PlanRequest {
 
 /** A run that `plan` has returned. With a script, its faults are only the plan that bounds the run. */
 export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
+  /** What `up` has started for the run. On this machine a private testnet cannot be found by its name. */
+  readonly on?: StartedTestnet | undefined
   readonly script?: Script | undefined
   /** A function of a test with the library. Only on this machine. */
   readonly ownWorkload?: WorkloadProgram | undefined

@@ -8,6 +8,7 @@ import { testTool } from './support/test-tools.ts'
 import { readWorkflowSteps } from './support/workflow-steps.ts'
 
 const found = await testTool('actionlint')
+const offered = ['examples/github-actions.yml', 'examples/github-actions-shards.yml']
 const workflows = join(import.meta.dirname, '../.github/workflows')
 
 describe.skipIf('missing' in found)('actionlint', () => {
@@ -20,8 +21,8 @@ describe.skipIf('missing' in found)('actionlint', () => {
     expect({ exitCode, output: stdout + stderr }).toEqual({ exitCode: 0, output: '' })
   })
 
-  test('finds nothing in the workflow that we offer to users', async () => {
-    const example = join(import.meta.dirname, '../examples/github-actions.yml')
+  test.each(offered)('finds nothing in %s, which we offer to users', async path => {
+    const example = join(import.meta.dirname, '..', path)
     const { exitCode, stdout, stderr } = await run`${command} ${example}`
     expect({ exitCode, output: stdout + stderr }).toEqual({ exitCode: 0, output: '' })
   })
@@ -41,8 +42,9 @@ test.each(['action.yml', '.github/workflows/ci.yaml', '.github/workflows/release
   },
 )
 
-test('the workflow that we offer to users has only inputs of the action', () => {
-  const used = readWorkflowSteps('examples/github-actions.yml').flatMap(step => Object.keys(step.with ?? {}))
+test.each(offered)('%s has only inputs of the action', path => {
+  const own = readWorkflowSteps(path).filter(({ uses }) => uses?.startsWith('OWNER/trellis'))
+  const used = own.flatMap(step => Object.keys(step.with ?? {}))
   const { inputs } = parse(readFileSync(join(import.meta.dirname, '../action.yml'), 'utf8'))
   expect(used).toContain('experiment')
   expect(Object.keys(inputs)).toEqual(expect.arrayContaining(used))

@@ -5,6 +5,7 @@ import type { ThreadDump } from '../../api/thread-dump.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'
+import { wasOverloaded } from '../verdict/overload.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 
 /** One run of a candidate on a testnet of its own. */
@@ -56,10 +57,6 @@ export function failuresOf(verdict: Verdict): string[] {
   if (verdict.result !== 'failed') return []
   return verdict.findings.length > 0 ? failedFindings(verdict).map(({ id }) => id) : [verdict.cause?.finding ?? 'crash']
 }
-
-/** Whether the machine may have been too slow for the run. That also keeps a testnet from its steady state. */
-export const wasOverloaded = ({ findings }: Verdict): boolean =>
-  findings.some(({ cause }) => cause === 'late-machine' || cause === 'no-steady-state')
 
 /** Whether the run says nothing about its faults, because it was lost, had no valid conditions, or the machine was late. */
 export const wasDisturbed = (verdict: Verdict): boolean =>

@@ -6,25 +6,24 @@ import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
 
 /** `combinations`: how many there are, also of those that were not run. */
-export function compare(
-  given: Pick<Comparison, 'experiment' | 'testnet' | 'combinations' | 'unfit'>,
-  runs: readonly ComparedRun[],
-): Comparison {
+export function compare(given: Omit<Comparison, 'result' | 'runs'>, runs: readonly ComparedRun[]): Comparison {
   const incomplete: Result[] = runs.length < given.combinations ? ['inconclusive'] : []
   return { ...given, result: worst(...incomplete, ...runs.map(({ verdict }) => verdict.result)), runs }
 }
 
 /** `3 of 10 runs passed, 1 failed, 2 were not run` */
-export function tallyText({ combinations, runs, unfit = [] }: Comparison): string {
+export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: Comparison): string {
   const count = (result: Result): number => runs.filter(({ verdict }) => verdict.result === result).length
   const others = [
     [count('failed'), 'failed'],
     [count('inconclusive'), 'inconclusive'],
     [combinations - runs.length, 'not run'],
+    [runs.filter(({ isRepeated }) => isRepeated).length, 'repeated with fewer runs at a time'],
+    [passedBefore.length, 'more passed before'],
     [unfit.length, 'more did not fit the testnet'],
   ] as const
   return [
-    `${count('passed')} of ${plural(combinations, 'run')} passed`,
+    `${count('passed')} of ${plural(combinations, 'run')} passed${shard ? ` in shard ${shard.number}/${shard.of}` : ''}`,
     ...others.flatMap(([number, what]) => (number > 0 ? [`${number} ${what}`] : [])),
   ].join(', ')
 }
@@ -38,7 +37,7 @@ export function comparisonTable({ runs }: Comparison): string[][] {
   return [
     ['run', ...shortNames(fields), 'result', 'healed', 'reorg', 'block rate', 'lag'],
     ...runs.map((run, index) => [
-      String(index + 1),
+      String(run.number ?? index + 1),
       ...fields.map(field => String(run.values[field] ?? '-')),
       resultWords[run.verdict.result],
       ...figuresOf(run),
@@ -80,3 +79,8 @@ export function valuesText(values: ComparedRun['values']): string {
 /** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
   runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []
+
+/** Returns `halves`, or `halves, duration 10s`: the experiment of a folder by its name alone, and the other values. */
+export function runLabel({ experiment, ...others }: ComparedRun['values']): string {
+  return [experiment, valuesText(others)].filter(Boolean).join(', ')
+}

@@ -2,10 +2,11 @@
 // follow a case over time by its name. docs/guides/reports.md lists the names.
 
 import type { SearchReport } from '../../api/search.ts'
-import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
+import type { ComparedRun, Comparison, Finding, Verdict } from '../../api/verdict.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { knownSentence } from '../verdict/known-bugs.ts'
+import { tallyText } from './comparison.ts'
 import { imageLines } from './image-lines.ts'
 import { causeSuffix, remarkTexts } from './outcome.ts'
 
@@ -29,6 +30,14 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
         values: { ...values, fails, of, command },
       })),
   ])
+}
+
+/** A test suite for each run. If some were not run, a further one has an error, so that the file does not look green. */
+export function comparisonJunit(comparison: Comparison): string {
+  const { testnet, runs, combinations } = comparison
+  const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
+  const rest = { verdict: { ...about, targets: [], phases: [], findings: [], remarks: [] }, seconds: 0 }
+  return runsJunit(runs.length < combinations ? [...runs, rest] : runs)
 }
 
 /** A test suite for each run; the values of a matrix are properties of it. */

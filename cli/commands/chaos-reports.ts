@@ -1,15 +1,16 @@
 // The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
 
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import type { Coverage } from '../../api/coverage.ts'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
 import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
+import { compare } from '../../chaos/report/comparison.ts'
+import { comparisonMarkdown } from '../../chaos/report/comparison-markdown.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
-import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
-import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
+import { verdictJunit } from '../../chaos/report/junit.ts'
 import { lcovOf } from '../../chaos/report/lcov.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
 import { RESTORE_NOTE } from '../../chaos/report/scene.ts'
@@ -20,6 +21,7 @@ import { assertWritable, writeReport } from '../../sdk/output-file.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { reportPageOf, shownScene } from '../../sdk/run-folder/files.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
+import { seenFrom, suiteFiles } from '../../sdk/suite/results.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import { pastableCommand } from '../pastable-command.ts'
@@ -30,20 +32,26 @@ export interface ReportOptions {
   readonly reportJson?: string
   readonly report?: string
   readonly junit?: string
+  readonly summary?: string
   readonly record?: string
   readonly coverage?: string
   readonly verbose?: boolean
 }
 
-export const addReportOptions = (command: Command): Command =>
+/** Adds the options that need only verdicts. */
+export const addResultOptions = (command: Command): Command =>
   command
     .option('--report <file>', 'write a report as one HTML file')
     .option('--report-json <file>', 'write the verdict as JSON')
     .option('--junit <file>', 'write the verdict as JUnit XML')
-    .option('--coverage <file>', "write which of the clients' code ran, as lcov")
-    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
+    .option('--summary <file>', 'write the table of the runs as Markdown')
     .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
+
+export const addReportOptions = (command: Command): Command =>
+  addResultOptions(command)
+    .option('--coverage <file>', "write which of the clients' code ran, as lcov")
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
 
 /** Reports one run. Its record has been written already. `source` is the file from which it was read. */
 export function report(
@@ -61,6 +69,10 @@ export function report(
   if (hasReport && options.report) writeReport(options.report, reportPageOf(result, scene) ?? '')
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
+  if (options.summary) {
+    const about = { experiment: verdict.experiment, testnet: verdict.testnet, combinations: 1 }
+    writeReport(options.summary, comparisonMarkdown(compare(about, [{ values: {}, seconds, verdict }])))
+  }
   reportCoverage(coverageOfAll([record]), options, terminal)
   // A run that was killed has left no report in its folder.
   const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
@@ -83,16 +95,18 @@ export function reportCoverage(coverage: Coverage | undefined, options: ReportOp
   else terminal.err(`nothing was written for --coverage: ${why}`)
 }
 
-/** The runs of a matrix. */
+/** Reports the runs of a suite. */
 export function reportComparison(
   comparison: Comparison,
-  { report, reportJson, junit, output, verbose }: ReportOptions,
+  options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
-  if (report) writeReport(report, comparisonHtml(comparison))
-  if (reportJson) writeReport(reportJson, verdictJson(comparison))
-  if (junit) writeReport(junit, runsJunit(comparison.runs))
+  const { output, verbose } = options
+  for (const [option, { textOf }] of Object.entries(suiteFiles)) {
+    const file = options[option as keyof typeof suiteFiles]
+    if (file) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
+  }
   if (output === 'json' || output === 'yaml') terminal.out(encode(comparison, output))
   else {
     if (verbose) for (const { verdict } of comparison.runs) terminal.out(verdictFor(verdict, { verbose }, terminal))
@@ -118,8 +132,9 @@ function verdictFor(
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */
 export function checkReports(
-  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record' | 'coverage', string | undefined>>,
+  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'summary' | 'record' | 'coverage', string | undefined>>,
 ): void {
-  const { report, reportJson, junit, record, coverage } = files
-  for (const file of [report, reportJson, junit, record, coverage]) if (file !== undefined) assertWritable(file)
+  const { report, reportJson, junit, summary, record, coverage } = files
+  for (const file of [report, reportJson, junit, summary, record, coverage])
+    if (file !== undefined) assertWritable(file)
 }

@@ -1,16 +1,17 @@
-// trellis chaos run FILE or FOLDER, in all three worlds: plans the runs, gives them to the loop of sdk/run-all.ts, and reports the results.
+// trellis chaos run FILE or FOLDER, in all three worlds: plans the runs, gives them to the loop of sdk/suite/run-all.ts, and reports the results.
 
 import { availableParallelism } from 'node:os'
-import { basename, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import type { Coverage } from '../../api/coverage.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf, type Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
-import type { ComparedRun, Comparison } from '../../api/verdict.ts'
+import type { ComparedRun, Comparison, Shard } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
-import { compare, valuesText } from '../../chaos/report/comparison.ts'
+import type { RunProgress } from '../../chaos/progress/progress.ts'
+import { compare, runLabel, valuesText } from '../../chaos/report/comparison.ts'
 import { figureOf, resultWords } from '../../chaos/report/outcome.ts'
 import {
   type ExperimentFile,
@@ -31,13 +32,18 @@ import { runWarnings } from '../../sdk/model/run-warnings.ts'
 import { numbered } from '../../sdk/recorded-run.ts'
 import { assertAble, assertFreeNames, assertRunnable, mapOrRefuseAll } from '../../sdk/refusals.ts'
 import type { RunResult } from '../../sdk/run.ts'
-import { runAll } from '../../sdk/run-all.ts'
+import { runFiles } from '../../sdk/run-folder/files.ts'
+import { whyOnlyOneCopy } from '../../sdk/scheduling/scheduler.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
+import { keepSuite, lastSuiteResult, readSuiteResult, suiteFiles } from '../../sdk/suite/results.ts'
+import { runAll } from '../../sdk/suite/run-all.ts'
+import { expectedMsOf, type SuiteRun, takeShard, withoutPassed } from '../../sdk/suite/selection.ts'
 import { chosenWorld } from '../../testnet/abilities.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
+import { type ShownRun, SuiteDisplay } from '../suite-display.ts'
 import type { Terminal } from '../terminal.ts'
 import { runWarningText } from '../views/experiment-plan.ts'
 import { checkReports, type ReportOptions, report, reportComparison, reportCoverage } from './chaos-reports.ts'
@@ -53,6 +59,10 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
   readonly seed?: string
   readonly seeds?: number
   readonly jobs?: number
+  readonly shard?: Pick<Shard, 'number' | 'of'>
+  readonly failFast?: boolean
+  /** The file of an earlier result, or true for the last one on this machine. */
+  readonly rerun?: string | true
   readonly logs?: boolean
   readonly detach?: boolean
   readonly replace?: boolean
@@ -61,7 +71,7 @@ export interface RunOptions extends PlaceOptions, ReportOptions {
 type Source = ExperimentFile & { readonly file: string }
 /** `name` is that of the experiment, where a folder has several. */
 type SourcedRun = PlannedRun & Pick<RunRequest, 'written'> & { readonly name?: string }
-type NumberedRun = RunRequest & Pick<ComparedRun, 'values'> & { readonly index: number }
+type NumberedRun = RunRequest & SuiteRun & ShownRun & { readonly index: number }
 type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
 
 /** Each costs a second simulation, for its logs. */
@@ -106,20 +116,44 @@ export async function chaosRun(
       progress.line(`aborting: lifting the faults, then judging what was recorded; press Ctrl-C again to ${next}`)
   })
   const display = new RunDisplay(progress, terminal, { hasVirtualTime: simulated })
+  let suiteDisplay: SuiteDisplay | undefined
   try {
     if (real && options.keepRunning && typeof on === 'object')
       await assertFreeNames(real, on, name => `delete it with ${command(`down ${name}`)}, or leave out --keep-running`)
     const { planned, unfit } = await planAll(driver, sources, on, inFolder && progress, stop)
     if (options.coverage !== undefined) assertCoverage(planned)
-    const isCompared = inFolder !== undefined || experiment.spec.variations !== undefined || options.seeds !== undefined
-    const requests = requestsOf(planned, options, isCompared, {
+    const isCompared = Boolean(
+      inFolder ?? experiment.spec.variations ?? options.seeds ?? options.shard ?? options.rerun,
+    )
+    const about = {
+      experiment: inFolder ? basename(resolve(file)) : experiment.metadata.name,
+      testnet: [...new Set(planned.map(({ testnet }) => testnet.metadata.name))].join(', '),
+      ...(inFolder && { unfit }),
+    }
+    const all = requestsOf(planned, options, isCompared, {
       ...(isForOperator ? { keep: { replace, detach } } : {}),
       force,
       keepsLogs: options.logs,
-      needsFolder: options.seeds === undefined ? undefined : firstFailures(),
-      onProgress: simulated && isCompared ? undefined : now => display.update(now),
+      needsFolder: simulated && options.seeds !== undefined ? firstFailures() : undefined,
+    })
+    const { runs: selected, ...selection } = select(all, options, () => lastSuiteResult(driver.runsFolder, about))
+    const jobs = jobsFor(
+      selected,
+      { ...options, isInCluster: cluster !== undefined, isStarted: start !== undefined },
+      progress,
+    )
+    const isSideBySide = jobs !== 1 && selected.length > 1
+    const requests = selected.map(run => {
+      const onProgress = (now: RunProgress) => (suiteDisplay ? suiteDisplay.update(request, now) : display.update(now))
+      const request: NumberedRun = { ...run, onProgress: simulated && isCompared ? undefined : onProgress }
+      return request
     })
     checkReports({ ...options, record: requests[0]?.recordFile })
+    if (isForOperator && (options.shard || options.rerun))
+      throw new UsageError(
+        '--shard and --rerun are for runs that this command starts',
+        'name a folder, or the file of the testnet with --on',
+      )
     const inCluster = isForOperator ? await import('./chaos-in-cluster.ts') : undefined
     // An experiment that runs already is only followed.
     if (!inFolder && (replace || !(await inCluster?.exists(cluster!, experiment, stop)))) warn(planned, progress)
@@ -141,10 +175,18 @@ export async function chaosRun(
     const folders: RunInFolder[] = []
     let only: RunResult | undefined
     let coverage: Coverage | undefined
-    const onResult = ({ index, values }: NumberedRun, result: RunResult): void => {
+    const onResult = ({ index, values }: NumberedRun, result: RunResult & Pick<ComparedRun, 'isRepeated'>): void => {
       display.reset()
-      const { seconds, verdict, folder } = result
-      runs[index] = { values, seconds, verdict }
+      const { seconds, verdict, folder, record, isRepeated } = result
+      const report = folder && (record ?? verdict.soak) && join(folder, runFiles.report)
+      runs[index] = {
+        number: index + 1,
+        values,
+        seconds,
+        verdict,
+        ...(report && { report }),
+        ...(isRepeated && { isRepeated }),
+      }
       coverage = coverageOfAll([{ coverage }, result.record])
       if (folder) folders[index] = { values, verdict, folder }
       const count = `${runs.filter(Boolean).length} of ${requests.length}`
@@ -152,23 +194,27 @@ export async function chaosRun(
       else if (simulated) progress.update(`${count} runs simulated`)
       else progress.line(`run ${count}, ${valuesText(values)}: ${resultWords[verdict.result]}: ${verdict.reason}`)
     }
-    const jobs = simulated ? (options.jobs ?? availableParallelism()) : 1
     let kept: string | undefined
     const keep = ({ metadata }: Testnet): void => {
       kept = metadata.name
     }
     const onKept = options.keepRunning ? keep : undefined
-    await runAll(driver, requests, { start: start && { ...start, force }, onKept, jobs, onResult }, progress, stop)
+    if (isSideBySide && !simulated) suiteDisplay = new SuiteDisplay(progress, terminal.live, requests)
+    const progressOf = (request: NumberedRun) => suiteDisplay?.begin(request) ?? progress
+    const terms = { start: start && { ...start, force }, onKept, jobs, failsFast: options.failFast }
+    await runAll(driver, requests, { ...terms, progressOf, onResult }, stop)
+    suiteDisplay?.close()
     progress.clear()
     const done = runs.filter(Boolean)
-    const about = {
-      experiment: inFolder ? basename(resolve(file)) : experiment.metadata.name,
-      testnet: [...new Set(planned.map(({ testnet }) => testnet.metadata.name))].join(', '),
-      ...(inFolder && { unfit }),
-    }
     if (only) report(only, options, terminal, setExit)
-    else if (done.length === 0) setExit(exitCode.interrupted)
-    else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
+    else if (done.length === 0 && requests.length > 0) setExit(exitCode.interrupted)
+    else {
+      const comparison = compare({ ...about, ...selection, combinations: requests.length }, done)
+      // A seed repeats a simulated run, and thousands of verdicts would fill the disk.
+      const folder = all[0]?.needsFolder ? undefined : tryToKeep(driver.runsFolder, comparison, terminal)
+      reportComparison(comparison, options, terminal, setExit)
+      if (folder) terminal.err(`report of all runs: ${shownPath(join(folder, suiteFiles.report.name))}`)
+    }
     if (isCompared) reportCoverage(coverage, options, terminal)
     if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
     if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
@@ -179,8 +225,42 @@ export async function chaosRun(
     return done.length > 0
   } finally {
     display.close()
+    suiteDisplay?.close()
     release()
     driver.close()
+  }
+}
+
+/** Returns the runs that `--shard` and `--rerun` leave, and what the result says about the others. @throws UsageError */
+function select(all: readonly NumberedRun[], { shard, rerun }: RunOptions, readLast: () => Comparison) {
+  const own = shard ? takeShard(all, shard) : { runs: all }
+  return rerun ? { ...own, ...withoutPassed(own.runs, rerun === true ? readLast() : readSuiteResult(rerun)) } : own
+}
+
+/** Returns the number of runs at a time, or undefined to let the machine decide. It says why runs must take turns. */
+function jobsFor(
+  runs: readonly NumberedRun[],
+  options: RunOptions & { readonly isInCluster: boolean; readonly isStarted: boolean },
+  progress: StepListener,
+): number | undefined {
+  const { jobs, simulated, keepRunning, isInCluster, isStarted } = options
+  if (simulated) return jobs ?? availableParallelism()
+  if (isInCluster || runs.length < 2 || jobs === 1) return 1
+  const why =
+    (!isStarted && 'they share a testnet that runs already; name its file with --on to give each its own') ||
+    (keepRunning && '--keep-running starts the testnet under its own name') ||
+    runs.map(({ testnet }) => whyOnlyOneCopy(testnet, isInCluster)).find(Boolean)
+  if (why) progress.line(`the runs take turns, because ${why}`)
+  return why ? 1 : jobs
+}
+
+/** Returns the folder of the suite. A full disk must not cost the result, so a failure is only reported. */
+function tryToKeep(runsFolder: string, comparison: Comparison, terminal: Terminal): string | undefined {
+  try {
+    return keepSuite(runsFolder, comparison)
+  } catch (error) {
+    terminal.err(`the folder of the suite cannot be written: ${(error as Error).message}`)
+    return undefined
   }
 }
 
@@ -237,7 +317,7 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
     if (flag) throw new UsageError(`--${flag} ${why}`, fix)
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
-  if (!options.simulated) refuse(['seed', 'seeds', 'jobs'], 'needs --simulated', 'add it')
+  if (isInCluster) refuse(['seed', 'seeds', 'jobs'], 'works only on this machine', 'leave it out')
   if (!isInCluster) refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
 
@@ -314,24 +394,27 @@ function requestsOf(
       '--record is for a single run, and this command simulates several',
       'leave it out; `--seed SEED` runs one of them again',
     )
-  const first = simulated ? (given ?? seedOf(planned[0]!.testnet)) : undefined
+  const first = given ?? (simulated || seeds ? seedOf(planned[0]!.testnet) : undefined)
   const all = seeds === undefined ? [first] : Array.from({ length: seeds }, (_, index) => `${first}-${index + 1}`)
   return planned
     .flatMap(run => all.map(seed => ({ ...run, seed })))
-    .map(({ testnet, experiment, assignments, seed, written, name }, index) => ({
-      ...shared,
-      written: shared.keep ? written : asSingleRun(experiment),
-      testnet,
-      experiment,
-      seed,
-      index,
-      values: {
-        ...(name && { experiment: name }),
-        ...valuesOf(assignments),
-        ...(seeds !== undefined && { seed: seed! }),
-      },
-      recordFile: record && isCompared ? numbered(record, index + 1) : record,
-    }))
+    .map(({ testnet, experiment, plan, assignments, seed, written, name }, index) => {
+      const values = { ...(name && { experiment: name }), ...valuesOf(assignments), ...(seeds && seed && { seed }) }
+      // Real nodes have no seed, so it only chooses the targets.
+      const { metadata, spec } = experiment
+      const seeded = seed === undefined ? spec : { ...spec, seed: `${spec.seed ?? metadata.name}/${seed}` }
+      return {
+        ...shared,
+        written: shared.keep ? written : asSingleRun(experiment),
+        testnet,
+        ...(simulated ? { experiment, seed } : { experiment: { ...experiment, spec: seeded } }),
+        index,
+        values,
+        label: runLabel(values),
+        expectedMs: expectedMsOf(plan),
+        recordFile: record && isCompared ? numbered(record, index + 1) : record,
+      }
+    })
 }
 
 /** Prints before the first run what may make one inconclusive. Throws UsageError when a run could not prove anything. */
@@ -355,8 +438,13 @@ function folderLines(runs: readonly RunInFolder[], { program }: Terminal): strin
 }
 
 /** Says how to repeat the slowest run, and each that did not pass. */
-function replays(runs: readonly ComparedRun[], file: string, { on }: RunOptions, { program }: Terminal): string[] {
-  const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))} --simulated`
+function replays(
+  runs: readonly ComparedRun[],
+  file: string,
+  { on, simulated }: RunOptions,
+  { program }: Terminal,
+): string[] {
+  const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))}${simulated ? ' --simulated' : ''}`
   const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'healed', 'tookMs') ?? 0
   const [slowest] = runs.toSorted((a, b) => tookMs(b) - tookMs(a))
   return runs

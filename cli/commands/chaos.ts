@@ -6,9 +6,10 @@ import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
 import { addJudge } from './chaos-judge.ts'
 import { addList } from './chaos-list.ts'
+import { addMerge } from './chaos-merge.ts'
 import { addReportOptions } from './chaos-reports.ts'
 import { chaosRun, type RunOptions } from './chaos-run.ts'
-import { numberFrom } from './numbers.ts'
+import { numberFrom, parseShard } from './numbers.ts'
 import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
 
 export function addChaos(program: Command, terminal: Terminal, setExit: SetExit): void {
@@ -34,14 +35,22 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     )
     .option('--for <time>', 'how long a soak test runs, such as 8h')
     .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
-    .option('--seed <seed>', 'seed of all random choices of a simulated run')
-    .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))
-    .option('--jobs <count>', 'simulate this many runs at a time; one for each core by default', numberFrom(1))
+    .option('--seed <seed>', 'seed of the choice of targets; in a simulated run, of all random choices')
+    .option('--seeds <count>', 'run each experiment with this many seeds, and compare the runs', numberFrom(1))
+    .option('--jobs <count>', 'this many runs at a time; by default as many as the machine has room for', numberFrom(1))
+    .option(
+      '--shard <part>',
+      'run only one part of the suite, such as 2/4; `chaos merge` joins the results',
+      parseShard,
+    )
+    .option('--fail-fast', 'end all runs when one has failed')
+    .option('--rerun [result]', 'run only what did not pass in this result of --report-json, or the last time')
     .option('--logs', "keep the logs of the nodes in the run's folder even if it passes")
     .option('-d, --detach', 'do not wait for the verdict (in a cluster)')
     .option('--replace', 'first delete an experiment of the same name (in a cluster)')
     .action(async (file: string, options: RunOptions) => void (await chaosRun(file, options, terminal, setExit)))
   addList(chaos, terminal)
+  addMerge(chaos, terminal, setExit)
   addJudge(chaos, terminal, setExit)
   addPlaceOptions(
     chaos

@@ -10,6 +10,16 @@ export function parseSeconds(text: string): number {
   return seconds * 1_000
 }
 
+const MAX_SHARDS = 256
+
+/** Returns the numbers of a text such as `2/4`. @throws InvalidArgumentError */
+export function parseShard(text: string): { number: number; of: number } {
+  const [number = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? []
+  if (number < 1 || number > of || of > MAX_SHARDS)
+    throw new InvalidArgumentError(`Expected a part from 1 and the number of parts, at most ${MAX_SHARDS}, as in 2/4.`)
+  return { number, of }
+}
+
 const MOST = 100_000
 
 /** A parser of whole numbers, `what` in its error. It throws InvalidArgumentError. */

@@ -32,16 +32,20 @@ function stateLines(progress: RunProgress, paint: Paint): string[] {
   return lines
 }
 
-/** The same in one line, for logs. */
-export function progressLine(progress: RunProgress, now: number): string {
-  const { phase, message, faults, chains } = progress
+/** Returns the phase with its faults, or with what it waits for. */
+export function phaseLine(progress: RunProgress, now: number): string {
+  const { phase, message, faults } = progress
   const active = faults.filter(({ state }) => state === 'active')
   const labels = active.map(fault => ` ${withTimeLeft(faultLabel(fault), fault, now)}`).join(';')
   // A fault that ends when it is done has no countdown, so the line says what it waits for.
   const hasOwnWait = active.some(({ mayEndEarly }) => mayEndEarly) && message !== END_OF_FAULTS
-  const what = active.length === 0 || hasOwnWait ? labels + waitText(progress) : labels
-  const states = chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
-  return [`${phases[phase]}${what}`, ...(states ?? stateTexts(progress))].join(' | ')
+  return `${phases[phase]}${active.length === 0 || hasOwnWait ? labels + waitText(progress) : labels}`
+}
+
+/** Returns what `progressBlock` has in one line, for logs. */
+export function progressLine(progress: RunProgress, now: number): string {
+  const states = progress.chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
+  return [phaseLine(progress, now), ...(states ?? stateTexts(progress))].join(' | ')
 }
 
 function stateTexts(progress: RunProgress): string[] {

@@ -49,7 +49,7 @@ export async function tryTestnet(
     const checked = await checkStarted(driver, started, { ...request, testnet }, progress, signal)
     const more =
       powerLoss && checked.result === 'passed'
-        ? await tryPowerLoss(driver, { ...request, testnet, experiment: powerLoss }, progress, signal)
+        ? await tryPowerLoss(driver, { ...request, testnet, experiment: powerLoss, on: started }, progress, signal)
         : []
     return { ...checked, rows: [...checked.rows, ...more] }
   })
@@ -66,7 +66,7 @@ export async function tryBridges(
   return await onNewTestnet(driver, request, progress, signal, async started => {
     await started.ready()
     const experiment = experimentWith(request.testnet, [])
-    const { verdict } = await run(driver, { ...request, experiment, showsGaps: true }, progress, signal)
+    const { verdict } = await run(driver, { ...request, experiment, on: started, showsGaps: true }, progress, signal)
     const rows = bridgeRows(verdict)
     return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: true }
   })
@@ -160,7 +160,7 @@ async function checkStarted(
   }
   const stop = AbortSignal.any([signal, mistaken.signal])
   const [ran] = await Promise.allSettled([
-    run(driver, { ...request, experiment, showsGaps: true, onProgress }, progress, stop),
+    run(driver, { ...request, experiment, on: started, showsGaps: true, onProgress }, progress, stop),
   ])
   faultsBegin.abort()
   const late = await watching

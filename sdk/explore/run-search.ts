@@ -3,8 +3,6 @@
 import { mkdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import pLimit from 'p-limit'
-import { isTwin } from '../../api/roles.ts'
 import type { SearchReport } from '../../api/search.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -13,22 +11,21 @@ import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { draftsIn } from '../../chaos/explore/transactions/lists.ts'
-import { type RunTerms, type TrialRun, wasOverloaded } from '../../chaos/explore/trial.ts'
+import type { RunTerms, TrialRun } from '../../chaos/explore/trial.ts'
 import { isSent } from '../../chaos/model/drafts.ts'
 import { gapNames } from '../../chaos/verdict/gaps.ts'
+import { wasOverloaded } from '../../chaos/verdict/overload.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { savedPart, savedPlaceText, whyOtherChain } from '../../local/saved/manifest.ts'
 import { canAt, chosenWorld } from '../../testnet/abilities.ts'
-import { placements } from '../../testnet/expand.ts'
-import { hasFixedSubnets } from '../../testnet/images.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import type { Origins } from '../run-folder/paths.ts'
+import { Scheduler, whyOnlyOneCopy } from '../scheduling/scheduler.ts'
 import { expandWritten, planCandidate } from './check.ts'
-import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
 import { progressText } from './progress-text.ts'
 import type { CommonSettings } from './settings.ts'
@@ -91,19 +88,17 @@ async function searchInFolder(
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
-  // An engine gives a fixed subnet to only one network. Testnets that name each other cannot get other names in a namespace.
-  const isExclusive = hasFixedSubnets(request.testnet.spec) || (settings.cluster && request.testnet.others)
+  const isExclusive = whyOnlyOneCopy(request.testnet, Boolean(settings.cluster)) !== undefined
   const fixedJobs = isExclusive
     ? 1
-    : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism()))
-  const concurrency = new Concurrency(runningNodes(request.testnet))
+    : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated ? availableParallelism() : undefined))
   /** Drawn runs in progress. The testnet of the next run starts while one that has healed is observed, and is then ready. */
   const drawn = new Map<object, TrialState>()
   const mayPrepare = !settings.jobs && !isExclusive
   // The first run shows the crash points only at its end, and the run that takes its place is for them.
   const prepared = (): number =>
     Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
-  const jobs = (): number => (fixedJobs || concurrency.jobs) + prepared()
+  const jobs = (): number => scheduler.jobs
   const began = performance.now()
   const secondsBefore = state.seconds
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -114,7 +109,7 @@ async function searchInFolder(
   }
   const ended = new AbortController()
   const signal = AbortSignal.any([stop, ended.signal])
-  const limit = pLimit(jobs())
+  const scheduler = new Scheduler({ jobs: fixedJobs, testnet: request.testnet, moreJobs: prepared })
   const running = new Set<Promise<unknown>>()
   let lastFailureMs = 0
   let unsteady = 0
@@ -130,15 +125,14 @@ async function searchInFolder(
     ended.abort()
   }
   const run = (candidate: Candidate, { isDrawn, cancel, onStart }: RunTerms = {}): Promise<TrialRun> => {
-    const trial = limit(async () => {
+    const planned = planCandidate(candidate, settings)
+    if (typeof planned === 'string') return Promise.reject(new Error(`a checked experiment is refused: ${planned}`))
+    const runNow = async (): Promise<TrialRun> => {
       signal.throwIfAborted()
       if (cancel?.aborted) return cancelledRun(candidate)
-      const planned = planCandidate(candidate, settings)
-      if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       // The failure that has made room for this run must get to cancel it first.
       if (onStart) setImmediate(onStart)
       const startedAt = performance.now()
-      const end = concurrency.begin(performance.now(), runningNodes(planned.documents.testnet))
       const terms = {
         endsBy: Date.now() + leftMs(),
         hasCoverage: true,
@@ -150,14 +144,13 @@ async function searchInFolder(
           if (signal.aborted || !cancel?.aborted) throw error
         })
         .finally(() => drawn.delete(planned))
-      end(performance.now(), untimed !== undefined && wasOverloaded(untimed.verdict))
-      limit.concurrency = jobs()
       if (!untimed) return cancelledRun(candidate)
       const result = { ...untimed, tookMs: Math.round(performance.now() - startedAt) }
       folder.adoptData(result)
       noteRun(result)
       return result
-    })
+    }
+    const trial = scheduler.run(planned.documents.testnet, runNow, ({ verdict }) => wasOverloaded(verdict))
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
     running.add(settled)
     return trial
@@ -165,8 +158,6 @@ async function searchInFolder(
   let onTick = (): void => {}
   const tick = (): void => {
     if (leftMs() <= -OVERTIME_MS) ended.abort()
-    concurrency.adjust(readMachine())
-    limit.concurrency = jobs()
     progress.update(progressText(state, request.goals, leftMs(), [...drawn.values()]))
     onTick()
   }
@@ -222,6 +213,7 @@ async function searchInFolder(
     if (stop.aborted) cutShort = 'it was interrupted; `--resume` continues it'
   } finally {
     clearInterval(timer)
+    scheduler.close()
     ended.abort()
     if (running.size > 0 && !settings.simulated) progress.update('taking the testnets down')
     while (running.size > 0) await Promise.all(running)
@@ -238,11 +230,6 @@ async function searchInFolder(
     placeOf: folder.placeOf,
   })
 }
-
-const runningNodes = (testnet: Testnet): number =>
-  testnetsIn(testnet)
-    .flatMap(each => placements(each))
-    .filter(node => !isTwin(node)).length
 
 /** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
 async function withSavedChain(

@@ -3,7 +3,6 @@
 import type { Ability } from '../../api/abilities.ts'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
@@ -43,26 +42,14 @@ import { startedWith, upHere } from './up-all.ts'
 export function localDriver(given: NodeJS.ProcessEnv, ownRoot?: string): Driver {
   const env = ownRoot ? { ...given, TRELLIS_HOME: ownRoot, TRELLIS_RUNS: rootOfRunFolders(given) } : given
   const root = rootOfStateFolders(env)
-  /** The state roots of the private testnets that this driver has started, by name. */
-  const privateRoots = new Map<string, string>()
   return {
     ...localLiveDriver(root, env),
     place: 'this machine',
     runsFolder: rootOfRunFolders(env),
-    up: async (request, progress, signal) => {
-      const started = await upHere(request, env, progress, signal)
-      for (const { metadata } of testnetsIn(request.testnet)) privateRoots.set(metadata.name, started.root)
-      return started
-    },
+    up: (request, progress, signal) => upHere(request, env, progress, signal),
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
-      recordHere(
-        privateRoots.get(request.testnet.metadata.name) ?? root,
-        failureStoreOf(given),
-        request,
-        progress,
-        signal,
-      ),
+      recordHere(request.on?.local?.root ?? root, failureStoreOf(given), request, progress, signal),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) =>

@@ -25,13 +25,13 @@ import { upOne } from './up.ts'
 /** Returns the names of the testnets of a file in the order in which they start. */
 const startOrder = (testnet: Testnet): string[] => orderTestnets(testnetsIn(testnet)).order
 
-/** Starts all testnets, and also returns their state root. If one fails, the others end too. @throws LocalError, UsageError */
+/** Starts all testnets. If one fails, the others end too. @throws LocalError, UsageError */
 export async function upHere(
   request: UpRequest,
   env: NodeJS.ProcessEnv,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<StartedTestnet & { readonly root: string }> {
+): Promise<StartedTestnet> {
   const all = testnetsIn(request.testnet)
   const isPrivate = request.lifetime === 'private'
   const root = isPrivate ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
@@ -71,7 +71,6 @@ export async function upHere(
   await Promise.all(starts.values()).catch(giveUp)
   const locals = [...started.values()].map(({ local }) => local!)
   return {
-    root,
     stop,
     async ready() {
       const ready = Promise.all([...starts.keys()].map(untilReady))

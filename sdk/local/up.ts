@@ -146,6 +146,7 @@ function startSupervisor(
     },
     detach: () => supervisor.order('detach'),
     local: {
+      root,
       folder,
       metricsTargets: targetsFile(folder),
       // Once the nodes are ready, only a supervisor in the foreground reports changes.

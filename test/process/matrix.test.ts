@@ -49,6 +49,8 @@ test('an interrupt ends the current run, and each run so far has its row, its re
       file,
       '--on',
       'testnet.yaml',
+      '--jobs',
+      '1',
       '--record',
       'run.json',
       '--junit',
@@ -69,6 +71,23 @@ test('an interrupt ends the current run, and each run so far has its row, its re
   const records = [1, 2].map(number => parseRunRecord(cli.read(`run-${number}.json`)))
   expect(records.map(({ experiment }) => experiment.faults[0]!.durationMs)).toEqual([1_000, 60_000])
   expect(cli.read('all.xml').match(/<testsuite name="tiny\/shares-\d"/g)).toHaveLength(2)
+  expect(cli.read('all.xml')).toContain('<testsuite name="tiny/not-run"')
   expect(cli.read('all.html').match(/<summary>Run \d: /g)).toHaveLength(2)
+  expect(readdirSync(temporary)).toEqual([])
+})
+
+test('runs go on side by side on testnets of their own, the longest first, and an interrupt leaves none', async () => {
+  const file = cli.file('three.yaml', experiment('    faults.far.duration: [1s, 2s, 120s]'))
+  const options = ['--on', 'testnet.yaml', '--jobs', '2', '--record', 'side.json']
+  const run = cli.start(['chaos', 'run', file, ...options], { TMPDIR: temporary })
+  const hasTwo = expect.poll(() => run.output().stderr, { timeout: 180_000 }).toMatch(/run 2 of 3, duration 1s/)
+  await Promise.race([hasTwo, run.ended])
+  run.child.kill('SIGINT')
+  const { stdout, stderr } = await run.ended
+  expect(stdout, stderr).toMatch(/\n3 +120s +○ Inconclusive .*\n +aborted/)
+  const [short, middle, long] = [1, 2, 3].map(number => parseRunRecord(cli.read(`side-${number}.json`)).windows[0]!)
+  expect(middle!.injectedAt).toBeLessThan(short!.injectedAt!)
+  expect(long!.injectedAt).toBeLessThan(short!.injectedAt!)
+  expect(long!.liftedAt).toBeGreaterThan(short!.liftedAt!)
   expect(readdirSync(temporary)).toEqual([])
 })

@@ -1,12 +1,13 @@
 // Runs the step of the GitHub Action, with simulated testnets. install-cli.test.ts runs the command of the step before it.
 // @module-tag full
 // @module-tag untimed
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, globSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
 import { repository } from '../readme-commands.ts'
 import { readWorkflowSteps, runWorkflowStep } from '../support/workflow-steps.ts'
 
@@ -82,13 +83,27 @@ test('a failure fails the step, and leaves the logs of the nodes', async () => {
   expect(readFileSync(outputs.junit, 'utf8')).toContain('<failure')
 })
 
-test('several runs have a line for each that did not pass', async () => {
+test('several runs have a table', async () => {
   const { log, summary } = await runAction({
     testnet,
     experiment: 'experiment.yaml',
     options: '--simulated\n--seeds 1',
   })
-  expect(summary, log).toMatch(/\*\*✘ Failed:\*\* 0 of 1 run passed, 1 failed\n\n- seed.*reorg/)
+  expect(summary, log).toMatch(/\*\*✘ Failed:\*\* 0 of 1 run passed, 1 failed\n\n\| run .*\n.*\n\| 1 .*reorg/)
+})
+
+test('the artifacts of shards are merged, and the page links the reports in them', async () => {
+  const { root: merge, remove } = temporaryRoot()
+  onTestFinished(remove)
+  for (const number of [1, 2]) {
+    const options = `--simulated --seeds 2 --shard ${number}/2`
+    const { outputs } = await runAction({ testnet, experiment: 'experiment.yaml', options })
+    cpSync(outputs.folder, join(merge, `shard-${number}`), { recursive: true })
+  }
+  const { exitCode, log, outputs, summary, found } = await runAction({ merge })
+  expect([exitCode, summary], log).toEqual([1, expect.stringContaining('0 of 2 runs passed, 2 failed')])
+  const links = readFileSync(join(outputs.folder, 'report.html'), 'utf8').matchAll(/href="([^"]+)"/g)
+  expect([...links].flatMap(([, path = '']) => found(path))).toHaveLength(2)
 })
 
 test('a search names its finds', async () => {

@@ -1,14 +1,9 @@
 // Repeats a live run once if an overloaded machine kept it from a verdict. Nothing else is repeated (test/README.md).
 import type { Verdict } from '../../api/verdict.ts'
+import { isOnlyOverloaded } from '../../chaos/verdict/overload.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 
 type Judged = Pick<Verdict, 'result' | 'reason' | 'findings'>
-
-/** Whether a late machine made the run inconclusive. What then had too little time is no further reason. */
-export function isOnlyOverloaded({ result, findings }: Judged): boolean {
-  const doubts = new Set(findings.flatMap(({ passed, cause }) => (passed || cause === 'too-short' ? [] : [cause])))
-  return result === 'inconclusive' && doubts.size === 1 && doubts.has('late-machine')
-}
 
 /** Throws the one error after which Vitest repeats a test, if only an overloaded machine made the run inconclusive. */
 export function throwIfOverloaded(verdict: Judged): void {

@@ -6,6 +6,7 @@ import { $, type ProcessOutput } from 'zx'
 
 export interface WorkflowStep {
   readonly id?: string
+  readonly uses?: string
   readonly run?: string
   readonly env?: Readonly<Record<string, string>>
   readonly with?: Readonly<Record<string, string>>

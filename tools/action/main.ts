@@ -1,7 +1,7 @@
 // The step of the GitHub Action (action.yml). It runs the `trellis` in PATH, and ends with its exit code.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, existsSync, mkdtempSync, readFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, globSync, mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exitCode } from '../../cli/exit-codes.ts'
@@ -42,7 +42,11 @@ function refuse(problem: string): { code: number; stderr: string } {
   return { code: exitCode.usage, stderr: problem }
 }
 
-const args = actionArguments(env, folder)
+// The artifact of the merge gets those of the shards, so that its page can link their reports.
+const shards = join(folder, 'shards')
+if (env.INPUT_MERGE && existsSync(env.INPUT_MERGE)) cpSync(env.INPUT_MERGE, shards, { recursive: true })
+const shardResults = globSync(`{,*/}${ACTION_RESULT_FILE}`, { cwd: shards }).map(path => join(shards, path))
+const args = actionArguments(env, folder, shardResults)
 const { code, stderr } = 'problem' in args ? refuse(args.problem) : await runTrellis(args)
 const resultFile = join(folder, ACTION_RESULT_FILE)
 const hasResult = code <= exitCode.inconclusive && existsSync(resultFile)
@@ -50,7 +54,7 @@ const outcome = hasResult
   ? describeActionReport(JSON.parse(readFileSync(resultFile, 'utf8')), folder)
   : describeActionError(stderr)
 
-const subject = env.INPUT_EXPERIMENT || `search on ${env.INPUT_TESTNET || 'no testnet'}`
+const subject = env.INPUT_EXPERIMENT || env.INPUT_MERGE || `search on ${env.INPUT_TESTNET || 'no testnet'}`
 const junit = hasResult ? join(folder, ACTION_JUNIT_FILE) : ''
 const { result, sentence } = outcome
 appendFileSync(env.GITHUB_STEP_SUMMARY!, formatActionSummary(outcome, subject))

@@ -2,34 +2,44 @@
 import { join, relative } from 'node:path'
 import type { SearchReport } from '../../api/search.ts'
 import type { Comparison, Result, Verdict } from '../../api/verdict.ts'
-import { tallyText, valuesText } from '../../chaos/report/comparison.ts'
+import { tallyText } from '../../chaos/report/comparison.ts'
+import { comparisonMarkdown, markdownText } from '../../chaos/report/comparison-markdown.ts'
 import { resultWords } from '../../chaos/report/outcome.ts'
 
 export const ACTION_RESULT_FILE = 'result.json'
 export const ACTION_JUNIT_FILE = 'junit.xml'
-/** A summary may have 1 MiB, and `--seeds` can make thousands of runs. */
+/** A summary may have 1 MiB. */
 const MAX_DETAILS = 20
 
 export interface ActionOutcome {
   readonly result: Result | 'error'
   readonly sentence: string
-  /** A line for each run of several that did not pass, or for each find. */
+  /** A line for each find, or for each further error. */
   readonly details: readonly string[]
+  /** A suite has a summary of its own. */
+  readonly markdown?: string
 }
 
-/** Returns the arguments of `trellis` that write the results into `folder`, or what is wrong with the inputs. */
-export function actionArguments(env: NodeJS.ProcessEnv, folder: string): string[] | { problem: string } {
+/** Returns the arguments of `trellis` that write the results into `folder`, or what is wrong with the inputs. `shardResults`: the files below the input `merge`. */
+export function actionArguments(
+  env: NodeJS.ProcessEnv,
+  folder: string,
+  shardResults: readonly string[],
+): string[] | { problem: string } {
   const { INPUT_TESTNET: testnet, INPUT_EXPERIMENT: experiment, INPUT_SEARCH: search, INPUT_OPTIONS = '' } = env
   const options = [
     ...(INPUT_OPTIONS.match(/\S+/g) ?? []),
     `--report-json=${join(folder, ACTION_RESULT_FILE)}`,
     `--junit=${join(folder, ACTION_JUNIT_FILE)}`,
   ]
-  if (experiment && !search) {
-    const on = testnet ? [`--on=${testnet}`] : []
-    return ['chaos', 'run', ...options, ...on, `--report=${join(folder, 'report.html')}`, '--', experiment]
-  }
-  if (!search || experiment) return { problem: 'set one of the inputs `experiment` and `search` of the action' }
+  const report = `--report=${join(folder, 'report.html')}`
+  if ([experiment, search, env.INPUT_MERGE].filter(Boolean).length !== 1)
+    return { problem: 'set one of the inputs `experiment`, `search` and `merge` of the action' }
+  if (experiment) return ['chaos', 'run', ...options, ...(testnet ? [`--on=${testnet}`] : []), report, '--', experiment]
+  if (!search)
+    return shardResults.length > 0
+      ? ['chaos', 'merge', ...options, report, '--', ...shardResults]
+      : { problem: `${env.INPUT_MERGE} has no results of shards; download their artifacts into it` }
   if (!testnet) return { problem: 'a search needs the input `testnet` of the action; set it to the file of a Testnet' }
   return ['explore', ...options, `--for=${search}`, `--out=${join(folder, 'found')}`, '--', testnet]
 }
@@ -44,10 +54,7 @@ export function describeActionReport(report: Verdict | Comparison | SearchReport
     return { result, sentence: report.reason, details }
   }
   if (!('combinations' in report)) return { result, sentence: report.reason, details: [] }
-  const details = report.runs
-    .filter(({ verdict }) => verdict.result !== 'passed')
-    .map(({ values, verdict }) => `${valuesText(values)}: ${verdict.reason}`)
-  return { result, sentence: tallyText(report), details }
+  return { result, sentence: tallyText(report), details: [], markdown: comparisonMarkdown(report) }
 }
 
 /** Describes a command that ended without a result, by its errors or else by its last line. */
@@ -61,15 +68,13 @@ export function describeActionError(stderr: string): ActionOutcome {
   }
 }
 
-/** A sentence may quote what a client has logged, which must not become a link or an image. */
-const literal = (text: string): string => text.replace(/\s+/g, ' ').replace(/[\\`*_[\]<>&|~$#]/g, '\\$&')
-
 /** Returns the Markdown for the job's summary. */
-export function formatActionSummary({ result, sentence, details }: ActionOutcome, subject: string): string {
+export function formatActionSummary({ result, sentence, details, markdown }: ActionOutcome, subject: string): string {
+  if (markdown) return markdown
   const more = details.length > MAX_DETAILS ? [`and ${details.length - MAX_DETAILS} more`] : []
-  const items = [...details.slice(0, MAX_DETAILS), ...more].map(detail => `- ${literal(detail)}\n`)
+  const items = [...details.slice(0, MAX_DETAILS), ...more].map(detail => `- ${markdownText(detail)}\n`)
   const title = result === 'error' ? '✗ No run' : resultWords[result]
-  return `### Trellis: ${literal(subject)}\n\n**${title}:** ${literal(sentence)}\n\n${items.join('')}\n`
+  return `### Trellis: ${markdownText(subject)}\n\n**${title}:** ${markdownText(sentence)}\n\n${items.join('')}\n`
 }
 
 /** Returns the lines for the file of the step's outputs. */

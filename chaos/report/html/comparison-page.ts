@@ -1,14 +1,14 @@
-// The runs of a matrix as one HTML file: the table, then the findings of each run.
+// The runs of a suite as one HTML file: the table, the checks that each run has tested, and then the findings of each run.
 
-import type { ComparedRun, Comparison } from '../../../api/verdict.ts'
-import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'
+import { type ComparedRun, type Comparison, type Finding, findingIds, type Verdict } from '../../../api/verdict.ts'
+import { comparisonTable, FIGURES, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { resultWords } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
-import { element, tableOf, textElement } from './markup.ts'
+import { element, escaped, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
-import { section } from './sections.ts'
+import { note, section } from './sections.ts'
 
 export function comparisonHtml(comparison: Comparison): string {
   const { result, experiment, testnet, runs } = comparison
@@ -23,22 +23,59 @@ export function comparisonHtml(comparison: Comparison): string {
       ...fidelityNote(comparison).map(note => textElement('p', { class: 'note' }, note)),
     ),
     section('Runs', table(comparison), textElement('p', { class: 'note' }, FIGURES)),
+    section('Checks', checksTable(comparison), note(MARKS)),
     ...runs.map(runDetails),
   )
 }
 
+const MARKS =
+  '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown. An empty cell: the run did not test this.'
+
+/** The first row is the head. The cells are elements, or text that is escaped already. */
+const tableOfMarkup = ([head = [], ...rows]: readonly (readonly string[])[], name: string): string =>
+  element(
+    'table',
+    { class: name },
+    element('thead', {}, element('tr', {}, ...head.map(cell => element('th', { scope: 'col' }, cell)))),
+    element('tbody', {}, ...rows.map(cells => element('tr', {}, ...cells.map(cell => element('td', {}, cell))))),
+  )
+
+/** The path may come from a file that another machine wrote, so it must not become the address of another site. */
+const linkTo = (path: string, text: string): string =>
+  textElement('a', { href: `./${path.split('/').map(encodeURIComponent).join('/')}` }, text)
+
 function table(comparison: Comparison): string {
-  const [head = [], ...rows] = comparisonTable(comparison)
-  const reasons = comparison.runs.map(({ verdict }) => (verdict.result === 'passed' ? '' : verdict.reason))
-  return tableOf([[...head, 'reason'], ...rows.map((cells, index) => [...cells, reasons[index] ?? ''])])
+  const [head = [], ...rows] = comparisonTable(comparison).map(cells => cells.map(escaped))
+  const ends = comparison.runs.map(({ verdict, report }) => [
+    report === undefined ? '' : linkTo(report, 'report'),
+    verdict.result === 'passed' ? '' : escaped(verdict.reason),
+  ])
+  const all = rows.map((cells, index) => [...cells, ...(ends[index] ?? [])])
+  return tableOfMarkup([[...head, 'report', 'reason'], ...all], 'runs')
+}
+
+function markOf(id: Finding['id'], { findings, gaps = [] }: Verdict): string {
+  const finding = findings.find(each => each.id === id)
+  if (!finding) return ''
+  const hasGap = gaps.some(gap => gap.id === id)
+  const mark = finding.passed === null ? '○' : !finding.passed ? '✘' : hasGap ? '(✔)' : '✔'
+  return textElement('span', { title: `${finding.title}: ${finding.value}` }, mark)
+}
+
+function checksTable({ runs }: Comparison): string {
+  const found = new Set(runs.flatMap(({ verdict }) => verdict.findings.map(({ id }) => id)))
+  // A check that no run has tested keeps its empty column.
+  const ids = [...new Set([...findingIds, ...found])]
+  const rows = runs.map(({ values, verdict }) => [escaped(runLabel(values)), ...ids.map(id => markOf(id, verdict))])
+  return tableOfMarkup([['run', ...ids.map(id => textElement('span', {}, id))], ...rows], 'checks')
 }
 
 /** Collapsed when the run passed. */
-function runDetails({ values, verdict }: ComparedRun, index: number): string {
+function runDetails({ number, values, verdict }: ComparedRun, index: number): string {
   return element(
     'details',
     verdict.result === 'passed' ? {} : { open: '' },
-    textElement('summary', {}, `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
+    textElement('summary', {}, `Run ${number ?? index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
     textElement('p', { class: 'reason' }, `${verdict.reason}${fidelityDetails(verdict)}`),
     findingsSection(verdict, `run-${index + 1}-`),
     phasesSection(verdict),

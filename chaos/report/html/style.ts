@@ -16,6 +16,7 @@ p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
 .note{font-size:13px;overflow-wrap:anywhere}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
+.checks th span{writing-mode:vertical-rl;transform:rotate(180deg)}.checks th{vertical-align:bottom}.checks td,.checks th{padding-left:3px;padding-right:3px}.checks td:first-child{white-space:nowrap}
 .passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
 h1 .result{margin:0 6px 0 0;padding:0 10px;white-space:nowrap}
 .evidence{margin:6px 0;padding-left:18px;font-size:14px;overflow-wrap:anywhere}

@@ -1,0 +1,149 @@
+// The result of a suite in files: the folder that each suite leaves, and the results of earlier suites and of shards.
+
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+import { z } from 'zod'
+import type { Comparison } from '../../api/verdict.ts'
+import { compare } from '../../chaos/report/comparison.ts'
+import { comparisonMarkdown } from '../../chaos/report/comparison-markdown.ts'
+import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
+import { verdictJson } from '../../chaos/report/json.ts'
+import { comparisonJunit } from '../../chaos/report/junit.ts'
+import { UsageError } from '../errors.ts'
+import { createRunFolder } from '../run-folder/store.ts'
+
+const SUITES_FOLDER = 'suites'
+const KEPT_SUITES = 20
+/** A verdict takes about 20 kB. */
+const MAX_RESULT_BYTES = 256 * 2 ** 20
+
+/** The forms of a result, by the option that writes each, with its name in the folder of a suite. */
+export const suiteFiles = {
+  reportJson: { name: 'result.json', textOf: verdictJson },
+  junit: { name: 'junit.xml', textOf: comparisonJunit },
+  summary: { name: 'summary.md', textOf: comparisonMarkdown },
+  report: { name: 'report.html', textOf: comparisonHtml },
+} as const
+
+const withReports = (comparison: Comparison, change: (path: string) => string): Comparison => ({
+  ...comparison,
+  runs: comparison.runs.map(run => (run.report === undefined ? run : { ...run, report: change(run.report) })),
+})
+
+/** Returns the result for a file in this folder. The paths of its reports are then relative, so that both can be moved together. */
+export const seenFrom = (folder: string, comparison: Comparison): Comparison =>
+  withReports(comparison, path => relative(folder, path))
+
+/** Returns the folders of the earlier suites, the newest first. */
+function pastSuites(runsFolder: string): string[] {
+  const root = join(runsFolder, SUITES_FOLDER)
+  const names = existsSync(root) ? readdirSync(root).filter(name => /^\d{8}-\d{6}-/.test(name)) : []
+  return names
+    .sort(new Intl.Collator('en', { numeric: true }).compare)
+    .reverse()
+    .map(name => join(root, name))
+}
+
+/** Writes the result in all forms into a new folder, and returns that. The oldest such folders are deleted. @throws the system's error */
+export function keepSuite(runsFolder: string, comparison: Comparison): string {
+  const folder = createRunFolder(join(runsFolder, SUITES_FOLDER), comparison.experiment, Date.now())
+  for (const { name, textOf } of Object.values(suiteFiles))
+    writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
+  for (const old of pastSuites(runsFolder).slice(KEPT_SUITES)) rmSync(old, { recursive: true, force: true })
+  return folder
+}
+
+const values = z.record(z.string(), z.union([z.string(), z.number()]))
+const items = z.array(z.looseObject({}))
+const count = z.int().min(0)
+
+/** The fields on which a merge and its reports rely. */
+const resultSchema = z.looseObject({
+  experiment: z.string(),
+  testnet: z.string(),
+  combinations: count,
+  shard: z.object({ number: count, of: count, suite: z.string(), suiteRuns: count }).optional(),
+  passedBefore: z.array(values).optional(),
+  runs: z.array(
+    z.looseObject({
+      number: count.optional(),
+      values,
+      seconds: z.number(),
+      report: z.string().optional(),
+      verdict: z.looseObject({
+        result: z.enum(['passed', 'failed', 'inconclusive']),
+        reason: z.string(),
+        findings: items,
+        phases: items,
+        remarks: items,
+      }),
+    }),
+  ),
+})
+
+/** Reads what `--report-json` wrote for several runs, or the folder of a suite. @throws UsageError */
+export function readSuiteResult(path: string): Comparison {
+  const fix = 'name a file that `chaos run --report-json` wrote for several runs, or the folder of a suite'
+  const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, suiteFiles.reportJson.name) : path
+  let parsed: unknown
+  try {
+    if (statSync(file).size > MAX_RESULT_BYTES) throw new Error(`it has more than ${MAX_RESULT_BYTES / 2 ** 20} MiB`)
+    parsed = JSON.parse(readFileSync(file, 'utf8'))
+  } catch (error) {
+    throw new UsageError(`${file} cannot be read: ${(error as Error).message}`, fix)
+  }
+  const { error } = resultSchema.safeParse(parsed)
+  const [issue] = error?.issues ?? []
+  if (issue)
+    throw new UsageError(`${file} is not the result of a suite: ${issue.path.join('.')}: ${issue.message}`, fix)
+  return withReports(parsed as Comparison, report => resolve(dirname(file), report))
+}
+
+/** Returns the result of the last suite of this name on this testnet. @throws UsageError */
+export function lastSuiteResult(runsFolder: string, about: Pick<Comparison, 'experiment' | 'testnet'>): Comparison {
+  const last = pastSuites(runsFolder)
+    .values()
+    .filter(folder => existsSync(join(folder, suiteFiles.reportJson.name)))
+    .map(readSuiteResult)
+    .find(({ experiment, testnet }) => experiment === about.experiment && testnet === about.testnet)
+  if (last) return last
+  throw new UsageError(
+    `no suite ${about.experiment} on ${about.testnet} has left its result on this machine`,
+    'name the file of its --report-json after --rerun',
+  )
+}
+
+/**
+ * Returns the result of the whole suite, and the numbers of the shards that are missing. Their runs count as not run.
+ * @throws UsageError unless all are different shards of one suite
+ */
+export function mergeShards(files: readonly string[]): { comparison: Comparison; missing: number[] } {
+  const parts = files.map(file => {
+    const result = readSuiteResult(file)
+    const { shard } = result
+    if (!shard) throw new UsageError(`${file} is not the result of a shard`, 'run each part with --shard, such as 2/4')
+    return { file, result, shard }
+  })
+  const [first] = parts
+  if (!first) throw new UsageError('there is nothing to merge', 'name the result of each shard')
+  const identityOf = ({ result, shard }: typeof first): string => `${result.testnet} ${shard.suite} ${shard.of}`
+  for (const part of parts) {
+    if (identityOf(part) !== identityOf(first))
+      throw new UsageError(
+        `${part.file} and ${first.file} are shards of different suites`,
+        'give all shards the same files, options and number of shards, and machines that can run the same experiments',
+      )
+    const twin = parts.find(({ shard }) => shard.number === part.shard.number)
+    if (twin !== part) throw new UsageError(`${twin?.file} and ${part.file} are the same shard`, 'leave one out')
+  }
+  const { experiment, testnet, unfit } = first.result
+  const passedBefore = parts.flatMap(({ result }) => result.passedBefore ?? [])
+  const runs = parts.flatMap(({ result }) => result.runs).sort((a, b) => (a.number ?? 0) - (b.number ?? 0))
+  const combinations = first.shard.suiteRuns - passedBefore.length
+  const about = { experiment, testnet, combinations, ...(unfit && { unfit }), ...(passedBefore[0] && { passedBefore }) }
+  const numbers = Array.from({ length: first.shard.of }, (_, index) => index + 1)
+  return {
+    comparison: compare(about, runs),
+    missing: numbers.filter(number => parts.every(({ shard }) => shard.number !== number)),
+  }
+}

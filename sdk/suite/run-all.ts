@@ -1,0 +1,187 @@
+// The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 172).
+
+import type { Testnet } from '../../api/testnet.ts'
+import { testnetFor } from '../../chaos/faults/testnet-for.ts'
+import { isOnlyOverloaded, wasOverloaded } from '../../chaos/verdict/overload.ts'
+import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
+import { InterruptedError, UsageError } from '../errors.ts'
+import { describeFailure } from '../failure.ts'
+import { endLine } from '../model/start-line.ts'
+import { type RunResult, run, verdictWithoutRecord } from '../run.ts'
+import { Scheduler } from '../scheduling/scheduler.ts'
+import { longestFirst, type SuiteRun } from './selection.ts'
+
+type SuiteRequest = RunRequest & Pick<SuiteRun, 'expectedMs'>
+
+export interface RunAllOptions<Request> {
+  /** When it is given, the testnets of the runs are started for them, and deleted afterwards. */
+  readonly start?: Omit<UpRequest, 'testnet' | 'lifetime'> | undefined
+  /** When it is given, the first such testnet that fails is left running and passed to this, and no further run begins. */
+  readonly onKept?: ((testnet: Testnet) => void) | undefined
+  /**
+   * How many runs go on at a time. Default: as many as this machine has room for. With 1 the runs keep their order, and those of one
+   * experiment share their testnet. Otherwise the longest come first, and each has its own.
+   */
+  readonly jobs: number | undefined
+  /** Whether the first failure ends all runs. */
+  readonly failsFast?: boolean | undefined
+  /** Returns the listener for a run, from the start of its testnet until that is gone. */
+  readonly progressOf: (request: Request) => StepListener & { end?(): void }
+  /** `isRepeated`: an earlier attempt had no verdict, because other runs may have taken its CPU time. */
+  readonly onResult: (request: Request, result: RunResult & { readonly isRepeated?: true }) => void
+}
+
+/**
+ * Carries out the runs until the signal aborts. One that cannot be carried out is inconclusive, and the others go on.
+ * @throws the first error when no run could be carried out
+ */
+export async function runAll<Request extends SuiteRequest>(
+  driver: RunDriver,
+  requests: readonly Request[],
+  options: RunAllOptions<Request>,
+  stop: AbortSignal,
+): Promise<void> {
+  const { start, jobs, onResult } = options
+  const suite = new Suite(driver, options, stop, requests.length)
+  const isSideBySide = jobs !== 1 && requests.length > 1
+  /** The results that wait for the end of the other runs, which may have spoilt them. */
+  const doubtful = new Map<Request, RunResult>()
+  const batches = isSideBySide
+    ? longestFirst(requests).map(request => [request])
+    : [...Map.groupBy(requests, ({ testnet }) => start && testnet).values()]
+  const mostAtOnce = await suite.runBatches(batches, jobs, (request, result) => {
+    if (isSideBySide && start && mayLackRoom(result)) doubtful.set(request, result)
+    else onResult(request, result)
+  })
+  // If no testnet has become steady, the cause is in its file.
+  const repeated = [...doubtful].filter(([, { verdict }]) => suite.hasBeenSteady || isOnlyOverloaded(verdict))
+  await suite.runBatches(
+    mostAtOnce > 1 ? repeated.map(([request]) => [request]) : [],
+    Math.floor(mostAtOnce / 2) || 1,
+    (request, result) => {
+      doubtful.delete(request)
+      onResult(request, { ...result, isRepeated: true })
+    },
+  )
+  for (const [request, result] of doubtful) onResult(request, result)
+  suite.throwIfNoneRan()
+}
+
+/** Whether the run is inconclusive only because its machine was late, or did not come as far as its first fault. */
+const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
+  verdict.result === 'inconclusive' && !record?.aborted && (isOnlyOverloaded(verdict) || !record?.steady)
+
+type OnResult<Request> = (request: Request, result: RunResult) => void
+
+/** What the runs of one command share. */
+class Suite<Request extends SuiteRequest> {
+  hasBeenSteady = false
+  readonly #driver: RunDriver
+  readonly #options: RunAllOptions<Request>
+  readonly #size: number
+  /** Aborts when a failure ends the other runs. */
+  readonly #failed = new AbortController()
+  readonly #signal: AbortSignal
+  readonly #errors: unknown[] = []
+  #hasResult = false
+  #isKept = false
+
+  constructor(driver: RunDriver, options: RunAllOptions<Request>, stop: AbortSignal, size: number) {
+    this.#driver = driver
+    this.#options = options
+    this.#size = size
+    this.#signal = AbortSignal.any([stop, this.#failed.signal])
+  }
+
+  /** Gives each batch a testnet, on which its runs follow each other. Returns the most batches that went on at a time. */
+  async runBatches(
+    batches: readonly Request[][],
+    jobs: number | undefined,
+    onResult: OnResult<Request>,
+  ): Promise<number> {
+    const [first] = batches.flat()
+    if (!first) return 0
+    const scheduler = new Scheduler({ jobs, testnet: first.testnet })
+    let running = 0
+    let most = 0
+    const runCounted = async (batch: readonly Request[]): Promise<boolean> => {
+      let isOverloaded = false
+      most = Math.max(most, ++running)
+      await this.#runBatch(batch, (request, result) => {
+        isOverloaded ||= wasOverloaded(result.verdict)
+        onResult(request, result)
+      }).finally(() => running--)
+      return isOverloaded
+    }
+    const all = batches.map(batch => scheduler.run((batch[0] ?? first).testnet, () => runCounted(batch), Boolean))
+    // No testnet may outlive an error of another run.
+    await Promise.allSettled(all)
+    scheduler.close()
+    await Promise.all(all)
+    return most
+  }
+
+  throwIfNoneRan(): void {
+    if (this.#errors.length > 0 && !this.#hasResult) throw this.#errors[0]
+  }
+
+  async #runBatch(batch: readonly Request[], onResult: OnResult<Request>): Promise<void> {
+    const { start, onKept, progressOf } = this.#options
+    const [first] = batch
+    if (!first || this.#signal.aborted || this.#isKept) return
+    const progress = progressOf(first)
+    const experiments = batch.map(({ experiment }) => experiment)
+    let started: StartedTestnet | undefined
+    try {
+      // The commands of the user do not see a private testnet.
+      const lifetime = onKept ? 'temporary' : 'private'
+      const testnet = testnetFor(first.testnet, experiments)
+      started = start && (await this.#driver.up({ ...start, testnet, lifetime }, progress, this.#signal))
+      await started?.ready()
+      await started?.converged?.(experiments.every(({ spec }) => spec.steadyState.finalizing !== false))
+      for (const request of batch) {
+        const endsTestnet = started !== undefined && request === batch.at(-1) && !onKept
+        await this.#runOne(request, { on: started, endsTestnet }, progress, onResult)
+      }
+    } catch (error) {
+      for (const request of batch) this.#fail(request, error, onResult)
+    }
+    if (started && this.#isKept) {
+      started.detach?.()
+      onKept?.(first.testnet)
+    } else if (started) {
+      progress.update(endLine(first.testnet))
+      await started.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
+    }
+    progress.end?.()
+  }
+
+  async #runOne(request: Request, place: Partial<RunRequest>, progress: StepListener, onResult: OnResult<Request>) {
+    if (this.#signal.aborted || this.#isKept) return
+    const { onKept, failsFast } = this.#options
+    try {
+      const result = await run(this.#driver, { ...request, ...place }, progress, this.#signal)
+      const hasFailed = result.verdict.result === 'failed'
+      this.#hasResult = true
+      this.hasBeenSteady ||= Boolean(result.record?.steady)
+      this.#isKept ||= onKept !== undefined && hasFailed
+      // One that the failure of another has cut short counts as not run.
+      if (!this.#failed.signal.aborted || result.verdict.result !== 'inconclusive') onResult(request, result)
+      if (hasFailed && failsFast)
+        this.#failed.abort(new InterruptedError('another run has failed', 'leave out --fail-fast'))
+    } catch (error) {
+      this.#fail(request, error, onResult)
+    }
+  }
+
+  #fail(request: Request, error: unknown, onResult: OnResult<Request>): void {
+    // Among several runs, one that an interrupt has ended counts as not run. An error of the judge names its record.
+    if (this.#signal.aborted && this.#size > 1 && !(error instanceof UsageError && error.code === 'internal')) return
+    this.#errors.push(error)
+    const { problems, detail } = describeFailure(error)
+    const reason = [...problems, ...detail].join('; ').replaceAll('\n', '; ')
+    const fidelity = request.seed === undefined ? 'userspace' : 'simulated'
+    const verdict = verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, fidelity })
+    onResult(request, { verdict, seconds: 0 })
+  }
+}

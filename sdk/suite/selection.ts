@@ -1,0 +1,52 @@
+// Which runs of a suite one command carries out, and in which order. Pure.
+
+import { hash } from 'node:crypto'
+import type { ComparedRun, Comparison, Shard } from '../../api/verdict.ts'
+import type { ExperimentPlan } from '../../chaos/experiment/plan.ts'
+
+/** About the time for the start of a testnet, its steady state, the heal and the observation. */
+const BESIDE_FAULTS_MS = 25_000
+/** What a fault usually adds whose time only the run shows. */
+const OPEN_FAULT_MS = 8_000
+
+export interface SuiteRun extends Pick<ComparedRun, 'values'> {
+  readonly expectedMs: number
+}
+
+/** Returns roughly how long a run takes. It depends only on the files, so all shards of a suite agree on it. */
+export function expectedMsOf({ faults }: Pick<ExperimentPlan, 'faults'>): number {
+  const open = faults.filter(({ fromMs }) => fromMs === null)
+  const openMs = open.reduce((sum, { repeat }) => sum + (repeat?.times ?? 1) * OPEN_FAULT_MS, 0)
+  return BESIDE_FAULTS_MS + openMs + Math.max(0, ...faults.map(({ fromMs, toMs }) => toMs ?? fromMs ?? 0))
+}
+
+export const longestFirst = <Run extends Pick<SuiteRun, 'expectedMs'>>(runs: readonly Run[]): Run[] =>
+  runs.toSorted((a, b) => b.expectedMs - a.expectedMs)
+
+/** Returns the runs of one shard, in their order. Each run goes to the shard that has the least work so far. */
+export function takeShard<Run extends SuiteRun>(
+  runs: readonly Run[],
+  { number, of }: Pick<Shard, 'number' | 'of'>,
+): { readonly runs: Run[]; readonly shard: Shard } {
+  const shards = Array.from({ length: of }, () => ({ ms: 0, runs: new Set<Run>() }))
+  for (const run of longestFirst(runs)) {
+    const least = shards.reduce((a, b) => (b.ms < a.ms ? b : a))
+    least.ms += run.expectedMs
+    least.runs.add(run)
+  }
+  const suite = hash('sha256', JSON.stringify(runs.map(({ values, expectedMs }) => [values, expectedMs]))).slice(0, 16)
+  return {
+    runs: runs.filter(run => shards[number - 1]?.runs.has(run)),
+    shard: { number, of, suite, suiteRuns: runs.length },
+  }
+}
+
+const keyOf = (values: ComparedRun['values']): string => JSON.stringify(Object.entries(values).sort())
+
+/** Returns the runs that have not passed in the earlier result, and the values of those that have. */
+export function withoutPassed<Run extends SuiteRun>(runs: readonly Run[], earlier: Comparison) {
+  const passed = earlier.runs.flatMap(({ values, verdict }) => (verdict.result === 'passed' ? [values] : []))
+  const keys = new Set([...passed, ...(earlier.passedBefore ?? [])].map(keyOf))
+  const hasPassed = ({ values }: Run): boolean => keys.has(keyOf(values))
+  return { runs: runs.filter(run => !hasPassed(run)), passedBefore: runs.filter(hasPassed).map(({ values }) => values) }
+}
