@@ -306,6 +306,8 @@ export interface Comparison {
   readonly runs: readonly ComparedRun[]
   /** The portable experiments of a folder that do not fit the testnet, and so were not run. */
   readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
+  /** The options of the command that decide what its runs are, such as `--simulated`. */
+  readonly options?: readonly string[]
   /** Present when these runs are one part of a suite. */
   readonly shard?: Shard
   /** The values of the runs that `--rerun` has left out. */
@@ -330,8 +332,8 @@ export interface ComparedRun {
   readonly verdict: Verdict
   /** The path of its HTML report. In a file it is relative to that file. */
   readonly report?: string
-  /** Present when an attempt beside more runs was inconclusive, because the machine was late or its testnet did not become steady. */
-  readonly isRepeated?: true
+  /** The reason of an earlier attempt, which was inconclusive beside more runs. */
+  readonly repeatedAfter?: string
 }
 
 /** Exit codes of the command; 3 is usage or environment. */

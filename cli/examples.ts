@@ -87,6 +87,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
       'trellis chaos run examples/partition-halves.yaml --simulated --seeds 10',
       'ten runs in virtual time, without a testnet',
     ),
+    example('trellis chaos run all --on testnet.yaml --shard 2/4', 'a quarter of the library, side by side'),
     example('trellis chaos run examples/partition-halves.yaml --report report.html', 'with a report to look at'),
     example(
       'trellis chaos run examples/partition-halves.yaml --junit out.xml -o json',
@@ -106,6 +107,9 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis chaos report nightly -n default', "last night's run of the schedule nightly"),
     example('trellis chaos report nightly-12 -n default --record run.json', 'an earlier run, and its record'),
     example('trellis chaos report run.json --report report.html', 'from a file'),
+  ],
+  'chaos merge': [
+    example('trellis chaos merge shard-1.json shard-2.json --junit out.xml', 'for CI: one result of all shards'),
   ],
   'chaos judge': [
     example('trellis chaos judge run.json -v', 'with the evidence of passed checks'),

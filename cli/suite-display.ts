@@ -21,9 +21,9 @@ export class SuiteDisplay {
   readonly #progress: ProgressDisplay
   readonly #isLive: boolean
   readonly #runs: readonly ShownRun[]
-  readonly #running = new Map<ShownRun, { readonly beganAt: number; text: () => string }>()
+  readonly #running = new Map<ShownRun, { readonly beganAt: number; hasStarted: boolean; text: () => string }>()
   readonly #ended = new Set<ShownRun>()
-  /** The lines that were printed, without their numbers. Most are the same for each testnet. */
+  /** The lines that were printed, without their numbers. Those of a start are the same for each testnet. */
   readonly #printed = new Set<string>()
   readonly #beganAt = Date.now()
   readonly #timer: NodeJS.Timeout
@@ -37,7 +37,7 @@ export class SuiteDisplay {
 
   /** Gives the run its line, until `end` is called. */
   begin(run: ShownRun): StepListener & { end(): void } {
-    const state = { beganAt: Date.now(), text: () => 'starting' }
+    const state = { beganAt: Date.now(), hasStarted: false, text: () => 'starting' }
     this.#ended.delete(run)
     this.#running.set(run, state)
     return {
@@ -46,7 +46,7 @@ export class SuiteDisplay {
       },
       line: text => {
         const kind = text.replace(/\b[\da-f.]*\d[\da-f.]*\b/g, '#')
-        if (!this.#printed.has(kind)) this.#progress.line(`${run.label}: ${text}`)
+        if (state.hasStarted || !this.#printed.has(kind)) this.#progress.line(`${run.label}: ${text}`)
         this.#printed.add(kind)
       },
       end: () => {
@@ -58,7 +58,7 @@ export class SuiteDisplay {
 
   update(run: ShownRun, progress: RunProgress): void {
     const state = this.#running.get(run)
-    if (state) state.text = () => phaseLine(progress, Date.now())
+    if (state) Object.assign(state, { hasStarted: true, text: () => phaseLine(progress, Date.now()) })
   }
 
   close(): void {

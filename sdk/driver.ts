@@ -181,6 +181,8 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly endsTestnet?: boolean | undefined
   /** A trial of a search keeps the scene of its failure although it leaves no folder. */
   readonly isTrial?: boolean
+  /** Whether the folders of older runs stay, however many there are. */
+  readonly keepsOlderRuns?: boolean
   /** Whether the folder gets the logs even if the run passes. */
   readonly keepsLogs?: boolean | undefined
   /** Begins the journal in the run's folder. `run` provides it, for a driver whose runner is in this process. */

@@ -14,14 +14,14 @@ export function comparisonText(comparison: Comparison, options: LineOptions): st
   const [head = [], ...rows] = table
   const [title = '', ...fitting] = aligned(table)
   const fits = [title, ...fitting].every(line => line.length <= columns)
-  const lines = comparison.runs.flatMap(({ verdict }, index) => [
+  const lines = comparison.runs.flatMap(({ verdict, repeatedAfter }, index) => [
     // If the table is too wide, each row repeats the column titles.
     ...(fits
       ? [fitting[index]!]
       : wrap(rows[index]!.map((cell, column) => `${head[column]} ${cell}`).join(', '), columns)),
-    ...(verdict.result === 'passed'
-      ? []
-      : wrap(verdict.reason, columns - INDENT.length).map(line => `${INDENT}${line}`)),
+    ...[verdict.result !== 'passed' && verdict.reason, repeatedAfter && `repeated after: ${repeatedAfter}`]
+      .flatMap(text => (text ? wrap(text, columns - INDENT.length) : []))
+      .map(line => `${INDENT}${line}`),
   ])
   const onlySeedsDiffer = comparison.runs.every(({ values }) => Object.keys(values).join() === 'seed')
   return `${[

@@ -18,7 +18,7 @@ export function tallyText({ combinations, runs, unfit = [], passedBefore = [], s
     [count('failed'), 'failed'],
     [count('inconclusive'), 'inconclusive'],
     [combinations - runs.length, 'not run'],
-    [runs.filter(({ isRepeated }) => isRepeated).length, 'repeated with fewer runs at a time'],
+    [runs.filter(({ repeatedAfter }) => repeatedAfter).length, 'repeated with fewer runs at a time'],
     [passedBefore.length, 'more passed before'],
     [unfit.length, 'more did not fit the testnet'],
   ] as const

@@ -1,12 +1,11 @@
 // trellis chaos run FILE or FOLDER, in all three worlds: plans the runs, gives them to the loop of sdk/suite/run-all.ts, and reports the results.
 
-import { availableParallelism } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Coverage } from '../../api/coverage.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf, type Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
-import type { ComparedRun, Comparison, Shard } from '../../api/verdict.ts'
+import type { ComparedRun, Comparison } from '../../api/verdict.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
@@ -33,12 +32,10 @@ import { numbered } from '../../sdk/recorded-run.ts'
 import { assertAble, assertFreeNames, assertRunnable, mapOrRefuseAll } from '../../sdk/refusals.ts'
 import type { RunResult } from '../../sdk/run.ts'
 import { runFiles } from '../../sdk/run-folder/files.ts'
-import { whyOnlyOneCopy } from '../../sdk/scheduling/scheduler.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
-import { keepSuite, lastSuiteResult, readSuiteResult, suiteFiles } from '../../sdk/suite/results.ts'
 import { runAll } from '../../sdk/suite/run-all.ts'
-import { expectedMsOf, type SuiteRun, takeShard, withoutPassed } from '../../sdk/suite/selection.ts'
+import { expectedMsOf, type SuiteRun } from '../../sdk/suite/selection.ts'
 import { chosenWorld } from '../../testnet/abilities.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
@@ -47,22 +44,16 @@ import { type ShownRun, SuiteDisplay } from '../suite-display.ts'
 import type { Terminal } from '../terminal.ts'
 import { runWarningText } from '../views/experiment-plan.ts'
 import { checkReports, type ReportOptions, report, reportComparison, reportCoverage } from './chaos-reports.ts'
+import { jobsFor, keepResult, type SuiteOptions, selectRuns } from './chaos-suite.ts'
 import { clusterOf, driverOf, type PlaceOptions } from './place.ts'
 
-export interface RunOptions extends PlaceOptions, ReportOptions {
+export interface RunOptions extends PlaceOptions, ReportOptions, SuiteOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
   readonly from?: string
   readonly for?: string
-  readonly keepRunning?: boolean
-  readonly simulated?: boolean
   readonly seed?: string
   readonly seeds?: number
-  readonly jobs?: number
-  readonly shard?: Pick<Shard, 'number' | 'of'>
-  readonly failFast?: boolean
-  /** The file of an earlier result, or true for the last one on this machine. */
-  readonly rerun?: string | true
   readonly logs?: boolean
   readonly detach?: boolean
   readonly replace?: boolean
@@ -128,6 +119,11 @@ export async function chaosRun(
     const about = {
       experiment: inFolder ? basename(resolve(file)) : experiment.metadata.name,
       testnet: [...new Set(planned.map(({ testnet }) => testnet.metadata.name))].join(', '),
+      options: [
+        ...(simulated ? ['--simulated'] : []),
+        ...(options.seed ? ['--seed', options.seed] : []),
+        ...(cluster ? ['--context'] : []),
+      ],
       ...(inFolder && { unfit }),
     }
     const all = requestsOf(planned, options, isCompared, {
@@ -136,10 +132,11 @@ export async function chaosRun(
       keepsLogs: options.logs,
       needsFolder: simulated && options.seeds !== undefined ? firstFailures() : undefined,
     })
-    const { runs: selected, ...selection } = select(all, options, () => lastSuiteResult(driver.runsFolder, about))
+    const { runs: selected, ...selection } = selectRuns(all, options, about, driver.runsFolder)
     const jobs = jobsFor(
       selected,
-      { ...options, isInCluster: cluster !== undefined, isStarted: start !== undefined },
+      options,
+      { isInCluster: cluster !== undefined, isStarted: start !== undefined },
       progress,
     )
     const isSideBySide = jobs !== 1 && selected.length > 1
@@ -175,9 +172,9 @@ export async function chaosRun(
     const folders: RunInFolder[] = []
     let only: RunResult | undefined
     let coverage: Coverage | undefined
-    const onResult = ({ index, values }: NumberedRun, result: RunResult & Pick<ComparedRun, 'isRepeated'>): void => {
+    const onResult = ({ index, values }: NumberedRun, result: RunResult & Pick<ComparedRun, 'repeatedAfter'>): void => {
       display.reset()
-      const { seconds, verdict, folder, record, isRepeated } = result
+      const { seconds, verdict, folder, record, repeatedAfter } = result
       const report = folder && (record ?? verdict.soak) && join(folder, runFiles.report)
       runs[index] = {
         number: index + 1,
@@ -185,7 +182,7 @@ export async function chaosRun(
         seconds,
         verdict,
         ...(report && { report }),
-        ...(isRepeated && { isRepeated }),
+        ...(repeatedAfter && { repeatedAfter }),
       }
       coverage = coverageOfAll([{ coverage }, result.record])
       if (folder) folders[index] = { values, verdict, folder }
@@ -202,19 +199,21 @@ export async function chaosRun(
     if (isSideBySide && !simulated) suiteDisplay = new SuiteDisplay(progress, terminal.live, requests)
     const progressOf = (request: NumberedRun) => suiteDisplay?.begin(request) ?? progress
     const terms = { start: start && { ...start, force }, onKept, jobs, failsFast: options.failFast }
-    await runAll(driver, requests, { ...terms, progressOf, onResult }, stop)
+    const whole = { ...about, ...selection, combinations: requests.length }
+    let pageLine: string | undefined
+    try {
+      await runAll(driver, requests, { ...terms, progressOf, onResult }, stop)
+    } finally {
+      // Also a suite of which no run could begin takes the place of the last one. But a seed repeats a simulated run.
+      if (isCompared && !all[0]?.needsFolder) pageLine = keepResult(driver.runsFolder, whole, runs.filter(Boolean))
+    }
     suiteDisplay?.close()
     progress.clear()
     const done = runs.filter(Boolean)
     if (only) report(only, options, terminal, setExit)
     else if (done.length === 0 && requests.length > 0) setExit(exitCode.interrupted)
-    else {
-      const comparison = compare({ ...about, ...selection, combinations: requests.length }, done)
-      // A seed repeats a simulated run, and thousands of verdicts would fill the disk.
-      const folder = all[0]?.needsFolder ? undefined : tryToKeep(driver.runsFolder, comparison, terminal)
-      reportComparison(comparison, options, terminal, setExit)
-      if (folder) terminal.err(`report of all runs: ${shownPath(join(folder, suiteFiles.report.name))}`)
-    }
+    else reportComparison(compare(whole, done), options, terminal, setExit)
+    if (pageLine) terminal.err(pageLine)
     if (isCompared) reportCoverage(coverage, options, terminal)
     if (isCompared) for (const line of folderLines(folders.filter(Boolean), terminal)) terminal.err(line)
     if (options.seeds !== undefined) for (const line of replays(done, given, options, terminal)) terminal.err(line)
@@ -228,39 +227,6 @@ export async function chaosRun(
     suiteDisplay?.close()
     release()
     driver.close()
-  }
-}
-
-/** Returns the runs that `--shard` and `--rerun` leave, and what the result says about the others. @throws UsageError */
-function select(all: readonly NumberedRun[], { shard, rerun }: RunOptions, readLast: () => Comparison) {
-  const own = shard ? takeShard(all, shard) : { runs: all }
-  return rerun ? { ...own, ...withoutPassed(own.runs, rerun === true ? readLast() : readSuiteResult(rerun)) } : own
-}
-
-/** Returns the number of runs at a time, or undefined to let the machine decide. It says why runs must take turns. */
-function jobsFor(
-  runs: readonly NumberedRun[],
-  options: RunOptions & { readonly isInCluster: boolean; readonly isStarted: boolean },
-  progress: StepListener,
-): number | undefined {
-  const { jobs, simulated, keepRunning, isInCluster, isStarted } = options
-  if (simulated) return jobs ?? availableParallelism()
-  if (isInCluster || runs.length < 2 || jobs === 1) return 1
-  const why =
-    (!isStarted && 'they share a testnet that runs already; name its file with --on to give each its own') ||
-    (keepRunning && '--keep-running starts the testnet under its own name') ||
-    runs.map(({ testnet }) => whyOnlyOneCopy(testnet, isInCluster)).find(Boolean)
-  if (why) progress.line(`the runs take turns, because ${why}`)
-  return why ? 1 : jobs
-}
-
-/** Returns the folder of the suite. A full disk must not cost the result, so a failure is only reported. */
-function tryToKeep(runsFolder: string, comparison: Comparison, terminal: Terminal): string | undefined {
-  try {
-    return keepSuite(runsFolder, comparison)
-  } catch (error) {
-    terminal.err(`the folder of the suite cannot be written: ${(error as Error).message}`)
-    return undefined
   }
 }
 

@@ -155,7 +155,7 @@ export class EvidenceKeeper {
   async keep(judged: Verdict): Promise<KeptEvidence> {
     const { record } = this
     const verdict = this.#secrets?.recorded(judged) ?? judged
-    const { needsFolder, keepsLogs, isTrial } = this.#request
+    const { needsFolder, keepsLogs, keepsOlderRuns, isTrial } = this.#request
     if (needsFolder?.(verdict)) this.begin()
     if (verdict.result === 'failed' && (this.#isBegun || isTrial)) this.#scene ??= this.#takeScene(judged)
     const scene = await this.#scene
@@ -169,7 +169,8 @@ export class EvidenceKeeper {
     const folder = this.#folder
     if (!folder) return { record, verdict, logs, ...scene }
     this.#attempt(`${folder} is incomplete`, () => writeEvidence(folder, { record, verdict, logs, ...scene }))
-    this.#attempt('older runs cannot be deleted', () => pruneRunFolders(this.#root, folder, Date.now()))
+    if (!keepsOlderRuns)
+      this.#attempt('older runs cannot be deleted', () => pruneRunFolders(this.#root, folder, Date.now()))
     return { record, verdict, logs, folder, ...scene }
   }
 

@@ -62,6 +62,7 @@ const resultSchema = z.looseObject({
   experiment: z.string(),
   testnet: z.string(),
   combinations: count,
+  options: z.array(z.string()).optional(),
   shard: z.object({ number: count, of: count, suite: z.string(), suiteRuns: count }).optional(),
   passedBefore: z.array(values).optional(),
   runs: z.array(
@@ -99,16 +100,22 @@ export function readSuiteResult(path: string): Comparison {
   return withReports(parsed as Comparison, report => resolve(dirname(file), report))
 }
 
-/** Returns the result of the last suite of this name on this testnet. @throws UsageError */
-export function lastSuiteResult(runsFolder: string, about: Pick<Comparison, 'experiment' | 'testnet'>): Comparison {
+type About = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
+
+/** Returns `chaos on mynet`, or `halves on mynet with --simulated`. Results with the same text are of the same suite. */
+export const suiteText = ({ experiment, testnet, options = [] }: About): string =>
+  `${experiment} on ${testnet}${options.length > 0 ? ` with ${options.join(' ')}` : ''}`
+
+/** Returns the last result of this suite. @throws UsageError */
+export function lastSuiteResult(runsFolder: string, about: About): Comparison {
   const last = pastSuites(runsFolder)
     .values()
     .filter(folder => existsSync(join(folder, suiteFiles.reportJson.name)))
     .map(readSuiteResult)
-    .find(({ experiment, testnet }) => experiment === about.experiment && testnet === about.testnet)
+    .find(result => suiteText(result) === suiteText(about))
   if (last) return last
   throw new UsageError(
-    `no suite ${about.experiment} on ${about.testnet} has left its result on this machine`,
+    `no suite ${suiteText(about)} has left its result on this machine`,
     'name the file of its --report-json after --rerun',
   )
 }
@@ -126,7 +133,7 @@ export function mergeShards(files: readonly string[]): { comparison: Comparison;
   })
   const [first] = parts
   if (!first) throw new UsageError('there is nothing to merge', 'name the result of each shard')
-  const identityOf = ({ result, shard }: typeof first): string => `${result.testnet} ${shard.suite} ${shard.of}`
+  const identityOf = ({ result, shard }: typeof first): string => `${suiteText(result)} ${shard.suite} ${shard.of}`
   for (const part of parts) {
     if (identityOf(part) !== identityOf(first))
       throw new UsageError(
@@ -136,11 +143,11 @@ export function mergeShards(files: readonly string[]): { comparison: Comparison;
     const twin = parts.find(({ shard }) => shard.number === part.shard.number)
     if (twin !== part) throw new UsageError(`${twin?.file} and ${part.file} are the same shard`, 'leave one out')
   }
-  const { experiment, testnet, unfit } = first.result
+  const { result: _result, runs: _runs, shard: _shard, ...whole } = first.result
   const passedBefore = parts.flatMap(({ result }) => result.passedBefore ?? [])
   const runs = parts.flatMap(({ result }) => result.runs).sort((a, b) => (a.number ?? 0) - (b.number ?? 0))
   const combinations = first.shard.suiteRuns - passedBefore.length
-  const about = { experiment, testnet, combinations, ...(unfit && { unfit }), ...(passedBefore[0] && { passedBefore }) }
+  const about = { ...whole, combinations, ...(passedBefore[0] && { passedBefore }) }
   const numbers = Array.from({ length: first.shard.of }, (_, index) => index + 1)
   return {
     comparison: compare(about, runs),

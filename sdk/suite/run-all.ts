@@ -1,13 +1,16 @@
 // The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 172).
 
 import type { Testnet } from '../../api/testnet.ts'
+import type { ComparedRun } from '../../api/verdict.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
+import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { isOnlyOverloaded, wasOverloaded } from '../../chaos/verdict/overload.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import { endLine } from '../model/start-line.ts'
 import { type RunResult, run, verdictWithoutRecord } from '../run.ts'
+import { pruneRunFolders } from '../run-folder/store.ts'
 import { Scheduler } from '../scheduling/scheduler.ts'
 import { longestFirst, type SuiteRun } from './selection.ts'
 
@@ -27,8 +30,7 @@ export interface RunAllOptions<Request> {
   readonly failsFast?: boolean | undefined
   /** Returns the listener for a run, from the start of its testnet until that is gone. */
   readonly progressOf: (request: Request) => StepListener & { end?(): void }
-  /** `isRepeated`: an earlier attempt had no verdict, because other runs may have taken its CPU time. */
-  readonly onResult: (request: Request, result: RunResult & { readonly isRepeated?: true }) => void
+  readonly onResult: (request: Request, result: RunResult & Pick<ComparedRun, 'repeatedAfter'>) => void
 }
 
 /**
@@ -43,14 +45,16 @@ export async function runAll<Request extends SuiteRequest>(
 ): Promise<void> {
   const { start, jobs, onResult } = options
   const suite = new Suite(driver, options, stop, requests.length)
+  // Not after each run, because the result of the suite links them all.
+  if (requests.length > 1) tryToPrune(driver.runsFolder)
   const isSideBySide = jobs !== 1 && requests.length > 1
   /** The results that wait for the end of the other runs, which may have spoilt them. */
   const doubtful = new Map<Request, RunResult>()
   const batches = isSideBySide
     ? longestFirst(requests).map(request => [request])
     : [...Map.groupBy(requests, ({ testnet }) => start && testnet).values()]
-  const mostAtOnce = await suite.runBatches(batches, jobs, (request, result) => {
-    if (isSideBySide && start && mayLackRoom(result)) doubtful.set(request, result)
+  const mostAtOnce = await suite.runBatches(batches, jobs, (request, result, mayLackRoom) => {
+    if (isSideBySide && start && mayLackRoom) doubtful.set(request, result)
     else onResult(request, result)
   })
   // If no testnet has become steady, the cause is in its file.
@@ -59,19 +63,34 @@ export async function runAll<Request extends SuiteRequest>(
     mostAtOnce > 1 ? repeated.map(([request]) => [request]) : [],
     Math.floor(mostAtOnce / 2) || 1,
     (request, result) => {
+      const repeatedAfter = doubtful.get(request)?.verdict.reason
       doubtful.delete(request)
-      onResult(request, { ...result, isRepeated: true })
+      onResult(request, { ...result, ...(repeatedAfter && { repeatedAfter }) })
     },
   )
   for (const [request, result] of doubtful) onResult(request, result)
   suite.throwIfNoneRan()
 }
 
-/** Whether the run is inconclusive only because its machine was late, or did not come as far as its first fault. */
-const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
-  verdict.result === 'inconclusive' && !record?.aborted && (isOnlyOverloaded(verdict) || !record?.steady)
+function tryToPrune(runsFolder: string): void {
+  try {
+    pruneRunFolders(runsFolder, '', Date.now())
+  } catch {
+    // Each run reports a folder that cannot be written.
+  }
+}
 
-type OnResult<Request> = (request: Request, result: RunResult) => void
+/** `mayLackRoom`: it is inconclusive only because its machine was late, or its testnet was too slow to start or to become steady. */
+type OnResult<Request> = (request: Request, result: RunResult, mayLackRoom: boolean) => void
+
+const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
+  verdict.result === 'inconclusive' &&
+  !record?.aborted &&
+  (isOnlyOverloaded(verdict) || (!record?.steady && wasOverloaded(verdict)))
+
+/** A busy machine also makes blocks come later than the file says, which the first phase of a run refuses. */
+const mayBeOfSlowness = (error: unknown): boolean =>
+  describeFailure(error).code === 'not-ready' || error instanceof PreflightFailed
 
 /** What the runs of one command share. */
 class Suite<Request extends SuiteRequest> {
@@ -107,9 +126,9 @@ class Suite<Request extends SuiteRequest> {
     const runCounted = async (batch: readonly Request[]): Promise<boolean> => {
       let isOverloaded = false
       most = Math.max(most, ++running)
-      await this.#runBatch(batch, (request, result) => {
+      await this.#runBatch(batch, (request, result, mayLackRoom) => {
         isOverloaded ||= wasOverloaded(result.verdict)
-        onResult(request, result)
+        onResult(request, result, mayLackRoom)
       }).finally(() => running--)
       return isOverloaded
     }
@@ -141,7 +160,7 @@ class Suite<Request extends SuiteRequest> {
       await started?.converged?.(experiments.every(({ spec }) => spec.steadyState.finalizing !== false))
       for (const request of batch) {
         const endsTestnet = started !== undefined && request === batch.at(-1) && !onKept
-        await this.#runOne(request, { on: started, endsTestnet }, progress, onResult)
+        await this.#runOne(request, { on: started, endsTestnet, keepsOlderRuns: this.#size > 1 }, progress, onResult)
       }
     } catch (error) {
       for (const request of batch) this.#fail(request, error, onResult)
@@ -166,7 +185,8 @@ class Suite<Request extends SuiteRequest> {
       this.hasBeenSteady ||= Boolean(result.record?.steady)
       this.#isKept ||= onKept !== undefined && hasFailed
       // One that the failure of another has cut short counts as not run.
-      if (!this.#failed.signal.aborted || result.verdict.result !== 'inconclusive') onResult(request, result)
+      if (!this.#failed.signal.aborted || result.verdict.result !== 'inconclusive')
+        onResult(request, result, mayLackRoom(result))
       if (hasFailed && failsFast)
         this.#failed.abort(new InterruptedError('another run has failed', 'leave out --fail-fast'))
     } catch (error) {
@@ -182,6 +202,6 @@ class Suite<Request extends SuiteRequest> {
     const reason = [...problems, ...detail].join('; ').replaceAll('\n', '; ')
     const fidelity = request.seed === undefined ? 'userspace' : 'simulated'
     const verdict = verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, fidelity })
-    onResult(request, { verdict, seconds: 0 })
+    onResult(request, { verdict, seconds: 0 }, mayBeOfSlowness(error))
   }
 }
