@@ -32,7 +32,7 @@ const coverageOf = (times: Record<string, number>): Coverage => ({
 
 const faults: WrittenFault[] = [
   { name: 'pause-1', duration: '5s', pause: {} },
-  { name: 'partition-1', stage: 2, duration: '5s', partition: {} },
+  { name: 'partition-1', stage: 2, duration: '5s', partition: { shape: 'halves' } },
   { name: 'kill-1', stage: 3, duration: '1s', kill: {} },
 ]
 const candidate = { testnet: { spec: {} }, experiment: { spec: { faults } } } as Candidate
