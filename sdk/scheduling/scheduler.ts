@@ -1,11 +1,10 @@
 // Lets as many runs go on at a time as the machine has room for. Suites and searches share it (ADR 172).
 
 import pLimit from 'p-limit'
-import { isAttached } from '../../api/attached.ts'
-import { selectsPods } from '../../api/pod-members.ts'
 import { isTwin } from '../../api/roles.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { canAt } from '../../testnet/abilities.ts'
 import { placements } from '../../testnet/expand.ts'
 import { hasFixedSubnets } from '../../testnet/images.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
@@ -29,7 +28,9 @@ const runningNodes = (testnet: Testnet): number =>
 /** Returns why only one copy of the testnet can run at a time; undefined if several can. */
 export function whyOnlyOneCopy(testnet: Testnet, isInCluster: boolean): string | undefined {
   const specs = testnetsIn(testnet).map(({ spec }) => spec)
-  if (specs.some(spec => isAttached(spec) || selectsPods(spec))) return 'Trellis does not start its nodes'
+  // Like a trial of a search, each run needs a new chain.
+  if (specs.some(spec => !canAt({ spec }, 'search', isInCluster ? 'cluster' : 'local')))
+    return 'Trellis does not start its nodes'
   if (specs.some(hasFixedSubnets)) return 'its Compose file has a fixed subnet, which only one network can have'
   return isInCluster && testnet.others
     ? 'its testnets know each other by names that a namespace has only once'

@@ -67,7 +67,7 @@ function checksTable({ runs }: Comparison): string {
   // A check that no run has tested keeps its empty column.
   const ids = [...new Set([...findingIds, ...found])]
   const rows = runs.map(({ values, verdict }) => [escaped(runLabel(values)), ...ids.map(id => markOf(id, verdict))])
-  return tableOfMarkup([['run', ...ids.map(id => textElement('span', {}, id))], ...rows], 'checks')
+  return tableOfMarkup([['run', ...ids.map(id => textElement('span', { class: 'turned' }, id))], ...rows], 'checks')
 }
 
 /** Collapsed when the run passed. */
