@@ -46,7 +46,7 @@ const reported = (kind: string, names: string[]) =>
 
 /** What a user writes to follow the advice that names a field. */
 const changes: Record<string, ConfigLayer> = {
-  ...reported('head', ['finalized', 'stateRoot', 'peers', 'validators', 'now']),
+  ...reported('head', ['finalized', 'stateRoot', 'peers', 'validators', 'consensus', 'now']),
   ...reported('block', ['producer', 'nextProposer', 'time', 'signers', 'doubleSigners', 'transactions']),
   height: { exec: { ...submit, submit: { post: '/', height: 'height' } } },
   'exec.lookup': { exec: { lookup: { get: '/{id}' } } },
