@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { hasCome, type JoinTime } from '../api/join-time.ts'
 import { seedOf } from '../api/testnet.ts'
+import { seedOfTargets } from '../chaos/experiment/resolve.ts'
 import type { JournalEntry, JournalSink } from '../chaos/journal/entries.ts'
 import { journalInto } from '../chaos/journal/lines.ts'
 import type { Experiment } from '../chaos/model/values.ts'
@@ -73,7 +74,7 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
 /** Another seed than the testnet's own also changes which nodes the faults choose. */
 function seededExperiment({ testnet, experiment, seed }: SimulationJob): Experiment {
   const values = experimentOn(experiment, testnet)
-  return seed === seedOf(testnet) ? values : { ...values, seed: `${values.seed}/${seed}` }
+  return seed === seedOf(testnet) ? values : { ...values, seed: seedOfTargets(experiment, seed) }
 }
 
 function targetOf(world: World, job: SimulationJob): ChaosTarget {

@@ -19,6 +19,15 @@ export const LEAST_HEAL_MS = 500
 export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): number =>
   heal.within === undefined ? USUAL_HEAL_MS : milliseconds(heal.within)
 
+interface SeededDocument {
+  readonly metadata: { readonly name: string }
+  readonly spec: Pick<ChaosExperiment['spec'], 'seed'>
+}
+
+/** Returns the seed that chooses the targets of an experiment when `--seed` or `--seeds` gives its run another seed. */
+export const seedOfTargets = ({ metadata, spec }: SeededDocument, seedOfRun: string): string =>
+  `${spec.seed ?? metadata.name}/${seedOfRun}`
+
 /**
  * Returns the values of a document that parsed and passed `checkExperiment`. `finalizes`: whether its testnet finalizes blocks by
  * votes. A field of the schema that is not resolved here does not compile.

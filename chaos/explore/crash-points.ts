@@ -13,6 +13,9 @@ import { holdsNode, isSynced } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
 import type { CheckedCandidate, WrittenFault } from './candidate.ts'
 
+/** How long a node stays down after a crash at a point. Its peers are then still in the same round. */
+export const BRIEFLY_DOWN = '0.2s'
+
 export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'> {
   readonly group: string
   readonly occurrence: number

@@ -5,12 +5,10 @@ import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
-import { type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
+import { BRIEFLY_DOWN, type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
 import type { StageDraw } from './draw.ts'
 import { drawSituation, type StageSituation, shortSilences, situations } from './situations.ts'
 
-/** The peers are then still in the same round. */
-const BRIEFLY_DOWN = '0.2s'
 /** A node reaches a point, has a short fault and is back in so many block intervals. */
 const POINT_BLOCKS = 4.5
 /** A node that is not held has stored its block by then, and the others are still down. */

@@ -14,12 +14,15 @@ type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
 type JudgedRun = Pick<ComparedRun, 'seconds'> &
   Partial<Pick<ComparedRun, 'values'>> & { readonly verdict: ReportedVerdict }
 
+/** What a test suite lacks that stands for no single run. */
+const WITHOUT_DETAILS = { targets: [], phases: [], findings: [], remarks: [] }
+
 /** `seconds`: how long the run took. */
 export const verdictJunit = (verdict: Verdict, seconds: number): string => runsJunit([{ verdict, seconds }])
 
 /** A test suite for the search as a whole, and one for a failed run of each find. */
 export function searchJunit({ testnet, result, reason, seconds, finds }: SearchReport): string {
-  const whole = { experiment: 'search', testnet, result, reason, targets: [], phases: [], findings: [], remarks: [] }
+  const whole = { experiment: 'search', testnet, result, reason, ...WITHOUT_DETAILS }
   return runsJunit([
     { verdict: whole, seconds },
     ...finds
@@ -36,7 +39,7 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
 export function comparisonJunit(comparison: Comparison): string {
   const { testnet, runs, combinations } = comparison
   const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
-  const rest = { verdict: { ...about, targets: [], phases: [], findings: [], remarks: [] }, seconds: 0 }
+  const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
   return runsJunit(runs.length < combinations ? [...runs, rest] : runs)
 }
 

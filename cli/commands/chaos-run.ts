@@ -6,6 +6,7 @@ import { testnetsIn } from '../../api/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf, type Testnet } from '../../api/testnet.ts'
 import { valuesOf } from '../../api/vary.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
+import { seedOfTargets } from '../../chaos/experiment/resolve.ts'
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import { withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
@@ -367,8 +368,8 @@ function requestsOf(
     .map(({ testnet, experiment, plan, assignments, seed, written, name }, index) => {
       const values = { ...(name && { experiment: name }), ...valuesOf(assignments), ...(seeds && seed && { seed }) }
       // Real nodes have no seed, so it only chooses the targets.
-      const { metadata, spec } = experiment
-      const seeded = seed === undefined ? spec : { ...spec, seed: `${spec.seed ?? metadata.name}/${seed}` }
+      const { spec } = experiment
+      const seeded = seed === undefined ? spec : { ...spec, seed: seedOfTargets(experiment, seed) }
       return {
         ...shared,
         written: shared.keep ? written : asSingleRun(experiment),

@@ -8,7 +8,14 @@ import type { RunRequest, StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { whyOnlyOneCopy } from '../../sdk/scheduling/scheduler.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
-import { keepSuite, lastSuiteResult, readSuiteResult, suiteFiles, suiteText } from '../../sdk/suite/results.ts'
+import {
+  keepSuite,
+  lastSuiteResult,
+  readSuiteResult,
+  type SuiteIdentity,
+  suiteFiles,
+  suiteText,
+} from '../../sdk/suite/results.ts'
 import { type SuiteRun, takeShard, withoutPassed } from '../../sdk/suite/selection.ts'
 
 export interface SuiteOptions {
@@ -21,13 +28,11 @@ export interface SuiteOptions {
   readonly rerun?: string | true
 }
 
-type About = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
-
 /** Returns the runs that `--shard` and `--rerun` leave, and what the result says about the others. @throws UsageError */
 export function selectRuns<Run extends SuiteRun>(
   all: readonly Run[],
   { shard, rerun }: SuiteOptions,
-  about: About,
+  about: SuiteIdentity,
   runsFolder: string,
 ): Pick<Comparison, 'shard' | 'passedBefore'> & { readonly runs: readonly Run[] } {
   const own = shard ? takeShard(all, shard) : { runs: all }

@@ -5,6 +5,7 @@ import type { SearchReport } from '../../api/search.ts'
 import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
 import { seedOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
+import { seedOfTargets } from '../../chaos/experiment/resolve.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import type { StepListener } from '../driver.ts'
@@ -41,7 +42,7 @@ export async function shrinkExperiment(
     await (simulated ? simulatedDriver : localDriver)(process.env).plan({ document: parsed, file, on: testnet }, signal)
   const plain = parsed.plain as WrittenExperiment
   // As in `chaos run --seed`, another seed also changes which nodes the faults choose.
-  const reseeded = seed !== seedOf(testnet) && { seed: `${plain.spec.seed ?? plain.metadata.name}/${seed}` }
+  const reseeded = seed !== seedOf(testnet) && { seed: seedOfTargets(plain, seed) }
   const chosen = joinTestnets(testnetsIn(written), plain.spec.testnet)
   const given = {
     testnet: chosen,

@@ -6,6 +6,7 @@ import type { LogLine } from '../../api/log-line.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { seedOfTargets } from '../../chaos/experiment/resolve.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { JournalEntry, JournalSink } from '../../chaos/journal/entries.ts'
 import { journalInto } from '../../chaos/journal/lines.ts'
@@ -233,15 +234,14 @@ function withoutSecrets(entry: JournalEntry, secrets: RunSecrets): JournalEntry 
   return entry.kind === 'facts' ? { ...entry, facts: secrets.recorded(entry.facts) } : secrets.recorded(entry)
 }
 
-/** Returns the files that repeat a run. The seed of a simulation goes into them, as sim/experiment.ts applies it. */
+/** Returns the files that repeat a run. The seed of a simulation goes into them. */
 function documentsOf(
   { testnet, seed = seedOf(testnet), ...request }: RunRequest,
   experiment = request.experiment,
 ): Candidate {
   if (seed === seedOf(testnet)) return { testnet, experiment }
-  const { metadata, spec } = experiment
   return {
     testnet: { ...testnet, spec: { ...testnet.spec, seed } },
-    experiment: { ...experiment, spec: { ...spec, seed: `${spec.seed ?? metadata.name}/${seed}` } },
+    experiment: { ...experiment, spec: { ...experiment.spec, seed: seedOfTargets(experiment, seed) } },
   }
 }

@@ -46,13 +46,19 @@ export function createRunFolder(root: string, experiment: string, now: number): 
   }
 }
 
-/** Returns the runs, the newest first. Whatever else is in the root is left out, also a folder that the user has renamed. */
-export function pastRuns(root: string): PastRun[] {
+/** Returns the names in the root that begin with a date and a time, the newest first. */
+export function datedNamesIn(root: string): string[] {
   const names = statSync(root, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(root) : []
   return names
-    .filter(name => RUN_NAME.test(name) && existsSync(join(root, name, runFiles.experiment)))
+    .filter(name => /^\d{8}-\d{6}-/.test(name))
     .sort(new Intl.Collator('en', { numeric: true }).compare)
     .reverse()
+}
+
+/** Returns the runs, the newest first. Whatever else is in the root is left out, also a folder that the user has renamed. */
+export function pastRuns(root: string): PastRun[] {
+  return datedNamesIn(root)
+    .filter(name => RUN_NAME.test(name) && existsSync(join(root, name, runFiles.experiment)))
     .map(name => ({
       name,
       folder: join(root, name),

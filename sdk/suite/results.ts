@@ -1,6 +1,6 @@
 // The result of a suite in files: the folder that each suite leaves, and the results of earlier suites and of shards.
 
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
 import type { Comparison } from '../../api/verdict.ts'
@@ -10,7 +10,7 @@ import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { comparisonJunit } from '../../chaos/report/junit.ts'
 import { UsageError } from '../errors.ts'
-import { createRunFolder } from '../run-folder/store.ts'
+import { createRunFolder, datedNamesIn } from '../run-folder/store.ts'
 
 const SUITES_FOLDER = 'suites'
 const KEPT_SUITES = 20
@@ -37,11 +37,7 @@ export const seenFrom = (folder: string, comparison: Comparison): Comparison =>
 /** Returns the folders of the earlier suites, the newest first. */
 function pastSuites(runsFolder: string): string[] {
   const root = join(runsFolder, SUITES_FOLDER)
-  const names = existsSync(root) ? readdirSync(root).filter(name => /^\d{8}-\d{6}-/.test(name)) : []
-  return names
-    .sort(new Intl.Collator('en', { numeric: true }).compare)
-    .reverse()
-    .map(name => join(root, name))
+  return datedNamesIn(root).map(name => join(root, name))
 }
 
 /** Writes the result in all forms into a new folder, and returns that. The oldest such folders are deleted. @throws the system's error */
@@ -100,14 +96,14 @@ export function readSuiteResult(path: string): Comparison {
   return withReports(parsed as Comparison, report => resolve(dirname(file), report))
 }
 
-type About = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
+export type SuiteIdentity = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
 
 /** Returns `chaos on mynet`, or `halves on mynet with --simulated`. Results with the same text are of the same suite. */
-export const suiteText = ({ experiment, testnet, options = [] }: About): string =>
+export const suiteText = ({ experiment, testnet, options = [] }: SuiteIdentity): string =>
   `${experiment} on ${testnet}${options.length > 0 ? ` with ${options.join(' ')}` : ''}`
 
 /** Returns the last result of this suite. @throws UsageError */
-export function lastSuiteResult(runsFolder: string, about: About): Comparison {
+export function lastSuiteResult(runsFolder: string, about: SuiteIdentity): Comparison {
   const last = pastSuites(runsFolder)
     .values()
     .filter(folder => existsSync(join(folder, suiteFiles.reportJson.name)))

@@ -9,7 +9,7 @@ import { type FaultChoices, tenthsText } from '../../faults/choices.ts'
 import { writtenTraits } from '../../faults/table.ts'
 import { endsProcess } from '../../model/traits.ts'
 import type { WrittenFault } from '../candidate.ts'
-import { awaitedMs, FAILPOINT_LEAD_MS } from '../crash-points.ts'
+import { awaitedMs, BRIEFLY_DOWN, FAILPOINT_LEAD_MS } from '../crash-points.ts'
 import type { StageDraw } from '../draw.ts'
 import { STRONG_ATTEMPTS, type Theme } from '../themes.ts'
 import type { CorpusRun, CorpusStage, StageFunction } from './corpus.ts'
@@ -18,7 +18,6 @@ export const HOLD: SearchKind = 'hold'
 
 /** The other threads get so far ahead before a crash. It outlasts the usual time between two flushes of a store. */
 const HEAD_START = '0.3s'
-const BRIEFLY_DOWN = '0.2s'
 
 /** What follows when a thread has reached its function. A hold is too short for a watchdog, so a crash in it fails the run. */
 const strikes: Readonly<Record<SearchKind, Partial<WrittenFault>>> = {

@@ -6,7 +6,7 @@ import { fidelityDetails } from '../fidelity.ts'
 import { resultWords } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
-import { element, escaped, textElement } from './markup.ts'
+import { element, escaped, tableOfMarkup, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
 import { note, section } from './sections.ts'
 
@@ -30,15 +30,6 @@ export function comparisonHtml(comparison: Comparison): string {
 
 const MARKS =
   '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown. An empty cell: the run did not test this.'
-
-/** The first row is the head. The cells are elements, or text that is escaped already. */
-const tableOfMarkup = ([head = [], ...rows]: readonly (readonly string[])[], name: string): string =>
-  element(
-    'table',
-    { class: name },
-    element('thead', {}, element('tr', {}, ...head.map(cell => element('th', { scope: 'col' }, cell)))),
-    element('tbody', {}, ...rows.map(cells => element('tr', {}, ...cells.map(cell => element('td', {}, cell))))),
-  )
 
 /** The path may come from a file that another machine wrote, so it must not become the address of another site. */
 const linkTo = (path: string, text: string): string =>

@@ -30,11 +30,16 @@ export const textElement = (name: string, attributes: Attributes, text: string):
 /** Rounds to a tenth of a pixel, which keeps the file small. */
 export const rounded = (value: number): string => String(Math.round(value * 10) / 10)
 
-/** Returns a table of texts. The first row is its head. */
-export const tableOf = ([head = [], ...rows]: readonly (readonly string[])[]): string =>
+type Rows = readonly (readonly string[])[]
+
+/** Returns a table whose cells are elements, or text that is escaped already. The first row is its head. */
+export const tableOfMarkup = ([head = [], ...rows]: Rows, className?: string): string =>
   element(
     'table',
-    {},
-    element('thead', {}, element('tr', {}, ...head.map(cell => textElement('th', { scope: 'col' }, cell)))),
-    element('tbody', {}, ...rows.map(cells => element('tr', {}, ...cells.map(cell => textElement('td', {}, cell))))),
+    { class: className },
+    element('thead', {}, element('tr', {}, ...head.map(cell => element('th', { scope: 'col' }, cell)))),
+    element('tbody', {}, ...rows.map(cells => element('tr', {}, ...cells.map(cell => element('td', {}, cell))))),
   )
+
+/** Returns a table of texts. The first row is its head. */
+export const tableOf = (rows: Rows): string => tableOfMarkup(rows.map(cells => cells.map(escaped)))
