@@ -67,13 +67,11 @@ export async function waitForStart(
       each => each.fault.name === before?.fault && isLasting(each) && isOverOnceInjected(each.traits),
     )
     const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
-    if (when.after && !overAt) return false
+    if (when.after && !overAt && !followsMissedFunction(session, when)) return false
     // From the start of the lifting, because the first nodes are back before the last.
-    const since = before
-      ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0))
-      : fault.stage
-        ? startedAt + fault.stage.atMs
-        : session.enteredAt('inject')!
+    const afterAt = before ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0)) : now()
+    const stageAt = fault.stage ? startedAt + fault.stage.atMs : session.enteredAt('inject')!
+    const since = when.after ? afterAt : stageAt
     await pause(since - now(), signal)
     const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
     if (typeof cause === 'string') return giveUp(cause)
@@ -93,6 +91,16 @@ export async function waitForStart(
   const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).trigger?.wait(aimed, session)
   if (failure !== undefined) return giveUp(failure)
   return !signal.aborted
+}
+
+/**
+ * Tells whether the fault waits for a function, after one whose function never came. Such faults follow each other only so that
+ * one node is hit at a time, and neither needs what the other does.
+ */
+function followsMissedFunction({ compiled, record }: Session, { event, after }: Trigger): boolean {
+  const before = compiled.find(({ fault }) => fault.name === after?.fault)?.fault
+  const start = record.starts?.find(({ fault }) => fault === before?.name)
+  return event === 'function' && before?.when?.event === 'function' && start?.failure !== undefined && !start.cause
 }
 
 /** Returns what set the fault off, or the reason why nothing did. */

@@ -133,9 +133,10 @@ spec:
             log.push(String(decode(put ?? decode(decode(txn)[2])[2])[1]))
           }
         console.log(new Set([...keys, ...log].filter(key => key?.startsWith('b/'))).size)
-  # Members have equal votes, and a new one would have to be added to the cluster first. A load would make blocks faster than `blockInterval`.
+  # Members have equal votes, and a new one would have to be added to the cluster first.
   variations:
     size: true
+    load: true
     snapshots:
       oneOf:
         short:

@@ -134,6 +134,16 @@ describe.skipIf(!(await hasClient('cometbft')))('CometBFT', { timeout: 600_000 }
     expect(shareOf('statesync')).toBeLessThan(0.15)
   })
 
+  test('is held at a function after one that never came', async () => {
+    const faults = [
+      { name: 'never', ...at('State.catchupReplay', { within: '2s' }), duration: '1s', hold: {} },
+      { name: 'next', ...at('State.finalizeCommit', { after: 'never' }), duration: '1s', hold: {} },
+    ]
+    const run = await runExperiment(cli, { ...withoutWaiting, faults }, on)
+    expect(run.finding('effect')).toMatchObject({ passed: null, value: expect.stringContaining('not injected: never') })
+    expect(run.finding('effect').evidence.join('\n')).toContain('was held in one thread at State.finalizeCommit')
+  })
+
   test('reports its coverage with the command of the guide', async () => {
     const guide = exampleOf('docs/guides/coverage.md')
     const [command = ''] = guide.commands({ 'examples/clients/cometbft.yaml': guide.fileOf('Testnet') })

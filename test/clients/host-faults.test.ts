@@ -72,6 +72,16 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
     const { cause, picked } = record.starts!.find(({ fault }) => fault === 'proposer')!
     expect(picked!.height).toBeGreaterThan(cause!.height!)
   })
+
+  test('are hit in a later round once slow links have failed the first', async () => {
+    const { record } = await injectFaults(
+      cli,
+      { name: 'slow', at: '3s', duration: '25s', latency: { delay: '2s' } },
+      faultOn('a-1', 'late', { when: { event: 'later-round', within: '30s' }, duration: '1s', pause: {} }),
+    )
+    const { cause, failure } = record.starts!.find(({ fault }) => fault === 'late')!
+    expect(cause?.at, failure).toBeGreaterThan(record.windows.find(({ fault }) => fault === 'slow')!.injectedAt!)
+  })
 })
 
 const unwatched = testnetYaml('net', { miner: 1 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')
