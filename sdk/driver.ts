@@ -28,6 +28,7 @@ import type { ExperimentRow } from './model/experiment-rows.ts'
 import type { NodeRow } from './model/node-rows.ts'
 import type { TestnetReport } from './model/testnet-summary.ts'
 import type { WithNotes } from './model/with-notes.ts'
+import type { ClusterReading } from './scheduling/cluster-concurrency.ts'
 import type { Script } from './script.ts'
 import type { Feed, OnFeed } from './watch/feed.ts'
 import type { LibraryEntry } from './watch/picture.ts'
@@ -45,6 +46,8 @@ export interface Driver {
   plan(request: PlanRequest, signal: AbortSignal): Promise<PlannedRun[]>
   /** Carries out one run. When the signal aborts, it lifts the faults. Only `run` (run.ts) calls it. */
   record(request: RunRequest, progress: StepListener, signal: AbortSignal): Promise<Recording>
+  /** In a cluster: returns the function that reads the room for copies of the named testnet. */
+  roomReader?(testnet: string): (signal: AbortSignal) => Promise<ClusterReading>
   /** Aborts the named experiment, or the only one, and waits until its faults are lifted. */
   abort(name: string | undefined, onProgress: (text: string) => void, signal: AbortSignal): Promise<AbortedExperiment>
   down(request: DownRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<EndedTestnet>
@@ -98,7 +101,7 @@ export interface Driver {
 }
 
 /** The part that all three worlds have. A simulated testnet exists only during a run, so there is nothing to look at. */
-export type RunDriver = Pick<Driver, 'runsFolder' | 'up' | 'plan' | 'record' | 'close'>
+export type RunDriver = Pick<Driver, 'runsFolder' | 'up' | 'plan' | 'record' | 'roomReader' | 'close'>
 /** The part that only the dashboard and the page use. */
 export type LiveDriver = Pick<
   Driver,

@@ -35,7 +35,7 @@ import type { RunResult } from '../../sdk/run.ts'
 import { runFiles } from '../../sdk/run-folder/files.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
-import { runAll } from '../../sdk/suite/run-all.ts'
+import { goSideBySide, runAll } from '../../sdk/suite/run-all.ts'
 import { expectedMsOf, type SuiteRun } from '../../sdk/suite/selection.ts'
 import { chosenWorld } from '../../testnet/abilities.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
@@ -140,7 +140,7 @@ export async function chaosRun(
       { isInCluster: cluster !== undefined, isStarted: start !== undefined },
       progress,
     )
-    const isSideBySide = jobs !== 1 && selected.length > 1
+    const isSideBySide = goSideBySide(selected, jobs)
     const requests = selected.map(run => {
       const onProgress = (now: RunProgress) => (suiteDisplay ? suiteDisplay.update(request, now) : display.update(now))
       const request: NumberedRun = { ...run, onProgress: simulated && isCompared ? undefined : onProgress }
@@ -284,7 +284,7 @@ function checkWorld(options: RunOptions, isInCluster: boolean): void {
     if (flag) throw new UsageError(`--${flag} ${why}`, fix)
   }
   if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
-  if (isInCluster) refuse(['seed', 'seeds', 'jobs'], 'works only on this machine', 'leave it out')
+  if (isInCluster) refuse(['seed', 'seeds'], 'works only on this machine', 'leave it out')
   if (!isInCluster) refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
 }
 

@@ -51,7 +51,7 @@ export function selectRuns<Run extends SuiteRun>(
   return { ...own, ...withoutPassed(own.runs, earlier) }
 }
 
-/** Returns the number of runs at a time, or undefined to let the machine decide. It says why runs must take turns. */
+/** Returns the number of runs at a time, or undefined to let the room of the machine or the cluster decide. It says why runs must take turns. */
 export function jobsFor(
   runs: readonly Pick<RunRequest, 'testnet'>[],
   { jobs, simulated, keepRunning }: SuiteOptions,
@@ -59,7 +59,7 @@ export function jobsFor(
   progress: StepListener,
 ): number | undefined {
   if (simulated) return jobs ?? availableParallelism()
-  if (isInCluster || runs.length < 2 || jobs === 1) return 1
+  if (runs.length < 2 || jobs === 1) return 1
   const why =
     (!isStarted && 'they share a testnet that runs already; name its file with --on to give each its own') ||
     (keepRunning && '--keep-running starts the testnet under its own name') ||

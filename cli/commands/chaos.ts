@@ -37,7 +37,11 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
     .option('--seed <seed>', 'seed of the choice of targets; in a simulated run, of all random choices')
     .option('--seeds <count>', 'run each experiment with this many seeds, and compare the runs', numberFrom(1))
-    .option('--jobs <count>', 'this many runs at a time; by default as many as the machine has room for', numberFrom(1))
+    .option(
+      '--jobs <count>',
+      'this many runs at a time; by default as many as the machine or the cluster has room for',
+      numberFrom(1),
+    )
     .option(
       '--shard <part>',
       'run only one part of the suite, such as 2/4; `chaos merge` joins the results',

@@ -114,7 +114,7 @@ const addSearchOptions = (command: Command, time: string, folder: string): Comma
       .option('--simulated', 'run the nodes in virtual time')
       .option(
         '--jobs <count>',
-        'runs at a time; by default as many as the cores carry, or 2 in a cluster, and one that is starting',
+        'runs at a time; by default as many as the machine or the cluster has room for',
         numberFrom(1),
       )
       .option('--from <saved>', 'begin each run with the chain that `trellis save` wrote')

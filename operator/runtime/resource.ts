@@ -12,6 +12,7 @@ import type {
   V1PersistentVolumeClaim,
   V1Pod,
   V1PodDisruptionBudget,
+  V1ResourceQuota,
   V1RoleBinding,
   V1Secret,
   V1Service,
@@ -73,6 +74,7 @@ export type ServiceAccount = Json<V1ServiceAccount>
 export type RoleBinding = Json<V1RoleBinding>
 export type Lease = Json<V1Lease>
 export type Event = Json<EventsV1Event>
+export type ResourceQuota = Json<V1ResourceQuota>
 export type KubeNode = Json<V1Node>
 export type Namespace = Json<V1Namespace>
 
@@ -92,6 +94,7 @@ export const resources = {
   roleBindings: resource<RoleBinding>('rbac.authorization.k8s.io/v1', 'RoleBinding', 'rolebindings'),
   leases: resource<Lease>('coordination.k8s.io/v1', 'Lease', 'leases'),
   events: resource<Event>('events.k8s.io/v1', 'Event', 'events'),
+  resourceQuotas: resource<ResourceQuota>('v1', 'ResourceQuota', 'resourcequotas'),
   namespaces: resource<Namespace>('v1', 'Namespace', 'namespaces', { namespaced: false }),
   nodes: resource<KubeNode>('v1', 'Node', 'nodes', { namespaced: false }),
 } as const

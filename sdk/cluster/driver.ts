@@ -24,6 +24,7 @@ import { clusterLiveDriver } from './live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
 import { chosenPods, podLogs } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
+import { roomReader } from './room.ts'
 import { recordInCluster } from './run.ts'
 import { withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
@@ -60,6 +61,7 @@ export function clusterDriver(
       return planRuns(document, { testnet, world: 'cluster' }, Date.now())
     },
     record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
+    roomReader: testnet => roomReader(cluster, testnet),
     abort: async (named, onProgress, stop) => {
       const experiment = await chooseExperiment(cluster, named, stop)
       const { name } = experiment.metadata

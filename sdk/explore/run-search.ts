@@ -23,6 +23,7 @@ import { canAt, chosenWorld } from '../../testnet/abilities.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
+import { openDriver } from '../open-driver.ts'
 import type { Origins } from '../run-folder/paths.ts'
 import { Scheduler, whyOnlyOneCopy } from '../scheduling/scheduler.ts'
 import { expandWritten, planCandidate } from './check.ts'
@@ -31,7 +32,6 @@ import { progressText } from './progress-text.ts'
 import type { CommonSettings } from './settings.ts'
 import { cancelledRun, realTrials, simulatedTrials, type TrialState } from './trials.ts'
 
-const CLUSTER_JOBS = 2
 /** A runner in a cluster does not know when the search ends, so its run is planned for this share of the time that is left. */
 const CLUSTER_SHARE = 0.5
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
@@ -89,12 +89,10 @@ async function searchInFolder(
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   const isExclusive = whyOnlyOneCopy(request.testnet, Boolean(settings.cluster)) !== undefined
-  const fixedJobs = isExclusive
-    ? 1
-    : (settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated ? availableParallelism() : undefined))
+  const fixedJobs = isExclusive ? 1 : (settings.jobs ?? (settings.simulated ? availableParallelism() : undefined))
   /** Drawn runs in progress. The testnet of the next run starts while one that has healed is observed, and is then ready. */
   const drawn = new Map<object, TrialState>()
-  const mayPrepare = !settings.jobs && !isExclusive
+  const mayPrepare = !settings.jobs && !isExclusive && !settings.cluster
   // The first run shows the crash points only at its end, and the run that takes its place is for them.
   const prepared = (): number =>
     Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
@@ -109,7 +107,9 @@ async function searchInFolder(
   }
   const ended = new AbortController()
   const signal = AbortSignal.any([stop, ended.signal])
-  const scheduler = new Scheduler({ jobs: fixedJobs, testnet: request.testnet, moreJobs: prepared })
+  const driver = settings.cluster ? await openDriver(settings, request.testnet) : undefined
+  const readCluster = driver?.roomReader?.(request.testnet.metadata.name)
+  const scheduler = new Scheduler({ jobs: fixedJobs, testnet: request.testnet, readCluster, moreJobs: prepared })
   const running = new Set<Promise<unknown>>()
   let lastFailureMs = 0
   let unsteady = 0
@@ -214,6 +214,7 @@ async function searchInFolder(
   } finally {
     clearInterval(timer)
     scheduler.close()
+    driver?.close()
     ended.abort()
     if (running.size > 0 && !settings.simulated) progress.update('taking the testnets down')
     while (running.size > 0) await Promise.all(running)

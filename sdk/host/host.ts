@@ -1,6 +1,5 @@
 // The calls of the library, carried out with a driver.
 
-import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,7 +7,7 @@ import { stringify } from 'yaml'
 import type { LogLine } from '../../api/log-line.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
-import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
+import { seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { recordTexts } from '../../chaos/journal/record-pieces.ts'
@@ -26,22 +25,21 @@ import { UsageError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import type { HostCalls, HostSettings, JudgedRun, TestnetLayout } from '../library/protocol.ts'
 import type { NodeHandle } from '../library/types.ts'
-import { localDriver } from '../local/driver.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import { resolveWritten } from '../local/selections.ts'
-import { PROGRAM } from '../program-names.ts'
+import { openDriver } from '../open-driver.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
 import { assertAble, assertFreeNames } from '../refusals.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
 import { readRunLogs, readRunScene, runFiles, shownScene } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
+import { withRandomSuffix } from '../testnet-copies.ts'
 import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
-const SUFFIX_BYTES = 3
 /** The runs whose checks may go on at the same time. */
 const MAX_ENDED_RUNS = 16
 
@@ -330,21 +328,6 @@ export class LibraryHost implements Handlers {
     if (this.#settings.keep === 'on-failure') void this.keep()
   }
 }
-
-async function openDriver(
-  { cluster: choice }: HostSettings,
-  document: { readonly metadata: { readonly namespace?: string | undefined } },
-  root?: string,
-): Promise<Driver> {
-  const { env } = process
-  if (!choice) return localDriver(env, root)
-  const { connect } = await import('../cluster/connect.ts')
-  const { clusterDriver } = await import('../cluster/driver.ts')
-  return clusterDriver(connect(choice === true ? {} : choice, PROGRAM, env).withNamespaceOf(document), { env })
-}
-
-const withRandomSuffix = (name: string): string =>
-  `${name.slice(0, MAX_TESTNET_NAME - 2 * SUFFIX_BYTES - 1)}-${randomBytes(SUFFIX_BYTES).toString('hex')}`
 
 /** Gives the testnet the seed of its file, because otherwise its keys would follow from the random name. */
 const withSeedOfFile = ({ testnet, written }: TestnetFile, seed: string): TestnetFile => ({

@@ -69,7 +69,7 @@ interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
   readonly out?: string
   /** Continues the search in that folder. */
   readonly resume?: boolean
-  /** Runs at a time. Default: one for each core when simulated, 2 in a cluster, otherwise as many as the machine carries. */
+  /** Runs at a time. Default: one for each core when simulated, otherwise as many as the machine or the cluster has room for. */
   readonly jobs?: number
   /** For `explore` the seed of the search, a new one by default. For `shrink` the seed of the simulated run that fails. */
   readonly seed?: string

@@ -1,5 +1,6 @@
 // How many real runs go on at a time on this machine. A run mostly waits for blocks, so a light client leaves room for more of them.
 import { availableParallelism, cpus } from 'node:os'
+import { OverloadLimit } from './overload-limit.ts'
 
 /** Nodes of all testnets together for each core, until a run has shown what they need. */
 const NODES_PER_CORE = 6
@@ -14,8 +15,6 @@ const ADJUST_MS = 4_000
 const KEPT_SHARE = 0.85
 /** The first testnets start together, which says nothing about what a run needs afterwards. */
 const FIRST_START_MS = 10_000
-/** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
-const CALM_RUNS = 12
 /** What a further node may need with its sidecar. */
 const NODE_BYTES = 512 * 2 ** 20
 
@@ -34,10 +33,7 @@ export const readMachine = (): MachineReading => ({
 
 export class Concurrency {
   #jobs: number
-  /** The fewest jobs at which a run was overloaded. */
-  #tooMany = Number.POSITIVE_INFINITY
-  #loweredAtMs = 0
-  #calmRuns = 0
+  readonly #overloads = new OverloadLimit()
   #runs = 0
   /** The size of these runs together, where the testnet as it is written counts as 1. So it does in `#jobs` and `#runMs`. */
   #size = 0
@@ -72,14 +68,8 @@ export class Concurrency {
     return (endMs, wasOverloaded) => {
       this.#runs--
       this.#count(endMs, -size)
-      // Runs that were overloaded together count once.
-      if (wasOverloaded && atMs >= this.#loweredAtMs) {
-        this.#tooMany = Math.max(2, this.#jobs)
-        this.#loweredAtMs = endMs
-      }
-      this.#calmRuns = wasOverloaded ? 0 : this.#calmRuns + 1
-      if (this.#calmRuns > 0 && this.#calmRuns % CALM_RUNS === 0) this.#tooMany++
-      this.#jobs = Math.min(this.#jobs, this.#tooMany - 1)
+      this.#overloads.noteRun({ fromMs: atMs, toMs: endMs, wasOverloaded }, this.#jobs)
+      this.#jobs = Math.min(this.#jobs, this.#overloads.jobs)
     }
   }
 
@@ -102,7 +92,7 @@ export class Concurrency {
     this.#runMs *= KEPT_SHARE
     // Other programs count as busy time too, so only an overloaded run leads below the usual number.
     const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
-    const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
+    const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#overloads.jobs) - this.#jobs)
     // A number that is not in use has not been tested. With more runs than that, the next one has started already.
     const hasRoom = this.#runs === this.jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
     if (step < 0 || hasRoom) this.#jobs += step

@@ -1,21 +1,25 @@
-// Lets as many runs go on at a time as the machine has room for. Suites and searches share it (ADR 172).
+// Lets as many runs go on at a time as the machine or the cluster has room for. Suites and searches share it (ADR 172).
 
 import pLimit from 'p-limit'
 import { isTwin } from '../../api/roles.ts'
 import { testnetsIn } from '../../api/several-testnets.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { pause } from '../../foundation/pause.ts'
 import { canAt } from '../../testnet/abilities.ts'
 import { placements } from '../../testnet/expand.ts'
 import { hasFixedSubnets } from '../../testnet/images.ts'
+import { ClusterConcurrency, type ClusterReading } from './cluster-concurrency.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
 
-const ADJUST_EVERY_MS = 1_000
+const ADJUST_EVERY_MS = { machine: 1_000, cluster: 3_000 }
 
 export interface SchedulerOptions {
   /** The number of runs at a time. Default: as many as the CPU time and the memory of this machine allow. */
   readonly jobs?: number | undefined
   /** The testnet as it is written, against which the size of each run counts. */
   readonly testnet: Testnet
+  /** Reads the room in the cluster, if the runs take place there. That then takes the place of this machine. */
+  readonly readCluster?: ((signal: AbortSignal) => Promise<ClusterReading>) | undefined
   /** Returns how many runs may begin beyond that number now. */
   readonly moreJobs?: () => number
 }
@@ -39,18 +43,34 @@ export function whyOnlyOneCopy(testnet: Testnet, isInCluster: boolean): string |
 
 export class Scheduler {
   readonly #options: SchedulerOptions
-  readonly #concurrency: Concurrency
+  readonly #concurrency: Concurrency | ClusterConcurrency
   readonly #limit
-  readonly #timer: NodeJS.Timeout
+  readonly #closed = new AbortController()
+  /** Resolves once the room is known as it was before the first run. */
+  readonly #firstReading: Promise<void>
 
   constructor(options: SchedulerOptions) {
+    const { jobs, readCluster } = options
+    const nodes = runningNodes(options.testnet)
     this.#options = options
-    this.#concurrency = new Concurrency(runningNodes(options.testnet))
+    const concurrency = readCluster ? new ClusterConcurrency(nodes) : new Concurrency(nodes)
+    this.#concurrency = concurrency
     this.#limit = pLimit(this.jobs)
-    this.#timer = setInterval(() => {
-      this.#concurrency.adjust(readMachine())
+    const { signal } = this.#closed
+    const adjust = async (): Promise<void> => {
+      if (concurrency instanceof Concurrency) concurrency.adjust(readMachine())
+      else if (jobs === undefined)
+        // The runs themselves report a cluster that does not answer.
+        await readCluster?.(signal).then(
+          reading => concurrency.adjust(reading),
+          () => {},
+        )
       this.#limit.concurrency = this.jobs
-    }, ADJUST_EVERY_MS)
+    }
+    this.#firstReading = adjust()
+    void this.#firstReading.then(async () => {
+      for (; !signal.aborted; await adjust()) await pause(ADJUST_EVERY_MS[readCluster ? 'cluster' : 'machine'], signal)
+    })
   }
 
   /** The number of runs that may go on now. */
@@ -66,6 +86,7 @@ export class Scheduler {
     wasOverloaded: (result: Result) => boolean,
   ): Promise<Result> {
     return this.#limit(async () => {
+      await this.#firstReading
       const end = this.#concurrency.begin(performance.now(), runningNodes(testnet))
       let isOverloaded = false
       try {
@@ -80,6 +101,6 @@ export class Scheduler {
   }
 
   close(): void {
-    clearInterval(this.#timer)
+    this.#closed.abort()
   }
 }

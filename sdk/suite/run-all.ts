@@ -12,6 +12,7 @@ import { endLine } from '../model/start-line.ts'
 import { type RunResult, run, verdictWithoutRecord } from '../run.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import { Scheduler } from '../scheduling/scheduler.ts'
+import { asCopy } from '../testnet-copies.ts'
 import { longestFirst, type SuiteRun } from './selection.ts'
 
 type SuiteRequest = RunRequest & Pick<SuiteRun, 'expectedMs'>
@@ -22,7 +23,7 @@ export interface RunAllOptions<Request> {
   /** When it is given, the first such testnet that fails is left running and passed to this, and no further run begins. */
   readonly onKept?: ((testnet: Testnet) => void) | undefined
   /**
-   * How many runs go on at a time. Default: as many as this machine has room for. With 1 the runs keep their order, and those of one
+   * How many runs go on at a time. Default: as many as this machine or the cluster has room for. With 1 the runs keep their order, and those of one
    * experiment share their testnet. Otherwise the longest come first, and each has its own.
    */
   readonly jobs: number | undefined
@@ -32,6 +33,10 @@ export interface RunAllOptions<Request> {
   readonly progressOf: (request: Request) => StepListener & { end?(): void }
   readonly onResult: (request: Request, result: RunResult & Pick<ComparedRun, 'repeatedAfter'>) => void
 }
+
+/** Tells whether the runs overlap, so that each needs a testnet of its own. */
+export const goSideBySide = (runs: readonly unknown[], jobs: number | undefined): boolean =>
+  jobs !== 1 && runs.length > 1
 
 /**
  * Carries out the runs until the signal aborts. One that cannot be carried out is inconclusive, and the others go on.
@@ -44,10 +49,10 @@ export async function runAll<Request extends SuiteRequest>(
   stop: AbortSignal,
 ): Promise<void> {
   const { start, jobs, onResult } = options
-  const suite = new Suite(driver, options, stop, requests.length)
+  const suite = new Suite(driver, options, stop, requests)
   // Not after each run, because the result of the suite links them all.
   if (requests.length > 1) tryToPrune(driver.runsFolder)
-  const isSideBySide = jobs !== 1 && requests.length > 1
+  const isSideBySide = goSideBySide(requests, jobs)
   /** The results that wait for the end of the other runs, which may have spoilt them. */
   const doubtful = new Map<Request, RunResult>()
   const batches = isSideBySide
@@ -98,6 +103,8 @@ class Suite<Request extends SuiteRequest> {
   readonly #driver: RunDriver
   readonly #options: RunAllOptions<Request>
   readonly #size: number
+  /** In a cluster, testnets that exist at the same time need different names. */
+  readonly #renames: boolean
   /** Aborts when a failure ends the other runs. */
   readonly #failed = new AbortController()
   readonly #signal: AbortSignal
@@ -105,10 +112,11 @@ class Suite<Request extends SuiteRequest> {
   #hasResult = false
   #isKept = false
 
-  constructor(driver: RunDriver, options: RunAllOptions<Request>, stop: AbortSignal, size: number) {
+  constructor(driver: RunDriver, options: RunAllOptions<Request>, stop: AbortSignal, requests: readonly Request[]) {
     this.#driver = driver
     this.#options = options
-    this.#size = size
+    this.#size = requests.length
+    this.#renames = driver.roomReader !== undefined && goSideBySide(requests, options.jobs)
     this.#signal = AbortSignal.any([stop, this.#failed.signal])
   }
 
@@ -120,7 +128,8 @@ class Suite<Request extends SuiteRequest> {
   ): Promise<number> {
     const [first] = batches.flat()
     if (!first) return 0
-    const scheduler = new Scheduler({ jobs, testnet: first.testnet })
+    const readCluster = this.#driver.roomReader?.(first.testnet.metadata.name)
+    const scheduler = new Scheduler({ jobs, testnet: first.testnet, readCluster })
     let running = 0
     let most = 0
     const runCounted = async (batch: readonly Request[]): Promise<boolean> => {
@@ -150,17 +159,24 @@ class Suite<Request extends SuiteRequest> {
     if (!first || this.#signal.aborted || this.#isKept) return
     const progress = progressOf(first)
     const experiments = batch.map(({ experiment }) => experiment)
+    const own = this.#renames ? asCopy(first.testnet) : first.testnet
     let started: StartedTestnet | undefined
     try {
       // The commands of the user do not see a private testnet.
       const lifetime = onKept ? 'temporary' : 'private'
-      const testnet = testnetFor(first.testnet, experiments)
+      const testnet = testnetFor(own, experiments)
       started = start && (await this.#driver.up({ ...start, testnet, lifetime }, progress, this.#signal))
       await started?.ready()
       await started?.converged?.(experiments.every(({ spec }) => spec.steadyState.finalizing !== false))
       for (const request of batch) {
         const endsTestnet = started !== undefined && request === batch.at(-1) && !onKept
-        await this.#runOne(request, { on: started, endsTestnet, keepsOlderRuns: this.#size > 1 }, progress, onResult)
+        const place = {
+          on: started,
+          endsTestnet,
+          keepsOlderRuns: this.#size > 1,
+          ...(this.#renames && { testnet: own }),
+        }
+        await this.#runOne(request, place, progress, onResult)
       }
     } catch (error) {
       for (const request of batch) this.#fail(request, error, onResult)
@@ -169,7 +185,7 @@ class Suite<Request extends SuiteRequest> {
       started.detach?.()
       onKept?.(first.testnet)
     } else if (started) {
-      progress.update(endLine(first.testnet))
+      progress.update(endLine(own))
       await started.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
     }
     progress.end?.()

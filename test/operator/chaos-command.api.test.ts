@@ -7,14 +7,17 @@ import { delimiter, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gunzipSync } from 'node:zlib'
-import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
+import { API_VERSION } from '../../api/metadata.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type RunRecord, runRecordSchema } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import { experiments } from '../../operator/chaos/stored-experiment.ts'
+import { experiments, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { JournalStorage } from '../../operator/runner/journal-storage.ts'
 import { RunnerMeters } from '../../operator/runner/metrics.ts'
 import { runStored } from '../../operator/runner/run-experiment.ts'
+import { collectionPath, objectPath, resources } from '../../operator/runtime/resource.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import { jobEvidence } from '../../sdk/jobs/runner/evidence.ts'
 import { until } from '../cluster/until.ts'
@@ -112,6 +115,7 @@ const says = (started: Started, pattern: RegExp) =>
     pattern.test(started.output().stderr),
   )
 const refusal = (pattern: RegExp) => ({ code: 3, stdout: '', stderr: expect.stringMatching(pattern) })
+const patiently = { timeout: 60_000, interval: 200 }
 const stamp = () => new Date().toISOString()
 
 const inForce = (): ExperimentStatus => ({
@@ -183,6 +187,60 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(await run.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('suite on own') })
     expect(await one.stored()).toBeUndefined()
     expect(await callCommand(cli, 'status', 'own', '-n', namespace)).toMatchObject({ code: 3 })
+  })
+
+  test('runs as many experiments of a folder at a time as the quota of the namespace allows', async () => {
+    const { spec } = (await net.stored())!
+    const metadata = { name: 'wide' }
+    const testnet = cli.file('wide.json', JSON.stringify({ apiVersion: API_VERSION, kind: 'Testnet', metadata, spec }))
+    mkdirSync(join(cli.folder, 'four'))
+    for (const name of ['a', 'b', 'c', 'd'])
+      renameSync(resolve(cli.folder, fileOf(`quota-${name}`)), join(cli.folder, `four/${name}.yaml`))
+    // The pods of `net`, then those of three runs with their runners, and too few for a fourth.
+    const nodes = (await net.stored())!.status!.nodes!.desired!
+    const quota = { namespace, name: 'room' }
+    const hard = { pods: `${nodes + 3 * (nodes + 1) + nodes}` }
+    const body = { metadata: quota, spec: { hard } }
+    await cluster.api.send({
+      method: 'POST',
+      path: collectionPath(resources.resourceQuotas, namespace),
+      body,
+      signal: never,
+    })
+    onTestFinished(async () => {
+      await cluster.api.send({ method: 'DELETE', path: objectPath(resources.resourceQuotas, quota), signal: never })
+    })
+    await expect
+      .poll(async () => (await cluster.api.get(resources.resourceQuotas, quota, never)).status?.used, patiently)
+      .toEqual({ pods: `${nodes}` })
+
+    handle('quota-a')
+    const run = start('run', 'four', '--on', testnet)
+    const submitted = async () =>
+      (await cluster.list(experiments, namespace)).filter(it => /^quota-/.test(it.metadata.name))
+    const copies = async () => (await cluster.list(testnets, namespace)).filter(it => /^wide-/.test(it.metadata.name))
+    const begin = async (name: string): Promise<void> => {
+      await handle(name).placedRunner()
+      await handle(name).say(inForce())
+    }
+    const finish = (name: string) => end(handle(name), passed, recordOf(name))
+    await expect.poll(submitted, patiently).toHaveLength(1)
+    const first = (await submitted())[0]!.metadata.name
+    await begin(first)
+    await expect.poll(submitted, patiently).toHaveLength(3)
+    const others = (await submitted()).map(it => it.metadata.name).filter(name => name !== first)
+    for (const name of others) await begin(name)
+    expect(await copies()).toHaveLength(3)
+    expect(new Set((await submitted()).flatMap(testnetsOfRun)).size).toBe(3)
+
+    for (const name of [first, ...others]) await finish(name)
+    const last = async () => (await submitted()).find(it => ![first, ...others].includes(it.metadata.name))
+    await expect.poll(last, patiently).toBeDefined()
+    const { name } = (await last())!.metadata
+    await begin(name)
+    await finish(name)
+    expect(await run.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('four on wide') })
+    expect(await copies()).toEqual([])
   })
 
   test('runs an experiment, shows both sides, and judges its record again', async () => {

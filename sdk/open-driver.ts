@@ -1,0 +1,19 @@
+// Chooses the driver for the options of the library or of a search.
+
+import type { Driver } from './driver.ts'
+import type { HostSettings } from './library/protocol.ts'
+import { localDriver } from './local/driver.ts'
+import { PROGRAM } from './program-names.ts'
+
+/** Returns the driver of the cluster, in the namespace of the document, or else that of this machine with this state root. @throws UsageError */
+export async function openDriver(
+  { cluster: choice }: Pick<HostSettings, 'cluster'>,
+  document: { readonly metadata: { readonly namespace?: string | undefined } },
+  root?: string,
+): Promise<Driver> {
+  const { env } = process
+  if (!choice) return localDriver(env, root)
+  const { connect } = await import('./cluster/connect.ts')
+  const { clusterDriver } = await import('./cluster/driver.ts')
+  return clusterDriver(connect(choice === true ? {} : choice, PROGRAM, env).withNamespaceOf(document), { env })
+}

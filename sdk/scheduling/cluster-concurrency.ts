@@ -1,0 +1,88 @@
+// How many runs go on at a time in a cluster. Pure. Admission may add containers and requests to a pod, so what a run takes from a
+// quota is measured with the first one, and not computed.
+import { OverloadLimit } from './overload-limit.ts'
+
+/** The number of runs where neither a quota nor the machines can be read, and the fewest without a quota. */
+const USUAL_JOBS = 2
+/** The command follows each run, and a search has a process for each. */
+const MAX_JOBS = 16
+/** Without a quota, the runs get so many pods for each core of the cluster. */
+const PODS_PER_CORE = 2
+/** The runner has a pod of its own. */
+const RUNNER_PODS = 1
+
+/** One line of a ResourceQuota, in the same unit for `hard` and `used`. */
+export interface QuotaLine {
+  readonly quota: string
+  /** Such as `pods` or `requests.cpu`. */
+  readonly resource: string
+  readonly hard: number
+  readonly used: number
+}
+
+export interface ClusterReading {
+  readonly quotas: readonly QuotaLine[]
+  /** Those of all machines that accept pods; undefined if this user may not list them. */
+  readonly cores: number | undefined
+  /** The copies of the testnet on which faults have begun. Such a run has all its pods. */
+  readonly testnetsUnderWay: readonly string[]
+}
+
+const lineKey = ({ quota, resource }: QuotaLine): string => `${quota}/${resource}`
+
+/** A quota of other things, such as Secrets, does not say how much the machines can carry. */
+const limitsWork = ({ resource }: QuotaLine): boolean => /(^|[./])(pods|cpu|memory)$/.test(resource)
+
+export class ClusterConcurrency {
+  readonly #nodes: number
+  readonly #overloads = new OverloadLimit()
+  #before: ClusterReading | undefined
+  /** What a run of the testnet as it is written takes from each line of the quotas. */
+  #demands: ReadonlyMap<string, number> | undefined
+  #fitting = 1
+  #runs = 0
+  /** The size of these runs together, where the testnet as it is written counts as 1. */
+  #size = 0
+
+  /** `nodes`: of one testnet. */
+  constructor(nodes: number) {
+    this.#nodes = nodes
+  }
+
+  /** The number of runs that may go on now. Under a quota it is 1 until the first run has shown what it takes. */
+  get jobs(): number {
+    return Math.max(1, Math.min(this.#overloads.jobs, MAX_JOBS, this.#runs + Math.floor(this.#fitting - this.#size)))
+  }
+
+  /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the cluster was overloaded. */
+  begin(fromMs: number, nodes = this.#nodes): (toMs: number, wasOverloaded: boolean) => void {
+    const size = (nodes + RUNNER_PODS) / (this.#nodes + RUNNER_PODS)
+    this.#runs++
+    this.#size += size
+    return (toMs, wasOverloaded) => {
+      this.#overloads.noteRun({ fromMs, toMs, wasOverloaded }, this.jobs)
+      this.#runs--
+      this.#size -= size
+    }
+  }
+
+  /** Sets `jobs` to what the cluster has room for. The first reading must be from before the first run. */
+  adjust(reading: ClusterReading): void {
+    this.#before ??= reading
+    const { quotas, testnetsUnderWay } = this.#before
+    const usedBefore = new Map(quotas.map(line => [lineKey(line), line.used]))
+    const isUnderWay = this.#runs > 0 && reading.testnetsUnderWay.some(name => !testnetsUnderWay.includes(name))
+    const demandOf = (line: QuotaLine): number => (line.used - (usedBefore.get(lineKey(line)) ?? 0)) / this.#size
+    if (isUnderWay) this.#demands ??= new Map(reading.quotas.map(line => [lineKey(line), demandOf(line)]))
+    if (quotas.length > 0 && !this.#demands) return
+    const taken = reading.quotas.flatMap(line => {
+      const demand = this.#demands?.get(lineKey(line)) ?? 0
+      // A run that is starting has not taken its part yet, so others count with no less than they had at first.
+      const ofOthers = Math.max(usedBefore.get(lineKey(line)) ?? 0, line.used - this.#size * demand)
+      return demand > 0 ? { line, fitting: (line.hard - ofOthers) / demand } : []
+    })
+    const ofMachines = Math.max(USUAL_JOBS, ((reading.cores ?? 0) * PODS_PER_CORE) / (this.#nodes + RUNNER_PODS))
+    const limits = taken.map(({ fitting }) => fitting)
+    this.#fitting = Math.min(...limits, taken.some(({ line }) => limitsWork(line)) ? MAX_JOBS : ofMachines)
+  }
+}

@@ -1,0 +1,25 @@
+// Lowers the number of runs at a time after an overload, and raises it again after a while.
+
+/** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
+const CALM_RUNS = 12
+
+export class OverloadLimit {
+  /** The most runs at a time that have not overloaded the machines. */
+  jobs = Number.POSITIVE_INFINITY
+  #loweredAtMs = 0
+  #calmRuns = 0
+
+  /** Notes the end of a run. `jobs`: how many were allowed at a time. */
+  noteRun(
+    run: { readonly fromMs: number; readonly toMs: number; readonly wasOverloaded: boolean },
+    jobs: number,
+  ): void {
+    // Runs that were overloaded together count once.
+    if (run.wasOverloaded && run.fromMs >= this.#loweredAtMs) {
+      this.jobs = Math.max(1, jobs - 1)
+      this.#loweredAtMs = run.toMs
+    }
+    this.#calmRuns = run.wasOverloaded ? 0 : this.#calmRuns + 1
+    if (this.#calmRuns > 0 && this.#calmRuns % CALM_RUNS === 0) this.jobs++
+  }
+}

@@ -1,0 +1,21 @@
+// Names for the copies of a testnet that exist at the same time, in one namespace or in one state folder.
+
+import { randomBytes } from 'node:crypto'
+import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../api/testnet.ts'
+
+const SUFFIX_BYTES = 3
+
+const prefixOfCopies = (name: string): string => `${name.slice(0, MAX_TESTNET_NAME - 2 * SUFFIX_BYTES - 1)}-`
+
+export const withRandomSuffix = (name: string): string =>
+  prefixOfCopies(name) + randomBytes(SUFFIX_BYTES).toString('hex')
+
+export const isCopyOf = (copy: string, name: string): boolean =>
+  copy.slice(0, -2 * SUFFIX_BYTES) === prefixOfCopies(name)
+
+/** Returns the testnet under a new name. It keeps its seed, and so its keys. */
+export const asCopy = (testnet: Testnet): Testnet => ({
+  ...testnet,
+  metadata: { ...testnet.metadata, name: withRandomSuffix(testnet.metadata.name) },
+  spec: { ...testnet.spec, seed: seedOf(testnet) },
+})
