@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `mutants`, `verdicts`, `worlds`, `pods` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload`, `first-run` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `mutants`, `verdicts`, `worlds`, `pods`, `suite` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators`, `cluster-size`, `workload`, `first-run` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed unless you add `--record`, and so is everything with `--dry-run`, and a speed that was measured on a busy machine.
 
 import { parseArgs } from 'node:util'
@@ -27,6 +27,7 @@ import type { Bench } from './row.ts'
 import { runCost } from './run-cost.ts'
 import { simulation } from './simulation.ts'
 import { soakBench } from './soak.ts'
+import { suiteBench } from './suite.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
 import { workloadBench } from './workload/index.ts'
@@ -59,6 +60,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'first-run': firstRun,
   workload: workloadBench,
   soak: soakBench,
+  suite: suiteBench,
 }
 /** These run in virtual time or only count verdicts, so other work cannot flatter or spoil a speed in their tables. */
 const withoutSpeeds: ReadonlySet<Bench> = new Set([attacks, bridgesBench, mutants, podsBench])
