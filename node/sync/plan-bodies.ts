@@ -62,9 +62,11 @@ export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   const { wanted, ahead } = survey(state)
   const bestHeight = tips(state.tree)[0]?.height ?? 0
   let room = MAX_BODIES_AHEAD - ahead
+  // Then a body is not needed soon. If each imported block made room for a request of its own, more peers would only make more work.
+  const isImportSlower = state.queue.length > 0 && wanted.size > room
   for (const [index, peer] of idle.entries()) {
-    if (wanted.size === 0) break
-    const share = Math.max(MIN_CHUNK, Math.ceil(wanted.size / (idle.length - index)))
+    if (wanted.size === 0 || (isImportSlower && room < peer.chunk)) break
+    const share = isImportSlower ? room : Math.max(MIN_CHUNK, Math.ceil(wanted.size / (idle.length - index)))
     // When the limits are reached and only the next block is missing, it may still be fetched, else sync would stall for
     // ever.
     const stuck = state.queue.length === 0 && state.importing === 0 && !anyBodies(state)

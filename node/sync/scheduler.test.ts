@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Behaviour, type PeerOptions, SimulatedWorld } from '../../test/fixtures/node/sync-world.ts'
-import { STALL_MS } from './bounds.ts'
+import { MAX_BODIES_PER_REQUEST, STALL_MS } from './bounds.ts'
 
 const honest: PeerOptions = { behaviour: 'honest', latencyMs: 20, bodyMs: 2 }
 const bad = (behaviour: Behaviour): PeerOptions => ({ behaviour, latencyMs: 5, bodyMs: 1 })
@@ -63,6 +63,18 @@ describe('scheduler', () => {
     expect(taken[1]! / taken[0]!, String(taken)).toBeLessThan(0.6)
     expect(taken[2]! / taken[0]!, String(taken)).toBeLessThan(0.35)
     expect(taken[3]! / taken[0]!, String(taken)).toBeLessThan(0.22)
+  })
+
+  test('makes no more requests of four peers than of one while the import is slower than they are', () => {
+    const [ofOne = 0, ofFour] = [1, 4].map(length => {
+      const peers = Array.from({ length }, (): PeerOptions => ({ behaviour: 'honest', latencyMs: 1, bodyMs: 0.1 }))
+      const world = new SimulatedWorld({ seed: 6, peers, height: 3_000, importMs: 5 })
+      world.run(60_000)
+      return world.requestsSent
+    })
+    // Each peer begins with small requests.
+    expect(ofFour).toBeLessThan(1.3 * ofOne)
+    expect(ofOne).toBeLessThan((1.5 * 3_000) / MAX_BODIES_PER_REQUEST)
   })
 
   test('requests no block twice when all peers are fast', () => {
