@@ -4,14 +4,19 @@ import { checkpointBlocks } from '../chaos/model/convergence.ts'
 import type { ChainTerms } from './convergence.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
+type ChainFacts = Pick<ExpandedTestnet, 'genesis' | 'promises' | 'blockIntervalFrom' | 'load'>
+
+/** Returns the time between two blocks in milliseconds. A leader may make a further block for each write of the load. */
+export const intervalUnderLoadMs = ({ genesis: { blockIntervalMs }, promises, load: { rate } }: ChainFacts): number =>
+  promises.blocks === 'leader' && rate ? 1_000 / (1_000 / blockIntervalMs + rate) : blockIntervalMs
+
 /** Returns the terms for `networkConditions`. Only a chain whose blocks are final by votes must finalize to be ready. */
-export const chainTermsOf = ({
-  genesis,
-  promises,
-  blockIntervalFrom,
-}: Pick<ExpandedTestnet, 'genesis' | 'promises' | 'blockIntervalFrom'>): ChainTerms => ({
-  blockIntervalMs: genesis.blockIntervalMs,
-  ...(blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
-  checkpointInterval: isFinalByVotes(promises.finality) ? checkpointBlocks({ ...genesis, ...promises }) : null,
-  ...(!promises.emptyBlocks && { emptyBlocks: false }),
-})
+export function chainTermsOf(facts: ChainFacts): ChainTerms {
+  const { genesis, promises, blockIntervalFrom } = facts
+  return {
+    blockIntervalMs: intervalUnderLoadMs(facts),
+    ...(blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
+    checkpointInterval: isFinalByVotes(promises.finality) ? checkpointBlocks({ ...genesis, ...promises }) : null,
+    ...(!promises.emptyBlocks && { emptyBlocks: false }),
+  }
+}

@@ -4,6 +4,7 @@ import { isHonest } from '../../api/attack.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { followsChain, isService } from '../../api/roles.ts'
 import { blockIntervalOf } from '../../api/testnet.ts'
+import { intervalUnderLoadMs } from '../../testnet/chain-terms.ts'
 import { groupObject, podOfNode } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { isForeign } from '../runtime/owner.ts'
@@ -28,7 +29,7 @@ export interface Assessment {
 }
 
 /** `now`: milliseconds since the epoch. */
-export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: number): Assessment {
+export function assess(world: TestnetWorld, { groups, owner, expanded }: Blueprint, now: number): Assessment {
   const { testnet, stored, pods, rounds } = world
   const { name } = testnet.metadata
   const { spec } = testnet
@@ -46,7 +47,7 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
     answersOf(
       some.filter(node => !aside.has(node)),
       heard,
-      blockIntervalMs,
+      intervalUnderLoadMs(expanded),
       now,
     )
   // When no pod is up, no node answers, and earlier answers are outdated.

@@ -64,13 +64,14 @@ async function repeatWith(
   try {
     const testnet = cli.file('net.yaml', readFileSync(join(folder, 'testnet.yaml'), 'utf8').replaceAll(broken, version))
     const args = ['chaos', 'run', join(folder, 'experiment.yaml'), '--on', testnet, '-o', 'json']
-    return await Array.fromAsync(Array(REPETITIONS).keys(), async () => {
+    const runs = Array.from({ length: REPETITIONS }, async () => {
       // A release refuses a function that it does not have.
       const { result, findings = [] } = JSON.parse((await cli.start(args).ended).stdout || '{}') as Partial<Verdict>
       return (
         findings.some(({ id, passed }) => id === finding && passed === false) || (result === 'passed' ? false : null)
       )
     })
+    return await Promise.all(runs)
   } finally {
     await cli.remove()
   }
