@@ -279,6 +279,7 @@ export class Ledger {
   }
 
   async #deliver(block: Block): Promise<void> {
+    await this.importer.giveWay(block)
     const hash = blockHash(block.header.message)
     const outcome = await this.importer.checkBodyAndImport(block, hash, 'self', this.#context.now())
     if (outcome.kind === 'invalid')

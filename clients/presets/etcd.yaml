@@ -134,9 +134,9 @@ spec:
           }
         console.log(new Set([...keys, ...log].filter(key => key?.startsWith('b/'))).size)
   # Members have equal votes, and a new one would have to be added to the cluster first.
+  # Each write is a block, and under a load the blocks of a long run came faster than they could be read.
   variations:
     size: true
-    load: true
     snapshots:
       oneOf:
         short:

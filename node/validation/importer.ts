@@ -26,6 +26,7 @@ import { RecentBodies } from '../chain/recent-bodies.ts'
 import type { Payloads } from '../execution/payloads.ts'
 import { executedBy, replayTo, revertedWith, withBodies } from '../store/replay.ts'
 import type { MainBlock, Store } from '../store/store.ts'
+import { Admission } from './admission.ts'
 import type { Verifier } from './verifier.ts'
 
 /** Hashes of refused blocks remembered, so that a new signature over one does not make us execute it again. */
@@ -34,6 +35,8 @@ const MAX_REFUSED = 1_024
 const MAX_RECENT_BYTES = 4 * 1_048_576
 /** A competing block has mostly the transactions of the latest few, which the pool has dropped. */
 const RIVAL_BLOCKS = 3
+/** One step on so many transactions takes about ten milliseconds. Smaller blocks do not wait for a turn. */
+const LARGE_BLOCK_TRANSACTIONS = 512
 
 export type ImportOutcome =
   | { readonly kind: 'imported' | 'known' }
@@ -90,6 +93,7 @@ export class Importer {
   #tail: Promise<unknown> = Promise.resolve()
   readonly #adopting = new Set<Promise<void>>()
   readonly #checking = new Set<Promise<unknown>>()
+  readonly #turns = new Admission(1)
 
   constructor(parts: ImporterParts) {
     this.#parts = parts
@@ -108,6 +112,7 @@ export class Importer {
 
   async #check(block: Block, hash: Hash, maxSiblings: number): Promise<CheckOutcome> {
     await Promise.all(parentsOf(block).map(parent => this.#inFlight.get(parent)?.outcome))
+    await this.giveWay(block)
     const { chain, now, clock = now, verifier } = this.#parts
     const verdict = chain.checkHeader(block.header, clock())
     if (verdict.kind === 'unknown-parent') return { kind: 'orphan', parent: verdict.parent }
@@ -177,6 +182,16 @@ export class Importer {
     return outcome
   }
 
+  /**
+   * Resolves when the next step on the block may begin. Each step on a large block gets a turn of the event loop of its own. If they
+   * followed each other at once, no request would be answered until the last was done.
+   */
+  async giveWay({ transactions }: Pick<Block, 'transactions'>): Promise<void> {
+    if (transactions.length < LARGE_BLOCK_TRANSACTIONS) return
+    // After the callback of a socket, the first of these still comes before the sockets are read again.
+    await this.#turns.run(1, () => setImmediate().then(() => setImmediate()))
+  }
+
   /** Runs a change of the chain (a vote, a certificate) between the blocks, never during one. */
   exclusive<T>(change: () => Promise<T>): Promise<T> {
     const turn = this.#tail.then(change)
@@ -201,6 +216,7 @@ export class Importer {
   }
 
   async #verifyTransactions(block: CheckedBlock): Promise<Extract<ImportOutcome, { kind: 'invalid' }> | undefined> {
+    await this.giveWay(block)
     const { chain, verifier, pooled } = this.#parts
     const idOf = (signed: SignedTransaction): Hash => transactionId(signed, chain.domain)
     const forkHeight = chain.commonAncestor(parentsOf(block)[0]!, chain.head.hash)?.height ?? chain.head.height
@@ -220,11 +236,13 @@ export class Importer {
    * its own block with its power could sign another one on the same parent.
    */
   async #keep(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
+    await this.giveWay(block)
     const encoded = { header: encodeHeader(block.header), body: encodeBody(block.transactions) }
     await this.#parts.store.putBlock({ hash, height: block.header.message.height, ...encoded }, { sync: isOwn })
   }
 
   async #execute(block: CheckedBlock, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
+    await this.giveWay(block)
     const { chain, store, events, payloads } = this.#parts
     const insert = () => withBodies(store, bodies => chain.insert(block, bodies))
     const refused = payloads && (await payloads.check(block))
