@@ -177,3 +177,32 @@ test('a clock that is set back delays a block, and never makes it early', async 
   expect(chain.insert(checked(chain, made[0]!)).kind).toBe('inserted')
   producer.stop()
 })
+
+test.each([
+  ['a fast producer tries all candidates', 0, 5_000],
+  ['a slow one stops after a fifth of the block interval', 1 / 10_000, 2_048],
+  ['the slowest still tries some', 1, 1_024],
+])('%s', async (_, intervalsPerCandidate, expected) => {
+  const chain = new Chain(network.genesis)
+  // Its sender has no funds, so it only takes time.
+  const { publicKey } = key
+  const message = {
+    sender: new Uint8Array(32),
+    recipient: publicKey,
+    amount: 1,
+    fee: 1,
+    nonce: 0,
+    payload: new Uint8Array(),
+  }
+  let tried = 0
+  function* candidates() {
+    for (tried = 1; tried < 5_000; tried++) yield { message, signature: new Uint8Array(64) }
+  }
+  const now = (): number => Date.now() + Math.round(tried * intervalsPerCandidate * network.genesis.blockIntervalMs)
+  const idle = async (): Promise<void> => {}
+  const producer = new Producer({ chain, key, candidates, deliver: idle, now, checkedHeight: () => 0, settled: idle })
+  producer.start()
+  await vi.advanceTimersByTimeAsync(600_000)
+  producer.stop()
+  expect(tried).toBe(expected)
+})

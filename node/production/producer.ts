@@ -48,6 +48,23 @@ interface Draw {
   readonly due: Millis
 }
 
+/**
+ * A producer fills its block for at most this share of the block interval. Every node takes several such steps on the block, and
+ * answers no request during one. Source: geth's miner also has a time limit for filling a block.
+ */
+const FILLING_SHARE = 0.2
+/** The clock is read after each so many transactions. A block gets the first of them however slow the node is. */
+const FILLED_AT_ONCE = 1_024
+
+/** Yields the candidates until the deadline has passed. */
+function* untilDeadline<T>(candidates: Iterable<T>, deadline: Millis, now: () => Millis): Generator<T> {
+  let count = 0
+  for (const candidate of candidates) {
+    yield candidate
+    if (++count % FILLED_AT_ONCE === 0 && now() > deadline) return
+  }
+}
+
 export class Producer {
   readonly #parts: ProducerParts
   #since: number | undefined
@@ -159,7 +176,9 @@ export class Producer {
     if (chain.children(parent).some(child => chain.get(child)?.producer === self)) return
     this.#builtOn.push(parent)
     if (this.#builtOn.length > MAX_BUILT_ON) this.#builtOn.shift()
-    const draft = chain.build({ parent, producer: key.publicKey, ticket, timestamp: now(), candidates: candidates() })
+    const timestamp = now()
+    const inTime = untilDeadline(candidates(), timestamp + FILLING_SHARE * chain.genesis.blockIntervalMs, now)
+    const draft = chain.build({ parent, producer: key.publicKey, ticket, timestamp, candidates: inTime })
     const signature = key.sign(headerSigningRoot(draft.header, chain.domain))
     void deliver({ header: { message: draft.header, signature }, transactions: draft.transactions })
   }

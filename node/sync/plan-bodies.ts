@@ -8,6 +8,7 @@ import {
   MAX_BODY_REQUESTS_PER_PEER,
   MAX_HEADERS_PER_ANSWER,
   MAX_HELD_BODY_BYTES,
+  MAX_IMPORTING,
   MAX_PENDING_HEADERS,
   MAX_RESCUE,
   MIN_CHUNK,
@@ -55,18 +56,20 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
 export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   if (state.tree.entries.size === 0) return []
   const effects: SyncEffect[] = []
-  const idle = [...state.peers.values()]
-    .filter(peer => peer.bodyRequests < MAX_BODY_REQUESTS_PER_PEER && peer.backoffUntil <= now)
+  // Further peers would then only take CPU time from the import. They are asked again when its queue runs low.
+  const isImportSlower = state.queue.length >= MAX_IMPORTING
+  const usable = [...state.peers.values()].filter(peer => peer.backoffUntil <= now)
+  const idle = (isImportSlower ? usable.sort(preferPeer).slice(0, 1) : usable)
+    .filter(peer => peer.bodyRequests < MAX_BODY_REQUESTS_PER_PEER)
     .sort((a, b) => a.bodyRequests - b.bodyRequests || preferPeer(a, b))
   if (idle.length === 0) return []
   const { wanted, ahead } = survey(state)
   const bestHeight = tips(state.tree)[0]?.height ?? 0
   let room = MAX_BODIES_AHEAD - ahead
-  // Then a body is not needed soon. If each imported block made room for a request of its own, more peers would only make more work.
-  const isImportSlower = state.queue.length > 0 && wanted.size > room
   for (const [index, peer] of idle.entries()) {
-    if (wanted.size === 0 || (isImportSlower && room < peer.chunk)) break
-    const share = isImportSlower ? room : Math.max(MIN_CHUNK, Math.ceil(wanted.size / (idle.length - index)))
+    // If each imported block made room for a request of its own, the requests would cost more than their bodies.
+    if (wanted.size === 0 || (isImportSlower && room < Math.min(peer.chunk, wanted.size))) break
+    const share = Math.max(MIN_CHUNK, Math.ceil(wanted.size / (idle.length - index)))
     // When the limits are reached and only the next block is missing, it may still be fetched, else sync would stall for
     // ever.
     const stuck = state.queue.length === 0 && state.importing === 0 && !anyBodies(state)
