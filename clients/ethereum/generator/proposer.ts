@@ -231,7 +231,8 @@ export class DraftProposer {
   }
 }
 
-const typeNamesWith = (own: OwnContracts): string[] => [
+/** Returns the names of all types that the generator knows, also those that the chain lacks. */
+export const typeNamesWith = (own: OwnContracts): string[] => [
   ...scenarios.map(({ name }) => name),
   ...own.functions.map(({ type }) => type),
 ]

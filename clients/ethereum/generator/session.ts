@@ -20,6 +20,7 @@ import { GasAllowance, intrinsicGasOf, roomForBytes, withinBlock } from './allow
 import { assemble } from './assembly.ts'
 import { type ChainState, type FirstPrices, pricesAt, readChainState, whyCrowded } from './chain-state.ts'
 import { type EthereumContent, type EthereumEnvelope, parseEthereumContent } from './content.ts'
+import { findCalledFunction } from './draft-type.ts'
 import { type ChainFeatures, envelopeType, errorOf } from './features.ts'
 import { type AccountNonces, hasGap, nonceFor } from './nonces.ts'
 import type { DraftShowing } from './own-calls.ts'
@@ -262,12 +263,7 @@ export class EthereumSession {
   /** Returns the content, its bytes, and the call as a node takes it for a simulation. @throws ImpossibleDraft */
   #read(draft: Draft) {
     const content = parseEthereumContent(draft)
-    const called = this.#own.find(draft.type)
-    if (content.args && !called) throw new ImpossibleDraft(`it has content.args, but no contract has ${draft.type}`)
-    if (called && !called.isConstructor && !content.to)
-      throw new ImpossibleDraft(
-        `it calls ${draft.type} at no address: add content.to, such as '{1.contract}' if draft 1 deploys the contract`,
-      )
+    const called = findCalledFunction(this.#own, draft.type, content)
     const data = called ? encodeCall(called, content.args ?? []) : assemble(content.data ?? '')
     // Where gas is free, the accounts may have no funds at all.
     const value = this.#state.accounts[draft.from ?? -1]?.balance ? BigInt(content.value ?? 0) : 0n
