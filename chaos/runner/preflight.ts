@@ -6,9 +6,11 @@ import { mergeJumps } from '../../api/time-jumps.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { commandsOf } from '../experiment/resolve.ts'
+import { recordedPayers } from '../faults/payers.ts'
 import { allFaultTypes } from '../faults/table.ts'
 import { isOverdue } from '../history/newcomers.ts'
 import { withServicesAsNodes } from '../history/services.ts'
+import type { RunRecord } from '../journal/record.ts'
 import { rowId } from '../model/link-rules.ts'
 import { servicesOf } from '../model/select.ts'
 import { writtenName } from '../model/values.ts'
@@ -24,6 +26,19 @@ export class PreflightFailed extends Error {
     this.name = 'PreflightFailed'
     this.problems = problems
   }
+}
+
+/**
+ * Returns the refusal with the user's accounts from which the run has spent, because no verdict will name them. There is a record
+ * for each chain, and the first has the bridges.
+ */
+export function withPayers(refusal: PreflightFailed, records: readonly RunRecord[]): PreflightFailed {
+  const routes = records[0]?.routes ?? []
+  const spent = records.flatMap(record => {
+    const chain = records.length > 1 ? ` (${record.testnet.name})` : ''
+    return recordedPayers(record, routes).map(payer => `before it refused the run, Trellis spent from ${payer}${chain}`)
+  })
+  return spent.length > 0 ? new PreflightFailed([...refusal.problems, ...spent]) : refusal
 }
 
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */

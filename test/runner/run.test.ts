@@ -3,6 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
+import type { Wallet } from '../../api/wallet.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
@@ -214,6 +215,23 @@ test('a gap that the first blocks show stops the run before its fault', async ()
     problems: [expect.stringMatching(/report no validator set.*acceptGaps: \[.*validators\]/)],
   })
   expect(calls).toEqual([])
+})
+
+test('a refusal names the account from which the workload has already spent', async () => {
+  const toy = startToyNetwork()
+  const testnet = { ...toy.facts, validators: 'changing' } as const
+  const wallet = (name: string): Wallet => ({
+    ...toy.node(name).wallet(toy),
+    prepare: async () => ({ state: 'ready', payers: ['0xf39f'] }),
+  })
+  const kill = experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] })
+  await expect(runAndJudge({ target: toy.target({ testnet, wallet }), experiment: kill })).rejects.toMatchObject({
+    name: 'PreflightFailed',
+    problems: [
+      expect.stringContaining('report no validator set'),
+      'before it refused the run, Trellis spent from 0xf39f, for the workload',
+    ],
+  })
 })
 
 test('a network that is split already never gets the fault', async () => {

@@ -19,7 +19,7 @@ import {
   whyNoTransfer,
 } from '../../verdict/chains/bridge.ts'
 import { dependenciesOf, upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
-import { PreflightFailed } from '../preflight.ts'
+import { PreflightFailed, withPayers } from '../preflight.ts'
 import { abortForJudge, stepAfterStage } from '../recovery.ts'
 import { type ChainOptions, recordChain } from '../run.ts'
 import { injectScript, limitTransfers, type ScriptedChain, type ScriptSource } from '../script.ts'
@@ -164,11 +164,15 @@ class Run {
     )
     const watching = AbortSignal.any([over.signal, ...this.#sessions.map(({ signal }) => signal)])
     const background = this.#isAlone ? [] : this.#watchBetweenChains(watching)
-    try {
-      return (await Promise.all(runs))[0]!
-    } finally {
+    const windDown = async (): Promise<void> => {
       over.abort()
       await Promise.allSettled([...runs, ...background])
+    }
+    try {
+      return (await Promise.all(runs).finally(windDown))[0]!
+    } catch (error) {
+      const records = this.#sessions.map(({ record }) => record)
+      throw error instanceof PreflightFailed ? withPayers(error, records) : error
     }
   }
 
