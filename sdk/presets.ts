@@ -2,9 +2,10 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { testnetKind } from '../api/check/testnet.ts'
 import { InputError } from '../api/errors.ts'
-import { type ExecSettings, sendsTransactions } from '../api/exec.ts'
+import { type ExecSettings, execSettings, sendsTransactions } from '../api/exec.ts'
 import { type Kind, parseDocuments } from '../api/parse.ts'
 import { type PresetLayer, type PresetReader, presetKind, resolvePresets, splitClient } from '../api/preset.ts'
 import { isPresetFile, type PresetFile, presetFiles } from '../api/protocols.ts'
@@ -48,9 +49,22 @@ export const testnetKindIn = (file: string): Kind<Testnet> => ({
 })
 
 /** Tells whether a preset file that comes with Trellis says how to send transactions. */
-export function presetSends(name: PresetFile): boolean {
+export const presetSends = (name: PresetFile): boolean => sendsTransactions(execOf(name))
+
+/**
+ * Returns the settings without those that come unchanged from a preset file of Trellis. A valid Testnet no longer names such a
+ * preset, so it is recognized by its command.
+ */
+export function withoutOurPreset(exec: ExecSettings): ExecSettings {
+  const preset = presetFiles.map(execOf).find(({ command }) => isDeepStrictEqual(command, exec.command))
+  if (!preset) return exec
+  const isOwn = ([field, value]: [string, unknown]) => !isDeepStrictEqual(value, preset[field as keyof ExecSettings])
+  return Object.fromEntries(Object.entries(exec).filter(isOwn))
+}
+
+function execOf(name: PresetFile): ExecSettings {
   const [{ client }] = readPreset(name, '.', '.', 1) as [PresetLayer]
-  return sendsTransactions(client.exec as ExecSettings)
+  return execSettings.parse(client.exec)
 }
 
 /** `base`: the folder of the file that names the preset. `home`: that of the testnet. @throws InputError, UsageError */

@@ -7,6 +7,7 @@ import { standardApis } from '../../api/client-api.ts'
 import { type ConfigLayer, mergeLayers } from '../../api/config-layers.ts'
 import { checkPlain } from '../../api/parse.ts'
 import { plannedFacts } from '../../testnet/facts.ts'
+import { clientFixes } from './client-fixes.ts'
 import { fittingFixes } from './testnet-rows.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -88,7 +89,9 @@ describe.each([{}, { nodes: [{ name: 'a', url: 'https://a' }] }])('in a group wi
     }
     const plain = check({})
     if (!('value' in plain)) return expect.unreachable(JSON.stringify(plain))
-    const fitting = fieldsIn(Object.values(fittingFixes(plannedFacts(plain.value))).join())
+    const fitting = fieldsIn(
+      Object.values(fittingFixes(plannedFacts(plain.value), clientFixes(plain.value.spec))).join(),
+    )
     expect(Object.keys(changes)).toEqual(expect.arrayContaining(fitting))
     for (const field of Object.keys(changes).filter(each => fitting.includes(each) || !conditional.includes(each)))
       expect.soft(check(changes[field]!), field).not.toHaveProperty('violations')

@@ -10,6 +10,7 @@ import { pause } from '../../foundation/pause.ts'
 import { cannotRun, requiredNodes, type TestnetRecord } from '../../local/record.ts'
 import { readinessOf } from '../../runtime/readiness.ts'
 import type { StepListener } from '../driver.ts'
+import type { ClientFixes } from './client-fixes.ts'
 import type { CheckRow } from './row.ts'
 import { earlyMistake, fittingFixes, nodeMistake, reorgMistake } from './testnet-rows.ts'
 import { WalletTrial } from './wallet-trial.ts'
@@ -24,6 +25,7 @@ export interface FirstBlocksParts {
   readonly record: () => TestnetRecord
   readonly questions: NodeQuestions
   readonly facts: TestnetFacts
+  readonly clients: ClientFixes
   /** Returns the wallet of a node that sends through `exec.submit`. The run tries the others. */
   readonly mappedWallet: (node: string) => Wallet | undefined
   readonly withinMs: number
@@ -34,15 +36,17 @@ export class NodeQuestions {
   readonly targets: readonly PollTarget[]
   readonly #testnet: string
   readonly #facts: TestnetFacts
+  readonly #clients: ClientFixes
   readonly #progress: StepListener
   readonly #shown = new Set<string>()
 
-  constructor({ name, nodes }: TestnetRecord, facts: TestnetFacts, progress: StepListener) {
+  constructor({ name, nodes }: TestnetRecord, facts: TestnetFacts, clients: ClientFixes, progress: StepListener) {
     this.targets = nodes
       .filter(({ name, joins }) => !joins && facts.nodes.some(node => node.name === name))
       .map(({ name, address }) => ({ name, host: address.host, port: address.http }))
     this.#testnet = name
     this.#facts = facts
+    this.#clients = clients
     this.#progress = progress
   }
 
@@ -52,11 +56,12 @@ export class NodeQuestions {
     const answers = await Promise.all(this.targets.map(async to => ({ ...to, ...(await askNode(to, options)) })))
     const statuses = answers.flatMap(({ status }) => status ?? [])
     for (const { name, host, port, status, isMistake, error } of answers) {
-      if (isMistake) return { statuses, mistake: nodeMistake(`${name}: ${error}`) }
+      if (isMistake) return { statuses, mistake: nodeMistake(`${name}: ${error}`, this.#clients) }
       if (status?.problem === undefined) continue
       // The sidecar knows whether the problem may still pass.
       const readiness = await readinessOf(host, port)
-      if (readiness?.state === 'unable') return { statuses, mistake: nodeMistake(`${name}: ${readiness.reason}`) }
+      if (readiness?.state === 'unable')
+        return { statuses, mistake: nodeMistake(`${name}: ${readiness.reason}`, this.#clients) }
       if (!this.#shown.has(name)) this.#progress.line(`${name} reports a problem: ${status.problem}`)
       this.#shown.add(name)
     }
@@ -75,7 +80,7 @@ export class NodeQuestions {
 
 /** Returns the first mistake. Returns undefined when there is none, when only the run can tell, and when the signal aborts. */
 export async function watchFirstBlocks(
-  { record, questions, facts, mappedWallet, withinMs }: FirstBlocksParts,
+  { record, questions, facts, clients, mappedWallet, withinMs }: FirstBlocksParts,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<CheckRow | undefined> {
@@ -89,18 +94,18 @@ export async function watchFirstBlocks(
   let isLonelinessShown = false
   for (; !signal.aborted; await pause(POLL_MS, signal)) {
     const unable = requiredNodes(record()).find(cannotRun)
-    if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`)
+    if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`, clients)
     const { statuses, mistake: wrong } = await questions.ask()
     if (wrong) return wrong
     const own = statuses.find(({ name }) => name === sender.name)
     if (own && (own.head.height > 0 || !facts.emptyBlocks)) await probe?.step(own.recent)
     const elapsedMs = Date.now() - began
     const transaction = probe?.state
-    const mistake = earlyMistake({ statuses, transaction, elapsedMs, withinMs }, facts)
+    const mistake = earlyMistake({ statuses, transaction, elapsedMs, withinMs }, facts, clients)
     if (mistake || elapsedMs >= withinMs) return mistake
     const lonely = statuses.find(({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0)
     if (lonely && elapsedMs >= LONELY_MS && !isLonelinessShown) {
-      progress.line(`${lonely.name} has no peer yet; ${fittingFixes(facts).agreement}`)
+      progress.line(`${lonely.name} has no peer yet; ${fittingFixes(facts, clients).agreement}`)
       isLonelinessShown = true
     }
     const hasBlocks = statuses.length === targets.length && statuses.every(({ recent }) => recent.length >= 2)

@@ -22,21 +22,19 @@ import { foreseeHiddenLoss } from '../../chaos/verdict/durability/coverage.ts'
 import { lostStretches } from '../../chaos/verdict/durability/lost-blocks.ts'
 import { judgeGap } from '../../chaos/verdict/gaps.ts'
 import { plural, span } from '../../foundation/format.ts'
+import type { ClientFixes } from './client-fixes.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 /** A client that has just started may refuse transactions, or keep them, for so long. */
 const TRANSACTION_MS = 10_000
 
 const fixes = {
-  node: 'correct `client.exec` (docs/guides/own-client.md)',
   blocks:
     'report the main chain from any height on, the same each time; a client that deletes old blocks needs `promises.prunes: true`',
   order: 'the query must give the same block for a height each time, so check how it orders and numbers them',
   answers: 'fix the client, or let `value` of a request in `api.compare` take out a field that may differ',
   times: 'report as `time` when a block was produced, or write `promises.blockTimes: other`',
   finality: 'report `finalized`, or correct `promises.finality`',
-  submit: '`exec.submit` must give the id that the block then lists in `transactions`',
-  loading: 'let `exec.status` fail, or `api.notReady` be true, while the client loads its chain',
   bridge: 'correct `bridges`, or what relays the transfers (docs/guides/several-chains.md)',
   crash: 'let the client store each block before it reports it, or promise less in `promises.survivesCrash`',
   crashOutsideHome: 'let the client keep its chain in `{home}`, or promise less in `promises.survivesCrash`',
@@ -49,24 +47,25 @@ const fixes = {
 type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'lacks'>>
 
 /** Returns the fixes that name what only some testnets accept. */
-export function fittingFixes({ finality, blocks = 'unknown', lacks = {} }: FixFacts) {
+export function fittingFixes({ finality, blocks = 'unknown', lacks = {} }: FixFacts, clients: ClientFixes) {
   const startsNodes = can({ lacks }, 'supervisor')
-  const canProduce = startsNodes && ['unknown', 'lottery', 'leader'].includes(blocks)
+  const runsOwnCommand = startsNodes && clients.hasOwnCommand
+  const canProduce = startsNodes && clients.hasOwnClient && ['unknown', 'lottery', 'leader'].includes(blocks)
   const hasDistance = finality === 'checkpoints' || finality === 'reported'
   return {
     growth: `a client that makes blocks only for transactions needs \`promises.emptyBlocks: false\`${canProduce ? ', and one that makes none by itself `exec.produce`' : ''}`,
-    agreement: `each node must have the same genesis, ${startsNodes ? 'listen on `{host}:{port.p2p}` and dial `{peers}`' : 'and be connected to the others'}`,
+    agreement: `each node must have the same genesis, ${runsOwnCommand ? 'listen on `{host}:{port.p2p}` and dial `{peers}`' : 'and be connected to the others'}`,
     finalizing: `${fixes.finality}${hasDistance ? ' and `promises.finalityDistance`' : ''}`,
   }
 }
 
 /** Returns the line for a node that cannot run or whose answers break the contract. The reason names the field. */
-export const nodeMistake = (reason: string): CheckRow => missing('answers', reason, fixes.node)
+export const nodeMistake = (reason: string, clients: ClientFixes): CheckRow => missing('answers', reason, clients.node)
 
 /** Returns the line for the runner's refusal to begin with its faults. */
-export function refusalRow(problem: string): CheckRow {
+export function refusalRow(problem: string, clients: ClientFixes): CheckRow {
   const [, found, fix] = /^(spec\.chain\.blockInterval .*): (write .*)$/.exec(problem) ?? []
-  return found && fix ? missing('block interval', found, fix) : nodeMistake(problem)
+  return found && fix ? missing('block interval', found, fix) : nodeMistake(problem, clients)
 }
 
 /** The first transaction, while the node refuses it, has it in no block, or gives a wrong answer about it. */
@@ -105,6 +104,7 @@ export function reorgMistake(
 export function earlyMistake(
   { statuses, transaction, elapsedMs, withinMs }: FirstAnswers,
   facts: FixFacts & Pick<TestnetFacts, 'emptyBlocks'>,
+  clients: ClientFixes,
 ): CheckRow | undefined {
   const { finality, emptyBlocks } = facts
   const unfinal = statuses.find(({ recent, finalized }) => recent.length >= 2 && finalized.height === 0)
@@ -124,14 +124,14 @@ export function earlyMistake(
     if (id === undefined && (refusal?.isMistake || !emptyBlocks))
       return missing('transactions', `the node refuses them: ${refusal?.text}`, 'correct `exec.submit`')
     if (id !== undefined && blocks >= INCLUDING_BLOCKS)
-      return missing('transactions', `none of the next ${blocks} blocks lists the id ${shortHash(id)}`, fixes.submit)
+      return missing('transactions', `none of the next ${blocks} blocks lists the id ${shortHash(id)}`, clients.submit)
   }
   const isStill = emptyBlocks && elapsedMs >= withinMs && statuses.every(({ recent }) => recent.length === 0)
   if (!isStill) return undefined
   const troubled = statuses.find(({ problem }) => problem !== undefined)
   return troubled
-    ? nodeMistake(`${troubled.name}: ${troubled.problem}`)
-    : missing('growth', `no block in ${span(withinMs)}`, fittingFixes(facts).growth)
+    ? nodeMistake(`${troubled.name}: ${troubled.problem}`, clients)
+    : missing('growth', `no block in ${span(withinMs)}`, fittingFixes(facts, clients).growth)
 }
 
 const unmeasured = (name: string, why: string, fix: string): CheckRow => without(name, `not measured: ${why}`, fix)
@@ -147,10 +147,10 @@ export const powerLossRows = (record: RunRecord): CheckRow[] =>
   laterGapRows('power loss', record, unseenWrites(historyOf(record))[0])
 
 /** Returns a line for each point that the run has reached. */
-export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
+export function testnetRows(record: RunRecord, verdict: Verdict, clients: ClientFixes): CheckRow[] {
   const seen = historyOf(record)
   const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
-  if (!record.steady) return [start, unsteadyRow(seen)]
+  if (!record.steady) return [start, unsteadyRow(seen, clients)]
   const { gaps = [] } = verdict
   const shown = new Set<Finding['id']>()
   /** Restates the gaps of a check, or else its finding. `fix` is for a finding that has not passed. */
@@ -162,8 +162,8 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     const { passed, value } = finding
     return [passed ? ok(name, value) : passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]
   }
-  const stop = stopRow(record)
-  const loading = loadingRow(seen)
+  const stop = stopRow(record, clients)
+  const loading = loadingRow(seen, clients)
   const hasLost = verdict.findings.some(({ id, passed }) => id === 'durability' && passed === false)
   const hasStopped = can(record.testnet, 'supervisor') && record.experiment.faults.length > 0
   const rows = [
@@ -174,15 +174,15 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
     timesRow(seen),
     ...restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'),
     ...(finalityRow(seen) ?? restate('finality', 'fork', hasLost ? fixes.afterLoss : fixes.fork)),
-    ...restate('transactions', 'transactions', transactionsFix(seen, hasLost)),
-    ...restate('lookups', 'lookups', 'correct `exec.lookup`, `promises.indexWithin` or `promises.indexDepth`'),
-    ...restate('reads', 'reads', 'correct `exec.read`, `promises.readLag` or `promises.freshReads`'),
+    ...restate('transactions', 'transactions', transactionsFix(seen, hasLost, clients)),
+    ...restate('lookups', 'lookups', clients.lookups),
+    ...restate('reads', 'reads', clients.reads),
     ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
     ...restate('same answers', 'answers', fixes.answers).filter(({ state }) => state !== 'ok'),
-    ...restate('alarms', 'alarms', 'fix the client, or set `exec.alarms`').filter(({ state }) => state === 'missing'),
+    ...restate('alarms', 'alarms', clients.alarms).filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(hasStopped || hasLost ? restate('crash', 'durability', crashFix(seen)) : []),
+    ...(hasStopped || hasLost ? restate('crash', 'durability', crashFix(seen, clients)) : []),
     ...storedRow(seen),
     ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
@@ -202,16 +202,16 @@ export function testnetRows(record: RunRecord, verdict: Verdict): CheckRow[] {
 }
 
 /** Once a block has listed one id, `exec.submit` is right. */
-function transactionsFix(seen: RunHistory, hasLost: boolean): string {
+function transactionsFix(seen: RunHistory, hasLost: boolean, clients: ClientFixes): string {
   const { log } = workloadOf(seen)
   const hasListed = log.sent.some(({ executions }) => executions.length > 0)
-  if (!hasListed) return fixes.submit
+  if (!hasListed) return clients.submit
   return hasLost ? fixes.afterLoss : fixes.inclusion
 }
 
-/** Only nodes that Trellis has configured have a `{home}`. */
-const crashFix = ({ record }: RunHistory): string =>
-  can(record.testnet, 'members') ? fixes.crashOutsideHome : fixes.crash
+/** Only nodes that Trellis has configured have a `{home}`, and a preset already uses it. */
+const crashFix = ({ record }: RunHistory, { hasOwnCommand }: ClientFixes): string =>
+  hasOwnCommand && can(record.testnet, 'members') ? fixes.crashOutsideHome : fixes.crash
 
 /** Returns the lines for a run without faults on all testnets. It is steady only once a transfer has crossed each bridge. */
 export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckRow[] {
@@ -221,11 +221,11 @@ export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckR
   return findings.filter(({ id }) => id.startsWith('bridge-')).map(({ id, value }) => ok(id, value))
 }
 
-function unsteadyRow({ record, rounds, events }: RunHistory): CheckRow {
+function unsteadyRow({ record, rounds, events }: RunHistory, clients: ClientFixes): CheckRow {
   const [problem] = rounds.slice(-1).flatMap(problemTexts)
-  if (problem) return nodeMistake(problem)
+  if (problem) return nodeMistake(problem, clients)
   const why = record.notes.at(-1) ?? 'the nodes reach no steady state'
-  const fitting = fittingFixes(record.testnet)
+  const fitting = fittingFixes(record.testnet, clients)
   const heights = new Set(rounds.flatMap(({ views }) => views.map(({ height }) => height)))
   if (heights.size <= 1) return missing('growth', why, fitting.growth)
   if (!rounds.slice(-record.experiment.steadyState.samples).some(isOneHead)) {
@@ -283,13 +283,11 @@ function finalityRow({ rounds, record: { testnet } }: RunHistory): CheckRow[] | 
   ]
 }
 
-function stopRow({ exits = [] }: RunRecord): CheckRow[] {
+function stopRow({ exits = [] }: RunRecord, clients: ClientFixes): CheckRow[] {
   const stops = exits.filter(stopSignalOf)
   const failed = stops.find(isCrash)
   if (failed) {
-    const fix = failed.sent?.includes('SIGKILL')
-      ? 'raise `exec.stopTimeout`, set `exec.stopSignal`, or let a wrapper start the client with `exec`, so that it gets the signal'
-      : 'if the client ends like this by design, set `exec.stopSignal` or `exec.cleanExitCodes`'
+    const fix = failed.sent?.includes('SIGKILL') ? clients.slowStop : clients.uncleanStop
     return [missing('stop', `${failed.node} ${failed.reason}`, fix)]
   }
   const slowestMs = Math.max(...stops.map(({ tookMs = 0 }) => tookMs))
@@ -303,7 +301,7 @@ function storedRow({ events }: RunHistory): CheckRow[] {
 }
 
 /** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
-function loadingRow(seen: RunHistory): CheckRow[] {
+function loadingRow(seen: RunHistory, clients: ClientFixes): CheckRow[] {
   const { testnet, samples, windows } = seen.record
   if (mayForgetBlocks(testnet) || lostStretches(seen).length > 0) return []
   const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))
@@ -325,7 +323,7 @@ function loadingRow(seen: RunHistory): CheckRow[] {
     missing(
       'loading',
       `${empty.node} reports ${what} after a start, which says that it has lost its blocks`,
-      fixes.loading,
+      clients.loading,
     ),
   ]
 }

@@ -20,6 +20,7 @@ import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } f
 import { InterruptedError } from '../errors.ts'
 import { endLine } from '../model/start-line.ts'
 import { run } from '../run.ts'
+import { clientFixes } from './client-fixes.ts'
 import { NodeQuestions, watchFirstBlocks } from './first-blocks.ts'
 import { type CheckRow, isFit, without } from './row.ts'
 import { bridgeRows, nodeMistake, powerLossRows, refusalRow, testnetRows } from './testnet-rows.ts'
@@ -80,6 +81,7 @@ async function onNewTestnet(
   signal: AbortSignal,
   trial: (started: StartedTestnet) => Promise<TestnetCheck>,
 ): Promise<TestnetCheck> {
+  const clients = clientFixes(request.testnet.spec)
   let started: StartedTestnet | undefined
   try {
     started = await driver.up({ ...request, lifetime: 'private' }, progress, signal)
@@ -87,9 +89,9 @@ async function onNewTestnet(
     if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
     return checked
   } catch (error) {
-    if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!))
+    if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!, clients))
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
-    return { ...stoppedAt(nodeMistake(error.message)), log: error.detail }
+    return { ...stoppedAt(nodeMistake(error.message, clients)), log: error.detail }
   } finally {
     if (started) progress.update(endLine(request.testnet))
     await started?.stop()
@@ -135,16 +137,17 @@ async function checkStarted(
   const { testnet } = request
   const expanded = expand(testnet)
   const facts = testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', Date.now())
+  const clients = clientFixes(testnet.spec)
   const experiment = trialExperiment(testnet)
   progress.line(`checking ${testnet.metadata.name} with ${listed(facts.nodes.map(({ name }) => name))}`)
   for (const warning of gapWarnings(facts)) progress.line(warning)
   await started.ready()
   const { withinMs } = experimentOn(experiment, testnet).steadyState
-  const questions = new NodeQuestions(started.local!.record(), facts, progress)
+  const questions = new NodeQuestions(started.local!.record(), facts, clients, progress)
   const walletOf = walletsOf(expanded, localEndpoints(started.local!.folder, started.local!.record()))
   const mapped = expanded.nodes.filter(({ client }) => client?.settings.exec?.submit && !expanded.load.whyNoSending)
   const mappedWallet = (node: string) => (mapped.some(({ name }) => name === node) ? walletOf(node) : undefined)
-  const parts = { record: started.local!.record, questions, facts, mappedWallet, withinMs }
+  const parts = { record: started.local!.record, questions, facts, clients, mappedWallet, withinMs }
   const mistake = await watchFirstBlocks(parts, progress, signal)
   if (mistake) return stoppedAt(mistake)
   if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
@@ -169,6 +172,6 @@ async function checkStarted(
   const record = ran.value.record!
   // The other chains have trials of their own.
   const verdict = record.others ? judgeChain(chainHistories(record).get(record.testnet.name)!) : ran.value.verdict
-  const rows = testnetRows(record, verdict)
+  const rows = testnetRows(record, verdict, clients)
   return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record.steady }
 }

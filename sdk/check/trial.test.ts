@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
+import { API_VERSION } from '../../api/metadata.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import { testnetSchema } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { lacksAt } from '../../test/fixtures/sites.ts'
+import { clientFixes } from './client-fixes.ts'
 import { bridgeRows, earlyMistake, reorgMistake, testnetRows } from './testnet-rows.ts'
 import { smallestForm, trialExperiment } from './trial.ts'
 
@@ -61,6 +64,16 @@ test.each([
   expect(faults.map(({ name }) => name)).toEqual(names)
 })
 
+const { spec: ownSpec } = testnetSchema.parse({
+  apiVersion: API_VERSION,
+  kind: 'Testnet',
+  metadata: { name: 'net' },
+  spec: {
+    chain: { protocol: 'exec' },
+    groups: [validators(2, { client: { exec: { command: ['chaind'], status: ['status'] } } })],
+  },
+})
+const clients = clientFixes(ownSpec)
 const block = (height: number) => ({ hash: `${height}`, height })
 const growing = { name: 'v-0', recent: [block(2), block(1)], finalized: block(0) }
 const sent = { id: 'abc', refusal: undefined, blocks: 20, forMs: 10_000 }
@@ -84,7 +97,7 @@ test.each<[string, object, object, string | undefined]>([
   ['no block without transactions', still, { emptyBlocks: false }, undefined],
 ])('the first answers with %s', (_, answers, promises, point) => {
   const first = { statuses: [growing], transaction: undefined, elapsedMs: 0, withinMs: 60_000, ...answers }
-  expect(earlyMistake(first, { finality: 'reported', emptyBlocks: true, ...promises })?.name).toBe(point)
+  expect(earlyMistake(first, { finality: 'reported', emptyBlocks: true, ...promises }, clients)?.name).toBe(point)
 })
 
 test('a reorg is a mistake only where blocks are final at once', () => {
@@ -93,7 +106,7 @@ test('a reorg is a mistake only where blocks are final at once', () => {
   expect(reorgMistake(statuses, { finality: 'reported' })).toBeUndefined()
 })
 
-const rowOf = (run: RunRecord, name: string) => testnetRows(run, judge(run)).find(row => row.name === name)
+const rowOf = (run: RunRecord, name: string) => testnetRows(run, judge(run), clients).find(row => row.name === name)
 
 test.each([
   ['had blocks', true, 'missing'],
@@ -129,7 +142,7 @@ test('lost blocks are named as the likely cause of a fork and of missing transac
     passed: false,
   }))
   const ofCompose = { ...run, testnet: { ...run.testnet, lacks: lacksAt('compose') } }
-  const rows = testnetRows(ofCompose, { ...verdict, gaps: [], findings: failed })
+  const rows = testnetRows(ofCompose, { ...verdict, gaps: [], findings: failed }, clients)
   const fixOf = (name: string) => rows.find(row => row.name === name)?.fix
   expect(fixOf('finality')).toContain('look at `crash` first')
   expect(fixOf('transactions')).toContain('look at `crash` first')

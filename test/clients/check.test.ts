@@ -77,7 +77,7 @@ describe.concurrent('trellis check', () => {
     })
     expect(failed).toEqual({
       stop: expect.stringContaining('exit code 7'),
-      loading: expect.stringMatching(/reports height 0 after a start.*let `exec.status` fail/),
+      loading: expect.stringMatching(/reports height 0 after a start.*let `exec.watch` print nothing/),
       // A run takes that answer at its word too.
       crash: expect.stringContaining('came back from a shutdown with the height 0'),
     })
