@@ -9,7 +9,7 @@ export interface ValidatorEra {
   /** The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none. */
   readonly fromHeight: number
   readonly toHeight: number
-  /** When a node first reported it. */
+  /** When the runner first received it. The chain had it by then, which the date of a sample does not ensure. */
   readonly at: number
   /** Equal sets are the same object. */
   readonly weights: Weights
@@ -44,7 +44,7 @@ export class EraLog {
         const weights = new Map(voters.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
         return this.#byText.getOrInsert(`${[...weights].sort()}`, { weights, number: this.#byText.size })
       })
-      const first = { fromHeight, at, weights, heads: new Map() }
+      const first = { fromHeight, at: status.validatorsAt ?? at, weights, heads: new Map() }
       this.#switch(node, this.#reports.getOrInsert(`${fromHeight} ${number}`, first))
     }
     const heads = this.#current.get(node)?.heads

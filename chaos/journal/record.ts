@@ -106,6 +106,11 @@ export const digestSchema = z.object({
   state: stateSchema.optional(),
   /** The same. */
   validators: validatorSetSchema.optional(),
+  /**
+   * When the runner received `validators`; absent when that is the time of the sample. A sample is dated by its node's last complete
+   * poll, and the set may come from a later one.
+   */
+  validatorsAt: millis.optional(),
   /** The same. It is out of date once the head has reached its height. */
   consensus: consensusRoundSchema.optional(),
   /** The same. */

@@ -302,7 +302,10 @@ export class Recorder {
     if (this.#observed.samples.length + answers.length <= MAX_SAMPLES) {
       const samples = answers.map(({ node, at, status }) => {
         const digest = status && digestOf(status)
-        return this.#journal.packer.pack({ at, node, status: digest && this.#withoutKnown(node, digest) })
+        const news = digest && this.#withoutKnown(node, digest)
+        const ageMs = status?.ageMs ?? 0
+        const dated = news?.validators && ageMs > 0 ? { ...news, validatorsAt: at + ageMs } : news
+        return this.#journal.packer.pack({ at, node, status: dated })
       })
       this.#observe({ kind: 'round', round, samples })
     }

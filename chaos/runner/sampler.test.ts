@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest'
+import type { NodeStatus } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { historyOf } from '../faults/history-of.ts'
+import { parseRunRecord } from '../journal/record-file.ts'
+import { runJson } from '../report/json.ts'
 import type { NodeClient } from '../target/node-client.ts'
 import { startRecording } from './recorder.ts'
 import { Sampler } from './sampler.ts'
@@ -27,4 +31,32 @@ test('polls many nodes in batches, and a node that does not answer keeps no batc
   await sampler.stop()
   expect(silent).toEqual(clients.map(({ name }) => name))
   expect(most).toBe(101)
+})
+
+test('dates a validator set by its arrival, although its sample has the date of an older poll', async () => {
+  const block = { hash: 'm1', height: 1 }
+  const status = {
+    pid: 1,
+    startedAt: 0,
+    now: 10_000,
+    head: { ...block, timestamp: 0, producer: '', work: '0' },
+    finalized: block,
+    recent: [block],
+    mesh: {},
+    pool: { count: 0, bytes: 0 },
+    reorgs: { count: 0, deepest: 0 },
+    validators: { fromHeight: 2, members: [{ key: 'a', weight: 1 }] },
+    ageMs: 3_000,
+  } satisfies Partial<NodeStatus>
+  const clients = [{ name: 'a', status: async () => status }] as unknown as NodeClient[]
+  const { experiment, testnet, injector } = healthyRun()
+  const now = () => 10_000
+  const recorder = startRecording({ experiment, testnet, injector }, now)
+  const sampler = new Sampler(clients, recorder, { intervalMs: 60_000, now })
+  const round = await new Promise<Sampler['rounds'][number]>(resolve => sampler.start(resolve))
+  await sampler.stop()
+  expect(round.at).toBe(7_000)
+  expect(sampler.eras).toMatchObject([{ fromHeight: 2, at: 10_000 }])
+  const stored = parseRunRecord(runJson(recorder.record))
+  expect(historyOf(stored).eras).toEqual(sampler.eras)
 })

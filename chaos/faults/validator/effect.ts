@@ -1,7 +1,6 @@
 // A change of the validators took effect when the chain's own set showed it for each target.
 
 import { listed } from '../../../foundation/listed.ts'
-import { SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { eraReader, type ValidatorEra } from '../../history/validator-eras.ts'
 import type { CompiledFault } from '../../model/link-rules.ts'
@@ -38,20 +37,11 @@ export function shownChanges(
   if (!first || !earlier) return shown
   const weightIn = weightReader(first.weights, testnet, faults)
   for (const node of targets) {
-    const asked = askedWeight(action, node, testnet)
-    const changeBetween = (old: ValidatorEra | undefined, set: ValidatorEra): ShownChange | [] => {
-      const before = old && weightIn(old.weights, node)
-      const now = weightIn(set.weights, node)
-      const isShown = before !== undefined && showsChange(action.change, { before, asked, now })
-      return isShown ? { height: set.fromHeight, from: before, to: now } : []
-    }
-    // A sample has the date of its head, and its set may be newer. Nobody asks for a join or a leave that the set already shows.
-    const mayBeLater = action.change !== 'weight' && earlier.at > since - SPELL_MS
-    const [change] = [
-      ...(mayBeLater ? [earlier].flatMap(set => changeBetween(eras[index - 1], set)) : []),
-      ...eras.slice(index + 1).flatMap(set => changeBetween(earlier, set)),
-    ]
-    if (change) shown.set(node, change)
+    const terms = { before: weightIn(earlier.weights, node), asked: askedWeight(action, node, testnet) }
+    const set = eras
+      .slice(index + 1)
+      .find(({ weights }) => showsChange(action.change, { ...terms, now: weightIn(weights, node) }))
+    if (set) shown.set(node, { height: set.fromHeight, from: terms.before, to: weightIn(set.weights, node) })
   }
   return shown
 }

@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { faultOn, grows, pausing, testFindingAfter, validatorsFrom } from '../../../test/fixtures/chaos/growing-runs.ts'
-import { all, anotherFault, lastWindow, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  lastWindow,
+  type RecordChange,
+  testnet,
+} from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { planWarnings, testnetAt } from '../../../test/fixtures/sites.ts'
 import type { ValidatorAction } from './action.ts'
@@ -19,6 +25,14 @@ const doubles = all(asking({ change: 'weight', weight: 2 }), run => {
   for (const node of run.testnet.nodes) node.weight = 1
 })
 
+/** The samples with the set of this height are 3 s old when the runner receives them. */
+const receivedLater =
+  (height: number): RecordChange =>
+  run => {
+    for (const { at, status } of run.samples)
+      if (status?.validators?.fromHeight === height) status.validatorsAt = at + 3_000
+  }
+
 describe('the effect', () =>
   testFindingAfter('effect', grows(), [
     ['a leave that the set shows', 'passed', 'd left the validator set at height 30', leaves, equal, withoutD(30)],
@@ -31,7 +45,18 @@ describe('the effect', () =>
       leaves,
       equal,
       validatorsFrom(22, [2, 2, 2], { reportedFrom: 19 }),
+      receivedLater(22),
     ],
+    [
+      'a weight in a sample that is dated before the request',
+      'passed',
+      'from 1 to 2 at height 22',
+      doubles,
+      equal,
+      validatorsFrom(22, [2, 2, 2, 4], { reportedFrom: 19 }),
+      receivedLater(22),
+    ],
+    ['a leave that was received just before the request', 'no-effect', 'd did not leave', leaves, equal, withoutD(19)],
     ['a leave after the fault', 'no-effect', 'd did not leave', leaves, equal, withoutD(50)],
     ['one of two leaves', 'no-effect', 'c did not leave', asking({ change: 'leave' }, ['c', 'd']), equal, withoutD(30)],
     ['a join', 'passed', 'with the weight 1 at height 30', asking({ change: 'join' }), withoutD(0), withD(30)],
