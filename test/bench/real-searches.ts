@@ -5,7 +5,6 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { $ } from 'zx'
 import { type Find, faultsTried } from '../../api/search.ts'
-import { milliseconds } from '../../api/units.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { releaseOf } from '../../clients/families/presets.ts'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
@@ -19,8 +18,6 @@ import { search } from './searched.ts'
 const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
 /** Both releases get the experiment of a find so many times. */
 const REPETITIONS = 3
-/** No run of a search fits into less. */
-const LEAST_LEFT_MS = 60_000
 /** The folders whose code decides what a search finds. */
 const PRODUCT = [
   'api',
@@ -80,7 +77,10 @@ async function repeatWith(
 const timesText = (runs: readonly (boolean | null)[]): string =>
   `${runs.filter(Boolean).length} of ${runs.filter(each => each !== null).length} conclusive runs`
 
-/** An old release has several bugs, so the search goes on after a find that the fixed release shows too. */
+/**
+ * An old release has several bugs, so the search takes its whole time, and the fixed release then gets each find. To stop at each
+ * find would lose the runs in progress, which take minutes.
+ */
 async function searchFor(name: string, bug: RealBug, folder: string, options: BenchOptions): Promise<Outcome> {
   const [preset, broken, fixed] = bug
   for (const version of [broken, fixed]) await buildProgram(preset, releaseOf(preset, version), options.say)
@@ -89,30 +89,24 @@ async function searchFor(name: string, bug: RealBug, folder: string, options: Be
   const file = join(folder, 'net.yaml')
   writeFileSync(file, exampleWith(preset, broken))
   const seed = `${name}-${randomUUID().slice(0, 8)}`
-  const others = new Map<string, string>()
-  let leftMs = milliseconds(SEARCH_FOR)
-  for (;;) {
-    const limits = ['--for', `${leftMs}ms`, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
-    const args = [file, ...limits, ...(others.size > 0 ? ['--resume'] : [])]
-    const { report } = await search(seed, args, options, { out: join(folder, 'found'), shrinkMs: 0 })
-    const outcome = () => ({ seconds: report.seconds, faults: faultsTried(report.tried), others: [...others.values()] })
-    const unjudged = report.finds.filter(find => !others.has(find.folder))
-    for (const find of unjudged) {
-      const { reason } = find.verdict
-      const whenFixed = await repeatWith(fixed, find, bug)
-      if (whenFixed.includes(false) && !whenFixed.includes(true)) {
-        const again = `again in ${timesText(await repeatWith(broken, find, bug))}, and fixed in ${timesText(whenFixed)}`
-        return { ...outcome(), find: { reason: `${reason}; ${again}`, folder: find.folder } }
-      }
-      others.set(find.folder, `${reason} (${timesText(whenFixed)} of ${find.folder})`)
+  const args = [file, '--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
+  const { report } = await search(seed, args, options, { out: join(folder, 'found') })
+  const searched = { seconds: report.seconds, faults: faultsTried(report.tried) }
+  const others: string[] = []
+  for (const find of report.finds) {
+    const { reason } = find.verdict
+    const whenFixed = await repeatWith(fixed, find, bug)
+    if (whenFixed.includes(false) && !whenFixed.includes(true)) {
+      const again = `again in ${timesText(await repeatWith(broken, find, bug))}, and fixed in ${timesText(whenFixed)}`
+      return { ...searched, others, find: { reason: `${reason}; ${again}`, folder: find.folder } }
     }
-    leftMs = milliseconds(SEARCH_FOR) - 1_000 * report.seconds
-    if (unjudged.length === 0 || leftMs < LEAST_LEFT_MS) return outcome()
+    others.push(`${reason} (${timesText(whenFixed)} of ${find.folder})`)
   }
+  return { ...searched, others }
 }
 
 function rowOf(name: string, [, broken]: RealBug, { seconds, faults, find, others }: Outcome): Row {
-  const result = find ? `after ${seconds} s, ${find.reason} (${find.folder})` : `nothing in ${seconds} s`
+  const result = find ? `in ${seconds} s, ${find.reason} (${find.folder})` : `nothing in ${seconds} s`
   const besides = others.length > 0 ? `; not cleared by the fixed release: ${others.join('; ')}` : ''
   const text = `${broken}, ${faults} faults: ${result}${besides}`
   return { name, unit: '', column: 'search', value: Number(find !== undefined), text }
