@@ -18,7 +18,7 @@ import { expectedMsOf, type SuiteRun } from '../../sdk/suite/selection.ts'
 import type { ShownRun } from '../suite-display.ts'
 import { runWarningText } from '../views/experiment-plan.ts'
 import { checkReports } from './chaos-reports.ts'
-import type { RunCommand, RunOptions } from './chaos-run-setup.ts'
+import { type RunCommand, type RunOptions, whatNeedsOperator } from './chaos-run-setup.ts'
 import { jobsFor, selectRuns } from './chaos-suite.ts'
 
 /** `name` is that of the experiment, where a folder has several. */
@@ -190,6 +190,13 @@ function requestsOf(
 }
 
 function chooseJobs(command: RunCommand, runs: readonly NumberedRun[]): number | undefined {
-  const { options, cluster, start, progress } = command
+  const { options, experiment, cluster, start, progress } = command
+  const what = whatNeedsOperator(experiment, options)
+  // `jobsFor` does not see repetitions, and would suggest a file with --on, which such an experiment refuses.
+  if (cluster && what && (options.jobs ?? 1) > 1) {
+    const { name } = experiment.metadata
+    progress.line(`--jobs has no effect, because ${what} leaves ${name} to the operator, which makes one run at a time`)
+    return 1
+  }
   return jobsFor(runs, options, { isInCluster: cluster !== undefined, isStarted: start !== undefined }, progress)
 }

@@ -100,7 +100,7 @@ export const suggestedCommand = (cluster: Cluster | undefined, words: string): s
   cluster?.command(words) ?? `\`trellis ${words}\``
 
 /** Returns the option or the field that only the operator can carry out, if there is one. */
-function whatNeedsOperator({ spec }: ChaosExperiment, { detach }: RunOptions): string | undefined {
+export function whatNeedsOperator({ spec }: ChaosExperiment, { detach }: RunOptions): string | undefined {
   if (detach) return '--detach'
   if (spec.schedule) return '`schedule`'
   return spec.repeat ? '`repeat`' : undefined
