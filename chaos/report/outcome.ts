@@ -2,7 +2,8 @@
 
 import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
-import { gapSentence } from '../verdict/gaps.ts'
+import { listed } from '../../foundation/listed.ts'
+import { gapNames, gapSentence } from '../verdict/gaps.ts'
 import { knownSentence } from '../verdict/known-bugs.ts'
 import { releaseSentence } from '../verdict/releases.ts'
 
@@ -78,6 +79,31 @@ export function groupedFindings({
   return Object.entries(titles)
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)
+}
+
+/** What a run has not tested: a rule or a part of it, or nodes. */
+export interface UntestedPart {
+  /** The check that would have tested it. */
+  readonly id: Finding['id']
+  readonly of: 'rule' | 'nodes'
+  /** The reason for a rule; for nodes, their names with the reason. */
+  readonly text: string
+}
+
+/** Returns all that a report lists under "Not tested": the nodes, the accepted gaps, and then the other gaps. */
+export function untestedParts({
+  gaps = [],
+  untestedNodes = [],
+}: Pick<Verdict, 'gaps' | 'untestedNodes'>): UntestedPart[] {
+  const names = new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])
+  const rules = [...names]
+    .flatMap(name => gaps.filter(({ id }) => id === name))
+    .map(({ id, reason }): UntestedPart => ({ id, of: 'rule', text: reason }))
+  if (untestedNodes.length === 0) return rules
+  const nodes = listed(untestedNodes.map(({ node }) => node))
+  const text = `${nodes}, which would join only after this run; lengthen \`heal.observe\``
+  // That a node which joins late catches up is a part of `healed`.
+  return [{ id: 'healed', of: 'nodes', text }, ...rules]
 }
 
 /** Returns a text for each known bug, each remark, each gap that has no finding, each untested node, the calendar, the releases and each payer. */

@@ -9,7 +9,6 @@ import { listed } from '../../foundation/listed.ts'
 import { cut, wrap } from '../../foundation/width.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
-import { gapNames } from '../verdict/gaps.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { releaseSentence } from '../verdict/releases.ts'
 import { coverageTexts } from './coverage-text.ts'
@@ -19,7 +18,7 @@ import { fidelityDetails } from './fidelity.ts'
 import { aligned, type LineOptions, page, resultTones } from './lines.ts'
 import { logEntriesOf } from './log-kinds.ts'
 import { proofLines } from './operation-text.ts'
-import { crossedTexts, groupedFindings, resultText, unjudgedClause } from './outcome.ts'
+import { crossedTexts, groupedFindings, resultText, unjudgedClause, untestedParts } from './outcome.ts'
 import { targetTexts } from './phase-table.ts'
 import { RESTORE_NOTE, type ShownScene } from './scene.ts'
 import { tellingLines } from './telling-lines.ts'
@@ -204,15 +203,12 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
 }
 
 /** Names all rules with a gap first, because their reasons may not fit. */
-function untestedText({ gaps = [], untestedNodes = [] }: Verdict): string[] {
-  const names = [...new Set([...gapNames(gaps, 'accepted'), ...gaps.map(({ id }) => id)])]
-  const reasons = new Set(names.flatMap(name => gaps.flatMap(({ id, reason }) => (id === name ? reason : []))))
+function untestedText(verdict: Verdict): string[] {
+  const { nodes = [], rule: gaps = [] } = Object.groupBy(untestedParts(verdict), ({ of }) => of)
+  const names = [...new Set(gaps.map(({ id }) => id))]
+  const reasons = new Set(gaps.map(({ text }) => text))
   const rules = `the ${names.length > 1 ? 'rules' : 'rule'} ${names.map(name => `\`${name}\``).join(', ')}`
-  const nodes = untestedNodes.map(({ node }) => node)
-  return [
-    ...(nodes.length > 0 ? [`${listed(nodes)}, which would join only after this run; lengthen \`heal.observe\``] : []),
-    ...(names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : []),
-  ]
+  return [...nodes.map(({ text }) => text), ...(names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : [])]
 }
 
 /** The most entries of logs that are shown. Each may take two lines. */

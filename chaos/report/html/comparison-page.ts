@@ -3,7 +3,7 @@
 import { type ComparedRun, type Comparison, type Finding, findingIds, type Verdict } from '../../../api/verdict.ts'
 import { comparisonTable, FIGURES, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
-import { resultWords } from '../outcome.ts'
+import { resultWords, untestedParts } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
 import { element, escaped, tableOfMarkup, textElement } from './markup.ts'
@@ -29,7 +29,7 @@ export function comparisonHtml(comparison: Comparison): string {
 }
 
 const MARKS =
-  '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown. An empty cell: the run did not test this.'
+  '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown, – could not be tested. An empty cell means that the run did not test this.'
 
 /** The path may come from a file that another machine wrote, so it must not become the address of another site. */
 const linkTo = (path: string, text: string): string =>
@@ -45,19 +45,29 @@ function table(comparison: Comparison): string {
   return tableOfMarkup([[...head, 'report', 'reason'], ...all], 'runs')
 }
 
-function markOf(id: Finding['id'], { findings, gaps = [] }: Verdict): string {
-  const finding = findings.find(each => each.id === id)
-  if (!finding) return ''
-  const hasGap = gaps.some(gap => gap.id === id)
-  const mark = finding.passed === null ? '○' : !finding.passed ? '✘' : hasGap ? '(✔)' : '✔'
-  return textElement('span', { title: `${finding.title}: ${finding.value}` }, mark)
+function markOf(finding: Finding | undefined, hasUntestedPart: boolean): string {
+  if (!finding) return '–'
+  if (finding.passed === null) return '○'
+  if (!finding.passed) return '✘'
+  return hasUntestedPart ? '(✔)' : '✔'
+}
+
+function checkCell(id: Finding['id'], verdict: Verdict): string {
+  const finding = verdict.findings.find(each => each.id === id)
+  const untested = untestedParts(verdict).filter(part => part.id === id)
+  if (!finding && untested.length === 0) return ''
+  const lines = [
+    ...(finding ? [`${finding.title}: ${finding.value}`] : []),
+    ...untested.map(({ text }) => `Not tested: ${text}`),
+  ]
+  return textElement('span', { title: lines.join('; ') }, markOf(finding, untested.length > 0))
 }
 
 function checksTable({ runs }: Comparison): string {
-  const found = new Set(runs.flatMap(({ verdict }) => verdict.findings.map(({ id }) => id)))
+  const found = runs.flatMap(({ verdict }) => [...verdict.findings, ...untestedParts(verdict)].map(({ id }) => id))
   // A check that no run has tested keeps its empty column.
   const ids = [...new Set([...findingIds, ...found])]
-  const rows = runs.map(({ values, verdict }) => [escaped(runLabel(values)), ...ids.map(id => markOf(id, verdict))])
+  const rows = runs.map(({ values, verdict }) => [escaped(runLabel(values)), ...ids.map(id => checkCell(id, verdict))])
   return tableOfMarkup([['run', ...ids.map(id => textElement('span', { class: 'turned' }, id))], ...rows], 'checks')
 }
 
