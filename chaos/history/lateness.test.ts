@@ -5,8 +5,10 @@ import {
   forked,
   heal,
   historyWith,
+  lastWindow,
   lateTimers,
   type RecordChange,
+  runnerStalled,
   unsampled,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
@@ -65,6 +67,8 @@ test.each<[string, number, ...RecordChange[]]>([
   ['the same after a restart', 2_750, late(40_500, 46_000), before('restart')],
   ['nobody was looking', 7_500, unsampled(42_000, 49_000)],
   ['a round waited for a silent node', 0, unsampled(42_000, 45_000)],
+  ['the runner stood still for as long', 3_000, unsampled(42_000, 45_000), runnerStalled(42_000, 45_000)],
+  ['it stood still while nobody was looking', 7_500, unsampled(42_000, 49_000), runnerStalled(42_000, 49_000)],
   ['the node waits for a CPU', 4_000, spends('a', 'waitMs', 0.4)],
   ['it waits as on a quiet machine', 0, spends('a', 'waitMs', 0.1)],
   ['its threads wait longer than the time lasts', 10_000, spends('a', 'waitMs', 3)],
@@ -91,4 +95,21 @@ testFinding('healed', [
   ['they are not late enough', 'promise', '', slowHeal, lateTimers(40_000, 48_000, 260)],
   ['they are late at other times', 'promise', '', slowHeal, lateTimers(0, 40_000), lateTimers(49_000, Infinity)],
   ['one of the nodes waits for a CPU', 'late-machine', '', slowHeal, spends('b', 'waitMs', 0.8)],
+])
+
+/** The cut was to end at 40.1 s, and the runner saw its end at 43 s. The nodes have one head 5 s after that. */
+const seenLate = (withinMs: number) => all(lastWindow({ endedAt: 43_000 }), forked(40_000, 48_000), heal({ withinMs }))
+const stalledAtTheEnd = runnerStalled(40_200, 43_000)
+
+testFinding('healed', [
+  ['a heal in time after a fault that took long to end', 'passed', '', seenLate(6_000)],
+  [
+    'a stall of the runner may hide that it was late',
+    'late-machine',
+    'stood still for 2.8 s',
+    seenLate(6_000),
+    stalledAtTheEnd,
+  ],
+  ['it was in time even with the stall', 'passed', '', seenLate(9_000), stalledAtTheEnd],
+  ['an earlier stall hides nothing', 'passed', '', seenLate(6_000), runnerStalled(35_000, 38_000)],
 ])

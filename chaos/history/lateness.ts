@@ -30,6 +30,10 @@ export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): 
 export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
   totalMs(partsInside(lostTimes(history).machine, time))
 
+/** Returns the parts of a time in which the runner stood still. */
+export const runnerStallsIn = ({ runnerStalls = [] }: RunRecord, time: TimeSpan): TimeSpan[] =>
+  partsInside(runnerStalls, time)
+
 /** Continues a sentence about a time in which so much was lost. */
 export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
 
@@ -37,7 +41,7 @@ const lostTimes = oncePerHistory(history => {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
   const timelines = [...timelinesOf(history).values()]
   return {
-    machine: unionOf(lateTimers(history)),
+    machine: unionOf([...lateTimers(history), ...(history.record.runnerStalls ?? [])]),
     byNode: new Map(timelines.map(own => [own.name, cpuWaits(history, own, usage.get(own.name) ?? [])])),
   }
 })

@@ -83,6 +83,7 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   /** The interruptions from this position on were taken back. */
   entry('interruptions-end', { position }),
   entry('contention', shape.contention.unwrap().element.shape),
+  entry('runner-stall', shape.runnerStalls.unwrap().element.shape),
   entry('reading', { reading: shape.services.unwrap().shape.readings.element }),
   /** These three are the lists of samples. Each kind is numbered from 0. `rest` is the part of an earlier list that follows. */
   entry('recent', {

@@ -108,6 +108,10 @@ export class RecordFold {
         record.contention ??= []
         record.contention.push({ at: entry.at, share: entry.share })
         break
+      case 'runner-stall':
+        record.runnerStalls ??= []
+        record.runnerStalls.push({ from: entry.from, to: entry.to })
+        break
       case 'reading':
         existing(record.services, 'service').readings.push(entry.reading)
         break

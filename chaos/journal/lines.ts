@@ -40,7 +40,7 @@ export function parseJournal(text: string): RunRecord {
 
 /** The lines with what the nodes have shown, which are nearly all of a journal. */
 const OBSERVED =
-  /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|reading|operations|block-reading|answers|drafts|draft-results)"/
+  /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|runner-stall|reading|operations|block-reading|answers|drafts|draft-results)"/
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {

@@ -54,6 +54,7 @@ import { MAX_RUN_FAULTS } from '../model/values.ts'
 export const RUN_VERSION = 2
 export const MAX_EVENTS = 500_000
 export const MAX_USAGE_SAMPLES = 50_000
+export const MAX_RUNNER_STALLS = 50_000
 /** The history is read from so many nodes, in so many pages of so many blocks. */
 export const MAX_HISTORY_NODES = 16
 const HISTORY_PAGES = 4
@@ -408,6 +409,11 @@ const nodeRecordSchema = z.object({
   contention: z
     .array(z.object({ at: millis, share: z.number().min(0).max(1) }))
     .max(MAX_USAGE_SAMPLES)
+    .optional(),
+  /** The times in which the runner's event loop stood still, so that it sent nothing, read no answer and lifted no fault. */
+  runnerStalls: z
+    .array(z.object({ from: millis, to: millis }))
+    .max(MAX_RUNNER_STALLS)
     .optional(),
   usage: z.array(usageSchema.extend({ at: millis, node })).max(MAX_USAGE_SAMPLES),
   notes: z.array(message).max(MAX_NOTES),

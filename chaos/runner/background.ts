@@ -5,9 +5,10 @@ import { MAX_LIVE_INTERVALS } from '../../api/traffic.ts'
 import type { MetricsQuery } from '../../api/usage.ts'
 import { pause } from '../../foundation/pause.ts'
 import { readOwnSchedule } from '../../foundation/process-usage.ts'
+import { CLOCK_MS } from '../history/constants.ts'
 import { MIN_LEAK_REPETITIONS } from '../history/leaks.ts'
 import { trafficSeriesOf } from '../history/traffic.ts'
-import { MAX_USAGE_SAMPLES } from '../journal/record.ts'
+import { MAX_RUNNER_STALLS, MAX_USAGE_SAMPLES } from '../journal/record.ts'
 import { namedMetrics } from '../model/limits.ts'
 import { runLength } from '../model/run-length.ts'
 import type { NodeClient } from '../target/node-client.ts'
@@ -19,6 +20,8 @@ const USAGE_TIMEOUT_MS = 10_000
 /** A sample with all gauges has some kilobytes. */
 const MAX_GAUGE_SAMPLES = 1_000
 const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
+/** The record lacks at most this much of the beginning of a stall. */
+const STALL_TICK_MS = 100
 
 /** The figures of the workload take time with the length of the run, so a long run publishes them more rarely. */
 const TRAFFIC_EVERY_MS = { least: 3_000, most: 30_000 }
@@ -92,6 +95,24 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
     return now() + everyMs >= window.plannedStart + next.atMs - atMs
   })
   return `repetition ${ending.length}`
+}
+
+/**
+ * Records when this process has stood still, as it does while it judges another run of its suite (ADR 172).
+ * In the simulator the runner's timers are never late, so it records nothing there.
+ */
+export async function recordStalls(
+  { recorder, now }: Pick<Session, 'recorder' | 'now'>,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    const dueAt = performance.now() + STALL_TICK_MS
+    await pause(STALL_TICK_MS, signal)
+    const stalledMs = Math.round(performance.now() - dueAt)
+    if (stalledMs < CLOCK_MS || (recorder.record.runnerStalls?.length ?? 0) >= MAX_RUNNER_STALLS) continue
+    const to = now()
+    recorder.append({ kind: 'runner-stall', from: to - stalledMs, to })
+  }
 }
 
 /** Keeps the nodes from sending `spec.load` themselves, because the workload of the run sends it. */

@@ -7,7 +7,7 @@ import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { ChaosTarget } from '../target/target.ts'
 import { hasFailedBeforeHeal } from '../verdict/judge.ts'
-import { holdStandingLoad, publishTraffic, sampleUsage } from './background.ts'
+import { holdStandingLoad, publishTraffic, recordStalls, sampleUsage } from './background.ts'
 import { recordCoverage } from './client-code.ts'
 import { collectEvents } from './event-collector.ts'
 import { recordDiskCalls } from './failpoint.ts'
@@ -148,6 +148,7 @@ async function record(
   )
   collectors.push(sampleUsage(session, collecting.signal), holdStandingLoad(session, collecting.signal))
   collectors.push(services.watch(collecting.signal), publishTraffic(session, collecting.signal))
+  collectors.push(recordStalls(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
     session.sampled(round)

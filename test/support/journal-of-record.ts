@@ -14,6 +14,7 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
     exits = [],
     statusErrors = [],
     contention = [],
+    runnerStalls = [],
     starts = [],
     operations = [],
     blockReadings = [],
@@ -46,6 +47,7 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
   add(statusErrors, error => [error.at, { kind: 'status-error', error }])
   add(usage, each => [each.at, { kind: 'usage', usage: each }])
   add(contention, each => [each.at, { kind: 'contention', ...each }])
+  add(runnerStalls, each => [each.to, { kind: 'runner-stall', ...each }])
   add(operations, each => [each.end, { kind: 'operations', operations: [each] }])
   add(blockReadings, reading => [reading.end, { kind: 'block-reading', reading }])
   dated.push([enteredAt('done') - 1, { kind: 'facts', facts: { history, aborted } }])

@@ -6,6 +6,7 @@ import {
   lastWindow,
   lateTimers,
   type RecordChange,
+  runnerStalled,
   silent,
   stoppedBy,
 } from '../../../test/fixtures/chaos/record-changes.ts'
@@ -44,6 +45,15 @@ testFinding('check-p', [
   ['it breaks before a failed rollback', 'promise', 'exit code 1', missed(miss(30_000, 1)), failedRollback],
   ['it times out', 'promise', 'took longer than 4.0 s', missed(miss(30_000))],
   ['it times out on a late machine', 'late-machine', 'late', missed(miss(30_000)), lateTimers(25_000, 31_000)],
+  [
+    'it times out in a stall of the runner',
+    'late-machine',
+    'late by 3.0 s',
+    missed(miss(30_000)),
+    runnerStalled(27_000, 30_000),
+  ],
+  ['it times out beside a short stall', 'promise', 'took longer', missed(miss(30_000)), runnerStalled(27_000, 27_500)],
+  ['it breaks in a stall of the runner', 'promise', 'code 1', missed(miss(30_000, 1)), runnerStalled(27_000, 30_000)],
   ['it needs the CPU', 'late-machine', 'busy', check({ misses: [miss(30_000)], slowestMs: 1_000 }), busyRunner],
   ['it times out after the last sample', 'missing-data', 'past the last sample', missed(miss(63_500))],
   ['no try met the fault', 'too-short', 'did not run during cut', check(passesAt(19_000, 20_010, 41_000))],

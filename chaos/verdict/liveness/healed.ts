@@ -8,11 +8,11 @@ import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, type Heal, healOf, roundsOfHeal, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { lateTimersMs } from '../../history/lateness.ts'
+import { lateTimersMs, runnerStallsIn } from '../../history/lateness.ts'
 import { JOIN_MS } from '../../history/newcomers.ts'
 import { deepestReorgs } from '../../history/reorgs.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
-import { mayAddUp, overruns } from '../../history/spans.ts'
+import { mayAddUp, overruns, totalMs } from '../../history/spans.ts'
 import { healLimitText, moment, timePhrasesOf, withoutUpgradeText } from '../../history/wording.ts'
 import { highestHead, isOneHead } from '../../model/convergence.ts'
 import { observeMs, settleMs } from '../../model/run-length.ts'
@@ -74,6 +74,12 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const what =
     height === undefined ? 'all nodes were on one chain' : `the chain stood still at height ${height}, and resumed`
   const text = `${what} ${span(at - faults!.to)} ${timePhrasesOf(history).afterLast}`
+  const stalledMs = stalledWhileLiftingMs(history)
+  if (at <= deadline && at + stalledMs > deadline)
+    return doubts(
+      'late-machine',
+      `${text}, but the runner stood still for ${span(stalledMs)} when that fault was to end`,
+    )
   if (at <= deadline) return passes(text + withoutUpgradeText(history))
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)
@@ -99,6 +105,13 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
     { ...relapse, text: `${relapse.text}, but the machine was late` },
     last === after.at(-1),
   )
+}
+
+/** The heal counts from when the runner saw the last fault end. After a stall it may have seen that late, by up to this time. */
+function stalledWhileLiftingMs({ record, windows, faults }: RunHistory): number {
+  const last = windows.filter(({ gone }) => gone === faults?.to)
+  const liftings = last.map(window => ({ from: Math.min(window.record.plannedEnd, window.to), to: window.gone }))
+  return Math.max(0, ...liftings.map(lifting => totalMs(runnerStallsIn(record, lifting))))
 }
 
 /** A pass needs evidence until the end: all nodes answer and agree in the last round, after the shortest observation. */

@@ -16,6 +16,7 @@ import {
   gaps,
   killedForGood,
   type RecordChange,
+  runnerStalled,
   samplesOf,
   silent,
   testnet,
@@ -170,6 +171,7 @@ describe('a node that gives no answer', () =>
 /** From each of these seconds on, the runner waits three seconds for one answer of b, and asks nobody meanwhile. */
 const timesOut = (...starts: number[]) =>
   all(...starts.map(from => all(hangs(from, from + 3.5), noRounds(from * 1_000, (from + 3) * 1_000))))
+const stalledAt = (...starts: number[]) => all(...starts.map(from => runnerStalled(from * 1_000, (from + 3) * 1_000)))
 const standsStill = grows({ gapAfter: pausing(43_000, 65_000) })
 const sidecarReports: RecordChange = run => {
   run.statusErrors = [{ node: 'b', at: 53_000, message: 'no answer in 3 s' }]
@@ -178,6 +180,7 @@ const sidecarReports: RecordChange = run => {
 describe('a node that leaves three single requests without an answer', () =>
   testFindingAfter('responsive', all(), [
     ['and reports no block meanwhile', 'promise', 'in 3 spells', grows(), timesOut(45, 51, 57)],
+    ['while the runner stood still', 'late-machine', 'was late', grows(), timesOut(45, 51, 57), stalledAt(45, 51, 57)],
     ['while the chain stands still', 'missing-data', 'may have been lost', standsStill, timesOut(45, 51, 57)],
     ['then, as its sidecar reports', 'promise', 'in 3 spells', standsStill, timesOut(45, 51, 57), sidecarReports],
     ['then, and several in a row', 'promise', 'b hung', standsStill, timesOut(45, 51), hangs(57, 61)],

@@ -16,6 +16,7 @@ import {
   type RecordChange,
   reporting,
   restarted,
+  runnerStalled,
   samplesOf,
   shaping,
   shownLate,
@@ -112,6 +113,13 @@ describe('partitions', () => {
     ['a fault was not lifted', null, 'not injected: cut', lastWindow({ liftedAt: null })],
   ])
 })
+
+describe('a stall of the runner', () =>
+  testFinding('effect', [
+    ['that outlasts the lease', 'late-machine', 'cut may have ended early', runnerStalled(25_000, 33_000)],
+    ['that the lease outlasts', 'passed', '', runnerStalled(25_000, 31_000)],
+    ['that is mostly before the fault', 'passed', '', runnerStalled(14_000, 22_000)],
+  ]))
 
 describe('a fault that took long to lift', () => {
   const slowEnd = lastWindow({ endedAt: 48_000 })

@@ -1,12 +1,14 @@
 // Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
 
 import { can } from '../../../api/abilities.ts'
+import { span } from '../../../foundation/format.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { lateMs, latenessText } from '../../history/lateness.ts'
+import { lateMs, latenessText, runnerStallsIn } from '../../history/lateness.ts'
 import { actsOnLinks, hitsThisTestnet, isLasting, stopsForGood } from '../../model/link-rules.ts'
-import { ALLOWANCE_MS } from '../../model/run-length.ts'
+import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
+import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'
 import { type Answer, type CheckResult, doubts, passes } from '../answer.ts'
 import { effectsOf, type WindowEffect } from '../effects.ts'
@@ -45,6 +47,7 @@ export function checkEffect(history: RunHistory): CheckResult {
       ...(step ? [doubts('failed-command', `the step ${step.name} ${commandEndText(step)}`)] : []),
       ...failures,
       ...problems.map(text => doubts('no-effect', text)),
+      ...windows.flatMap(window => missedRenewal(history, window)),
       ...[...byFault(history)].flatMap(([name, own]) => (own.some(isExplained) ? [] : judgeFault(history, name, own))),
     ],
     limit,
@@ -113,4 +116,17 @@ function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window):
   if (!stopsForGood(compiled))
     return process === 'replace' && ends !== 'never' && !release && isLasting(compiled) && ended > lapsedAt
   return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
+}
+
+/**
+ * Returns a doubt if the runner stood still for so long that a lease may have run out before the fault was to end.
+ * A fault with hits has one lease for its whole time, and `hasLapsed` covers those that last until the end of the run.
+ */
+function missedRenewal(history: RunHistory, { compiled, record, from, to }: Window): Answer[] {
+  if (record.hits || isLasting(compiled) || isMomentary(compiled.traits) || !hitsThisTestnet(compiled)) return []
+  const stalls = runnerStallsIn(history.record, { from, to: Math.min(to, record.plannedEnd) })
+  const stall = stalls.find(each => each.to - each.from > LEASE_MS - RENEW_MS)
+  if (!stall) return []
+  const text = `${record.fault} may have ended early, because the runner stood still for ${span(stall.to - stall.from)}`
+  return [doubts('late-machine', { text, at: stall.from })]
 }
