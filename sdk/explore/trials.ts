@@ -6,7 +6,7 @@ import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor, withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { abridged } from '../../foundation/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { TrellisError } from '../library/error.ts'
@@ -66,7 +66,7 @@ export function simulatedTrials(): Trials {
 }
 
 function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fidelity']): UntimedRun {
-  const reason = truncated(message, MAX_REASON_CHARS)
+  const reason = abridged(message, MAX_REASON_CHARS)
   return {
     candidate,
     verdict: verdictWithoutRecord(candidate.experiment, { result: 'inconclusive', reason, fidelity }),

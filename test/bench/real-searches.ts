@@ -91,6 +91,7 @@ async function searchFor(name: string, bug: RealBug, folder: string, options: Be
   const seed = `${name}-${randomUUID().slice(0, 8)}`
   const args = [file, '--for', SEARCH_FOR, ...(SEARCH_JOBS ? ['--jobs', SEARCH_JOBS] : [])]
   const { report } = await search(seed, args, options, { out: join(folder, 'found') })
+  if (report.runs.passed + report.runs.failed === 0) throw new Error(`${name} was not searched: ${report.reason}`)
   const searched = { seconds: report.seconds, faults: faultsTried(report.tried) }
   const others: string[] = []
   for (const find of report.finds) {

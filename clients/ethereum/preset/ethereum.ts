@@ -36,6 +36,8 @@ const timeForks = ['shanghai', 'cancun', ...LATER_FORKS]
 const blobSchedule = {
   cancun: { target: 3, max: 6, baseFeeUpdateFraction: 3_338_477 },
   prague: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },
+  // It changes nothing, but geth v1.17.4 refuses a genesis without it.
+  osaka: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },
   bpo1: { target: 10, max: 15, baseFeeUpdateFraction: 8_346_193 },
   bpo2: { target: 14, max: 21, baseFeeUpdateFraction: 11_684_671 },
 }
