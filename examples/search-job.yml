@@ -14,6 +14,8 @@ rules:
   # The search waits for the nodes, and quotes the log of one that does not start.
   - { apiGroups: [''], resources: [pods], verbs: [list] }
   - { apiGroups: [''], resources: [pods/log], verbs: [get] }
+  # The quota of the namespace decides how many runs go on at a time.
+  - { apiGroups: [''], resources: [resourcequotas], verbs: [list] }
   # This ConfigMap has the key for the store of results.
   - { apiGroups: [''], resources: [configmaps], resourceNames: [trellis--results], verbs: [get] }
 ---
@@ -50,6 +52,7 @@ spec:
           workingDir: /data
           resources:
             requests: { cpu: 250m, memory: 512Mi }
+            # Each run has a process here. Raise this, or set --jobs, if the quota has room for more than eight.
             limits: { memory: 4Gi }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

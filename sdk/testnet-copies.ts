@@ -2,8 +2,11 @@
 
 import { randomBytes } from 'node:crypto'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../api/testnet.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 
 const SUFFIX_BYTES = 3
+/** Removes a copy from a cluster if the machine of its suite or search is lost. */
+export const BACKSTOP_TTL = '6h'
 
 const prefixOfCopies = (name: string): string => `${name.slice(0, MAX_TESTNET_NAME - 2 * SUFFIX_BYTES - 1)}-`
 
@@ -13,9 +16,12 @@ export const withRandomSuffix = (name: string): string =>
 export const isCopyOf = (copy: string, name: string): boolean =>
   copy.slice(0, -2 * SUFFIX_BYTES) === prefixOfCopies(name)
 
-/** Returns the testnet under a new name. It keeps its seed, and so its keys. */
-export const asCopy = (testnet: Testnet): Testnet => ({
-  ...testnet,
-  metadata: { ...testnet.metadata, name: withRandomSuffix(testnet.metadata.name) },
-  spec: { ...testnet.spec, seed: seedOf(testnet) },
-})
+/** Returns the testnet for these experiments in a cluster, under a new name. It keeps its seed, and so its keys. */
+export function asCopy(testnet: Testnet, experiments: readonly ChaosExperiment[]): Testnet {
+  const mayLastLonger = experiments.some(({ spec }) => spec.soak)
+  return {
+    ...testnet,
+    metadata: { ...testnet.metadata, name: withRandomSuffix(testnet.metadata.name) },
+    spec: { ...(!mayLastLonger && { ttl: BACKSTOP_TTL }), ...testnet.spec, seed: seedOf(testnet) },
+  }
+}

@@ -5,7 +5,7 @@ import { span } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
 import type { RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/connectivity.ts'
-import { POLL_MS, RESPONDS_WITHIN_MS, SPELL_MS, USUAL_LATENESS } from './constants.ts'
+import { CLOCK_MS, POLL_MS, RESPONDS_WITHIN_MS, SPELL_MS, USUAL_LATENESS } from './constants.ts'
 import type { RunHistory } from './history.ts'
 import { oncePerHistory } from './once.ts'
 import { usualRoundMs } from './rounds.ts'
@@ -15,7 +15,7 @@ import { type NodeTimeline, timelineOf, timelinesOf } from './timeline.ts'
 /** Returns how much of a time was lost to one node, or without `node` to the one that lost the most. Milliseconds. */
 export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {
   const { machine, byNode } = lostTimes(history)
-  const shared = partsInside(machine, time)
+  const shared = unionOf([...partsInside(machine, time), ...stallsAtEnds(history.record, time)])
   const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(own =>
     totalMs(unionOf([...shared, ...partsInside(own, time)])),
   )
@@ -28,11 +28,15 @@ export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): 
 
 /** Returns how much of a time the timers of most nodes lost, with the time in which nobody was looking. */
 export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
-  totalMs(partsInside(lostTimes(history).machine, time))
+  totalMs(unionOf([...partsInside(lostTimes(history).machine, time), ...runnerStallsIn(history.record, time)]))
 
 /** Returns the parts of a time in which the runner stood still. */
 export const runnerStallsIn = ({ runnerStalls = [] }: RunRecord, time: TimeSpan): TimeSpan[] =>
   partsInside(runnerStalls, time)
+
+/** The nodes go on while the runner stands still. So a stall only lengthens a time whose beginning or end it has delayed. */
+const stallsAtEnds = (record: RunRecord, time: TimeSpan): TimeSpan[] =>
+  runnerStallsIn(record, time).filter(({ from, to }) => from <= time.from + CLOCK_MS || to >= time.to - POLL_MS)
 
 /** Continues a sentence about a time in which so much was lost. */
 export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
@@ -41,7 +45,7 @@ const lostTimes = oncePerHistory(history => {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
   const timelines = [...timelinesOf(history).values()]
   return {
-    machine: unionOf([...lateTimers(history), ...(history.record.runnerStalls ?? [])]),
+    machine: unionOf(lateTimers(history)),
     byNode: new Map(timelines.map(own => [own.name, cpuWaits(history, own, usage.get(own.name) ?? [])])),
   }
 })

@@ -89,6 +89,8 @@ export class Session implements LiveTestnet {
   readonly shared: SharedRun
   /** True when the testnet no longer exists. */
   gone = false
+  /** The functions that did not come in time, by the faults that waited for them. */
+  readonly missedFunctions = new Map<string, string>()
   /** The first of these is shown in place of the wait of the phase. */
   readonly #waits = new Set<Wait>()
   #phaseWait: Wait = { message: '', until: null }

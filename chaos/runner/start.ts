@@ -94,13 +94,12 @@ export async function waitForStart(
 }
 
 /**
- * Tells whether the fault waits for a function, after one whose function never came. Such faults follow each other only so that
+ * Tells whether the fault waits for a function, after one that has waited in vain for another. Such faults follow each other only so that
  * one node is hit at a time, and neither needs what the other does.
  */
-function followsMissedFunction({ compiled, record }: Session, { event, after }: Trigger): boolean {
-  const before = compiled.find(({ fault }) => fault.name === after?.fault)?.fault
-  const start = record.starts?.find(({ fault }) => fault === before?.name)
-  return event === 'function' && before?.when?.event === 'function' && start?.failure !== undefined && !start.cause
+function followsMissedFunction({ missedFunctions }: Session, { event, name, after }: Trigger): boolean {
+  const missed = after && missedFunctions.get(after.fault)
+  return event === 'function' && missed !== undefined && missed !== name
 }
 
 /** Returns what set the fault off, or the reason why nothing did. */
@@ -152,6 +151,7 @@ async function waitForCause(
     return 'no node has reported a consensus round: wait for `stalled`, or report `consensus` (docs/guides/own-client.md)'
   const noFunction = !signal.aborted && (await whyUnreachable(session, compiled.fault))
   if (noFunction) return noFunction
+  if (event === 'function' && when.name) session.missedFunctions.set(compiled.fault.name, when.name)
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
 }

@@ -56,15 +56,18 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
 export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   if (state.tree.entries.size === 0) return []
   const effects: SyncEffect[] = []
+  const bestHeight = tips(state.tree)[0]?.height ?? 0
+  const usable = [...state.peers.values()].filter(peer => peer.backoffUntil <= now)
   // Further peers would then only take CPU time from the import. They are asked again when its queue runs low.
   const isImportSlower = state.queue.length >= MAX_IMPORTING
-  const usable = [...state.peers.values()].filter(peer => peer.backoffUntil <= now)
-  const idle = (isImportSlower ? usable.sort(preferPeer).slice(0, 1) : usable)
+  const hasAll = ({ head, base, disagrees }: SyncPeer): boolean =>
+    !disagrees && (head?.height ?? 0) >= bestHeight && base <= state.view.head().height
+  const [only] = isImportSlower ? usable.filter(hasAll).sort(preferPeer) : []
+  const idle = (only ? [only] : usable)
     .filter(peer => peer.bodyRequests < MAX_BODY_REQUESTS_PER_PEER)
     .sort((a, b) => a.bodyRequests - b.bodyRequests || preferPeer(a, b))
   if (idle.length === 0) return []
   const { wanted, ahead } = survey(state)
-  const bestHeight = tips(state.tree)[0]?.height ?? 0
   let room = MAX_BODIES_AHEAD - ahead
   for (const [index, peer] of idle.entries()) {
     // If each imported block made room for a request of its own, the requests would cost more than their bodies.

@@ -112,11 +112,11 @@ export class Importer {
 
   async #check(block: Block, hash: Hash, maxSiblings: number): Promise<CheckOutcome> {
     await Promise.all(parentsOf(block).map(parent => this.#inFlight.get(parent)?.outcome))
-    await this.giveWay(block)
     const { chain, now, clock = now, verifier } = this.#parts
     const verdict = chain.checkHeader(block.header, clock())
     if (verdict.kind === 'unknown-parent') return { kind: 'orphan', parent: verdict.parent }
     if (verdict.kind !== 'ok') return verdict
+    await this.giveWay(block)
     // Before the hash is looked up: anyone can pair a good header with another body.
     const body = chain.checkBody(block)
     if (body.kind === 'invalid') return body
@@ -189,7 +189,10 @@ export class Importer {
   async giveWay({ transactions }: Pick<Block, 'transactions'>): Promise<void> {
     if (transactions.length < LARGE_BLOCK_TRANSACTIONS) return
     // After the callback of a socket, the first of these still comes before the sockets are read again.
-    await this.#turns.run(1, () => setImmediate().then(() => setImmediate()))
+    const turn = this.#turns.run(1, () => setImmediate().then(() => setImmediate()))
+    this.#checking.add(turn)
+    await turn
+    this.#checking.delete(turn)
   }
 
   /** Runs a change of the chain (a vote, a certificate) between the blocks, never during one. */

@@ -150,7 +150,10 @@ async function searchInFolder(
       noteRun(result)
       return result
     }
-    const trial = scheduler.run(planned.documents.testnet, runNow, ({ verdict }) => wasOverloaded(verdict))
+    // A testnet that does not start in a cluster may have found no machine with room.
+    const lackedRoom = ({ verdict, record }: TrialRun): boolean =>
+      wasOverloaded(verdict) || (Boolean(settings.cluster) && !record && !cancel?.aborted)
+    const trial = scheduler.run(planned.documents.testnet, runNow, lackedRoom)
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
     running.add(settled)
     return trial

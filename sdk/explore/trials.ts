@@ -16,13 +16,12 @@ import { run, verdictWithoutRecord } from '../run.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { simulatorScript } from '../simulated/simulator.ts'
+import { BACKSTOP_TTL } from '../testnet-copies.ts'
 import type { PlannedCandidate } from './check.ts'
 import type { CommonSettings } from './settings.ts'
 
 const STATE_EVERY_MS = 500
 const MAX_REASON_CHARS = 1_000
-/** Removes a testnet from a cluster if the machine of the search is lost. */
-const BACKSTOP_TTL = '6h'
 
 type UntimedRun = Omit<TrialRun, 'tookMs'>
 

@@ -1,12 +1,18 @@
 import { expect, test } from 'vitest'
 import { ClusterConcurrency, type ClusterReading } from './cluster-concurrency.ts'
 
-type Amounts = Record<string, readonly [used: number, hard: number]>
+type Amounts = Record<string, readonly [used: number, hard: number, ofPods?: number]>
 
 const reading = (amounts: Amounts, more: Partial<ClusterReading> = {}): ClusterReading => ({
-  quotas: Object.entries(amounts).map(([resource, [used, hard]]) => ({ quota: 'team', resource, used, hard })),
+  quotas: Object.entries(amounts).map(([resource, [used, hard, ofPods = 0]]) => ({
+    quota: 'team',
+    resource,
+    used,
+    hard,
+    ofPods,
+  })),
   cores: undefined,
-  testnetsUnderWay: [],
+  isUnderWay: false,
   ...more,
 })
 
@@ -15,7 +21,7 @@ function afterFirstRun(before: Amounts, during: Amounts, cores?: number): Cluste
   const concurrency = new ClusterConcurrency(4)
   concurrency.adjust(reading(before, { cores }))
   concurrency.begin(0)
-  concurrency.adjust(reading(during, { cores, testnetsUnderWay: ['net-a1b2c3'] }))
+  concurrency.adjust(reading(during, { cores, isUnderWay: true }))
   return concurrency
 }
 
@@ -30,12 +36,11 @@ test.each([
   expect(concurrency.jobs).toBe(jobs)
 })
 
-test('under a quota the first run is alone until its faults begin, whatever an earlier copy does', () => {
+test('under a quota the first run is alone until its faults begin', () => {
   const concurrency = new ClusterConcurrency(4)
-  const testnetsUnderWay = ['net-000000']
-  concurrency.adjust(reading({ pods: [5, 100] }, { testnetsUnderWay }))
+  concurrency.adjust(reading({ pods: [5, 100] }))
   concurrency.begin(0)
-  concurrency.adjust(reading({ pods: [6, 100] }, { testnetsUnderWay }))
+  concurrency.adjust(reading({ pods: [6, 100] }))
   expect(concurrency.jobs).toBe(1)
 })
 
@@ -49,6 +54,7 @@ test.each<[string, Amounts, Amounts, number]>([
   ],
   ['one that no run takes is no limit', { pods: [0, 25], services: [3, 3] }, { pods: [5, 25], services: [3, 3] }, 5],
   ['a wide quota of other things does not fill a small cluster', { secrets: [0, 900] }, { secrets: [1, 900] }, 2],
+  ['pods that end meanwhile do not make the run look small', { pods: [4, 24] }, { pods: [5, 24, 5] }, 4],
   ['a tight one still counts', { secrets: [0, 1] }, { secrets: [1, 1] }, 1],
 ])('%s', (_, before, during, jobs) => {
   expect(afterFirstRun(before, during, 2).jobs).toBe(jobs)

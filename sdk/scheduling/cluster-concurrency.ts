@@ -18,14 +18,16 @@ export interface QuotaLine {
   readonly resource: string
   readonly hard: number
   readonly used: number
+  /** The part of `used` that the pods of the testnets under way certainly have. */
+  readonly ofPods: number
 }
 
 export interface ClusterReading {
   readonly quotas: readonly QuotaLine[]
-  /** Those of all machines that accept pods; undefined if this user may not list them. */
+  /** Those of all machines that accept pods; undefined if this user may not list them or the quotas. */
   readonly cores: number | undefined
-  /** The copies of the testnet on which faults have begun. Such a run has all its pods. */
-  readonly testnetsUnderWay: readonly string[]
+  /** Whether the faults of one of these runs have begun. Such a run has all its pods. */
+  readonly isUnderWay: boolean
 }
 
 const lineKey = ({ quota, resource }: QuotaLine): string => `${quota}/${resource}`
@@ -69,11 +71,13 @@ export class ClusterConcurrency {
   /** Sets `jobs` to what the cluster has room for. The first reading must be from before the first run. */
   adjust(reading: ClusterReading): void {
     this.#before ??= reading
-    const { quotas, testnetsUnderWay } = this.#before
+    const { quotas } = this.#before
     const usedBefore = new Map(quotas.map(line => [lineKey(line), line.used]))
-    const isUnderWay = this.#runs > 0 && reading.testnetsUnderWay.some(name => !testnetsUnderWay.includes(name))
-    const demandOf = (line: QuotaLine): number => (line.used - (usedBefore.get(lineKey(line)) ?? 0)) / this.#size
-    if (isUnderWay) this.#demands ??= new Map(reading.quotas.map(line => [lineKey(line), demandOf(line)]))
+    // Pods of others may have ended since the first reading.
+    const demandOf = (line: QuotaLine): number =>
+      Math.max(line.ofPods, line.used - (usedBefore.get(lineKey(line)) ?? 0)) / this.#size
+    if (reading.isUnderWay && this.#runs > 0)
+      this.#demands ??= new Map(reading.quotas.map(line => [lineKey(line), demandOf(line)]))
     if (quotas.length > 0 && !this.#demands) return
     const taken = reading.quotas.flatMap(line => {
       const demand = this.#demands?.get(lineKey(line)) ?? 0

@@ -36,6 +36,8 @@ export function whyOnlyOneCopy(testnet: Testnet, isInCluster: boolean): string |
   if (specs.some(spec => !canAt({ spec }, 'search', isInCluster ? 'cluster' : 'local')))
     return 'Trellis does not start its nodes'
   if (specs.some(hasFixedSubnets)) return 'its Compose file has a fixed subnet, which only one network can have'
+  if (isInCluster && specs.flatMap(({ groups }) => groups).some(({ expose }) => expose?.ingress ?? expose?.httpRoute))
+    return 'it is exposed under a host name, which only one testnet can have'
   return isInCluster && testnet.others
     ? 'its testnets know each other by names that a namespace has only once'
     : undefined

@@ -136,7 +136,7 @@ class Suite<Request extends SuiteRequest> {
       let isOverloaded = false
       most = Math.max(most, ++running)
       await this.#runBatch(batch, (request, result, mayLackRoom) => {
-        isOverloaded ||= wasOverloaded(result.verdict)
+        isOverloaded ||= mayLackRoom || wasOverloaded(result.verdict)
         onResult(request, result, mayLackRoom)
       }).finally(() => running--)
       return isOverloaded
@@ -159,7 +159,7 @@ class Suite<Request extends SuiteRequest> {
     if (!first || this.#signal.aborted || this.#isKept) return
     const progress = progressOf(first)
     const experiments = batch.map(({ experiment }) => experiment)
-    const own = this.#renames ? asCopy(first.testnet) : first.testnet
+    const own = this.#renames ? asCopy(first.testnet, experiments) : first.testnet
     let started: StartedTestnet | undefined
     try {
       // The commands of the user do not see a private testnet.
@@ -195,7 +195,10 @@ class Suite<Request extends SuiteRequest> {
     if (this.#signal.aborted || this.#isKept) return
     const { onKept, failsFast } = this.#options
     try {
-      const result = await run(this.#driver, { ...request, ...place }, progress, this.#signal)
+      const ended = await run(this.#driver, { ...request, ...place }, progress, this.#signal)
+      // A CI system follows a test from one job to the next by its name.
+      const names = { testnet: request.testnet.metadata.name, experiment: request.experiment.metadata.name }
+      const result = this.#renames ? { ...ended, verdict: { ...ended.verdict, ...names } } : ended
       const hasFailed = result.verdict.result === 'failed'
       this.#hasResult = true
       this.hasBeenSteady ||= Boolean(result.record?.steady)

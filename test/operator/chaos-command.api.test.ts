@@ -215,7 +215,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
       .toEqual({ pods: `${nodes}` })
 
     handle('quota-a')
-    const run = start('run', 'four', '--on', testnet)
+    const run = start('run', 'four', '--on', testnet, '--junit', 'four.xml')
     const submitted = async () =>
       (await cluster.list(experiments, namespace)).filter(it => /^quota-/.test(it.metadata.name))
     const copies = async () => (await cluster.list(testnets, namespace)).filter(it => /^wide-/.test(it.metadata.name))
@@ -241,6 +241,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await finish(name)
     expect(await run.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('four on wide') })
     expect(await copies()).toEqual([])
+    expect(cli.read('four.xml').match(/(?<=<testsuite name=")wide\/quota-\w\b(?!-)/g)).toHaveLength(4)
   })
 
   test('runs an experiment, shows both sides, and judges its record again', async () => {

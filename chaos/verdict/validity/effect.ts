@@ -122,9 +122,9 @@ function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window):
  * Returns a doubt if the runner stood still for so long that a lease may have run out before the fault was to end.
  * A fault with hits has one lease for its whole time, and `hasLapsed` covers those that last until the end of the run.
  */
-function missedRenewal(history: RunHistory, { compiled, record, from, to }: Window): Answer[] {
+function missedRenewal(history: RunHistory, { compiled, record, to }: Window): Answer[] {
   if (record.hits || isLasting(compiled) || isMomentary(compiled.traits) || !hitsThisTestnet(compiled)) return []
-  const stalls = runnerStallsIn(history.record, { from, to: Math.min(to, record.plannedEnd) })
+  const stalls = runnerStallsIn(history.record, { from: record.plannedStart, to: Math.min(to, record.plannedEnd) })
   const stall = stalls.find(each => each.to - each.from > LEASE_MS - RENEW_MS)
   if (!stall) return []
   const text = `${record.fault} may have ended early, because the runner stood still for ${span(stall.to - stall.from)}`
