@@ -53,6 +53,9 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
   }
 }
 
+/** The round trip is left out, because it grows at a peer that is busy with our requests. */
+const quickestFirst = (a: SyncPeer, b: SyncPeer): number => a.failures - b.failures || b.chunk - a.chunk
+
 export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   if (state.tree.entries.size === 0) return []
   const effects: SyncEffect[] = []
@@ -62,7 +65,7 @@ export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   const isImportSlower = state.queue.length >= MAX_IMPORTING
   const hasAll = ({ head, base, disagrees }: SyncPeer): boolean =>
     !disagrees && (head?.height ?? 0) >= bestHeight && base <= state.view.head().height
-  const [only] = isImportSlower ? usable.filter(hasAll).sort(preferPeer) : []
+  const [only] = isImportSlower ? usable.filter(hasAll).sort(quickestFirst) : []
   const idle = (only ? [only] : usable)
     .filter(peer => peer.bodyRequests < MAX_BODY_REQUESTS_PER_PEER)
     .sort((a, b) => a.bodyRequests - b.bodyRequests || preferPeer(a, b))
