@@ -20,7 +20,10 @@ export const realBugs: Readonly<Record<string, RealBug>> = {
   'etcd-14370': ['etcd', 'v3.5.4', 'v3.5.5'],
 }
 
-/** Somebody who did not know the search chose these from changelogs, and its authors have not read their reports. */
+/**
+ * Somebody who did not know the search chose these from changelogs. Nobody reads the report of one before it has been searched.
+ * The first attempt has the search of commit 4b1ab357, which must not change until all are done.
+ */
 export const unseenBugs: Readonly<Record<string, RealBug>> = {
   'etcd-13494': ['etcd', 'v3.5.1', 'v3.5.2'],
   'etcd-15090': ['etcd', 'v3.5.6', 'v3.5.7'],
