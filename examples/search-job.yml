@@ -52,7 +52,7 @@ spec:
           workingDir: /data
           resources:
             requests: { cpu: 250m, memory: 512Mi }
-            # Each run has a process here. Raise this, or set --jobs, if the quota has room for more than eight.
+            # Each run has a process here. Raise this, or set --jobs, if the quota has room for many.
             limits: { memory: 4Gi }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

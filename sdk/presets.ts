@@ -56,7 +56,7 @@ export const presetSends = (name: PresetFile): boolean => sendsTransactions(exec
  * preset, so it is recognized by its command.
  */
 export function withoutOurPreset(exec: ExecSettings): ExecSettings {
-  const preset = presetFiles.map(execOf).find(({ command }) => isDeepStrictEqual(command, exec.command))
+  const preset = exec.command && presetFiles.map(execOf).find(({ command }) => isDeepStrictEqual(command, exec.command))
   if (!preset) return exec
   const isOwn = ([field, value]: [string, unknown]) => !isDeepStrictEqual(value, preset[field as keyof ExecSettings])
   return Object.fromEntries(Object.entries(exec).filter(isOwn))

@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../api/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { renamed } from './documents.ts'
 
 const SUFFIX_BYTES = 3
 /** Removes a copy from a cluster if the machine of its suite or search is lost. */
@@ -20,8 +21,7 @@ export const isCopyOf = (copy: string, name: string): boolean =>
 export function asCopy(testnet: Testnet, experiments: readonly ChaosExperiment[]): Testnet {
   const mayLastLonger = experiments.some(({ spec }) => spec.soak)
   return {
-    ...testnet,
-    metadata: { ...testnet.metadata, name: withRandomSuffix(testnet.metadata.name) },
+    ...renamed(testnet, withRandomSuffix(testnet.metadata.name)),
     spec: { ...(!mayLastLonger && { ttl: BACKSTOP_TTL }), ...testnet.spec, seed: seedOf(testnet) },
   }
 }

@@ -14,7 +14,7 @@ import { isOptedIn, isSelected, nodeContainerName } from '../attach/members.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
 import { experiments, testnetsOfRun } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
-import { ApiError, ConnectionError } from '../runtime/api-error.ts'
+import { ApiError, ConnectionError, isForbidden } from '../runtime/api-error.ts'
 import { type ApiResource, type KubeObject, type ObjectName, type Pod, resources } from '../runtime/resource.ts'
 import { reviewToken } from '../runtime/token-review.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
@@ -133,7 +133,7 @@ export class AgentAdmission {
       return name.uid === undefined || found.metadata.uid === name.uid ? found : undefined
     } catch (error) {
       if (error instanceof ApiError && error.status === 404) return undefined
-      if (error instanceof ApiError && error.status === 403)
+      if (isForbidden(error))
         throw forbidden(`the net agent does not serve namespace ${name.namespace}: ${error.message}`)
       return unavailable(error)
     }

@@ -41,6 +41,8 @@ export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
 
+export const isForbidden = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 403
+
 export const isNotFound = (error: unknown): boolean => error instanceof ApiError && error.status === 404
 
 /** Resolves with undefined when the object of the request does not exist. */

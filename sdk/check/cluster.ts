@@ -7,7 +7,7 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { INSTALL_AGENTS } from '../../operator/build/connections.ts'
 import { buildIn } from '../../operator/other-builds.ts'
-import { ApiError } from '../../operator/runtime/api-error.ts'
+import { ApiError, isForbidden } from '../../operator/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { operatorServices } from '../cluster/operator-service.ts'
@@ -31,7 +31,7 @@ export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, sign
       signal.throwIfAborted()
       const found = error instanceof Error ? error.message : String(error)
       // Without permission to look, the check's subject may still be fine.
-      return error instanceof ApiError && error.status === 403
+      return isForbidden(error)
         ? [without(name, found, 'cannot be checked: ask an administrator of the cluster')]
         : [missing(name, found, 'check the context, and whether the cluster runs')]
     }
@@ -77,7 +77,7 @@ async function definitionRow(cluster: Cluster, plural: string, signal: AbortSign
   } catch (error) {
     if (error instanceof ApiError && error.status === 404)
       return [missing(name, 'is not installed', installHint(cluster))]
-    if (!(error instanceof ApiError) || error.status !== 403) throw error
+    if (!isForbidden(error)) throw error
     // Without permission to read definitions, the discovery document shows what is served.
     const { resources: served } = await api.send({ method: 'GET', path: `/apis/${API_VERSION}`, signal })
     const there = (served as { name?: string }[] | undefined)?.some(each => each.name === plural)

@@ -11,7 +11,7 @@ import { BranchNames } from '../../chaos/model/branches.ts'
 import { askNode } from '../../chaos/target/node-watcher.ts'
 import { ports, TESTNET_LABEL } from '../../operator/build/names.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
-import { ApiError } from '../../operator/runtime/api-error.ts'
+import { isForbidden } from '../../operator/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Planner } from '../../operator/testnet/plan.ts'
 import { nodeServedBy } from '../../operator/testnet/pods.ts'
@@ -99,8 +99,7 @@ export async function nodesFromPods(
 /** Returns the testnet as the operator would see it, from the objects that the caller may read. */
 async function observeWorld(cluster: Cluster, testnet: ValidTestnet, signal: AbortSignal): Promise<TestnetWorld> {
   const selection = { namespace: cluster.namespace, labelSelector: `${TESTNET_LABEL}=${testnet.metadata.name}` }
-  const noneIfForbidden = (error: unknown) =>
-    error instanceof ApiError && error.status === 403 ? [] : Promise.reject(error)
+  const noneIfForbidden = (error: unknown) => (isForbidden(error) ? [] : Promise.reject(error))
   const [pods, statefulSets, claims] = await Promise.all([
     listAll(cluster, resources.pods, selection, signal),
     listAll(cluster, resources.statefulSets, selection, signal).catch(noneIfForbidden),

@@ -3,7 +3,7 @@
 import { quantityToScalar } from '@kubernetes/client-node/dist/util.js'
 import { isRunning } from '../../operator/chaos/run.ts'
 import { type StoredExperiment, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
-import { ApiError } from '../../operator/runtime/api-error.ts'
+import { isForbidden } from '../../operator/runtime/api-error.ts'
 import { type KubeNode, type Pod, type ResourceQuota, resources } from '../../operator/runtime/resource.ts'
 import type { ClusterReading, QuotaLine } from '../scheduling/cluster-concurrency.ts'
 import { isCopyOf } from '../testnet-copies.ts'
@@ -36,7 +36,7 @@ const acceptsPods = ({ spec }: KubeNode): boolean =>
   !spec?.unschedulable && (spec?.taints ?? []).every(({ effect }) => effect === 'PreferNoSchedule')
 
 function unlessForbidden(error: unknown): undefined {
-  if (!(error instanceof ApiError && error.status === 403)) throw error
+  if (!isForbidden(error)) throw error
 }
 
 /** Returns the cores of the machines that accept pods; undefined if this user may not list them. */

@@ -4,7 +4,7 @@ import { MAX_SERIES_NAME } from '../../chaos/experiment/schema.ts'
 import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { ApiError } from '../../operator/runtime/api-error.ts'
+import { isForbidden } from '../../operator/runtime/api-error.ts'
 import type { Recording, RunRequest, StepListener } from '../driver.ts'
 import type { Script } from '../script.ts'
 import { applyExperiment, findExperiment, patchExperiment, removeExperiment } from './chaos-experiments.ts'
@@ -57,7 +57,7 @@ export async function submitExperiment(
   // A script may come to a step later, so it takes the privilege for that if its user has it.
   const { experiment, applied } = await apply(request.script ? withPrivilegedScript(document) : document).catch(
     error => {
-      if (request.script && error instanceof ApiError && error.status === 403) return apply(document)
+      if (request.script && isForbidden(error)) return apply(document)
       throw error
     },
   )

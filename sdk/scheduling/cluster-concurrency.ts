@@ -43,8 +43,8 @@ export class ClusterConcurrency {
   #demands: ReadonlyMap<string, number> | undefined
   #fitting = 1
   #runs = 0
-  /** The size of these runs together, where the testnet as it is written counts as 1. */
-  #size = 0
+  /** The pods of these runs together. */
+  #pods = 0
 
   /** `nodes`: of one testnet. */
   constructor(nodes: number) {
@@ -56,15 +56,19 @@ export class ClusterConcurrency {
     return Math.max(1, Math.min(this.#overloads.jobs, MAX_JOBS, this.#runs + Math.floor(this.#fitting - this.#size)))
   }
 
+  /** The size of the runs together, where the testnet as it is written counts as 1. */
+  get #size(): number {
+    return this.#pods / (this.#nodes + RUNNER_PODS)
+  }
+
   /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the cluster was overloaded. */
   begin(fromMs: number, nodes = this.#nodes): (toMs: number, wasOverloaded: boolean) => void {
-    const size = (nodes + RUNNER_PODS) / (this.#nodes + RUNNER_PODS)
     this.#runs++
-    this.#size += size
+    this.#pods += nodes + RUNNER_PODS
     return (toMs, wasOverloaded) => {
       this.#overloads.noteRun({ fromMs, toMs, wasOverloaded }, this.jobs)
       this.#runs--
-      this.#size -= size
+      this.#pods -= nodes + RUNNER_PODS
     }
   }
 

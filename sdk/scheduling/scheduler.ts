@@ -52,27 +52,12 @@ export class Scheduler {
   readonly #firstReading: Promise<void>
 
   constructor(options: SchedulerOptions) {
-    const { jobs, readCluster } = options
     const nodes = runningNodes(options.testnet)
     this.#options = options
-    const concurrency = readCluster ? new ClusterConcurrency(nodes) : new Concurrency(nodes)
-    this.#concurrency = concurrency
+    this.#concurrency = options.readCluster ? new ClusterConcurrency(nodes) : new Concurrency(nodes)
     this.#limit = pLimit(this.jobs)
-    const { signal } = this.#closed
-    const adjust = async (): Promise<void> => {
-      if (concurrency instanceof Concurrency) concurrency.adjust(readMachine())
-      else if (jobs === undefined)
-        // The runs themselves report a cluster that does not answer.
-        await readCluster?.(signal).then(
-          reading => concurrency.adjust(reading),
-          () => {},
-        )
-      this.#limit.concurrency = this.jobs
-    }
-    this.#firstReading = adjust()
-    void this.#firstReading.then(async () => {
-      for (; !signal.aborted; await adjust()) await pause(ADJUST_EVERY_MS[readCluster ? 'cluster' : 'machine'], signal)
-    })
+    this.#firstReading = this.#adjust()
+    void this.#keepAdjusting()
   }
 
   /** The number of runs that may go on now. */
@@ -104,5 +89,25 @@ export class Scheduler {
 
   close(): void {
     this.#closed.abort()
+  }
+
+  async #keepAdjusting(): Promise<void> {
+    const { signal } = this.#closed
+    await this.#firstReading
+    while (!signal.aborted) {
+      await pause(ADJUST_EVERY_MS[this.#options.readCluster ? 'cluster' : 'machine'], signal)
+      if (!signal.aborted) await this.#adjust()
+    }
+  }
+
+  async #adjust(): Promise<void> {
+    const { jobs, readCluster } = this.#options
+    if (this.#concurrency instanceof Concurrency) this.#concurrency.adjust(readMachine())
+    else if (jobs === undefined) {
+      // The runs themselves report a cluster that does not answer.
+      const reading = await readCluster?.(this.#closed.signal).catch(() => undefined)
+      if (reading) this.#concurrency.adjust(reading)
+    }
+    this.#limit.concurrency = this.jobs
   }
 }
