@@ -17,8 +17,10 @@ const layers = {
   'runtime/supervisor': [
     'foundation',
     'runtime/(config|host|node-child|node-process|readiness|http/(app|authorization|errors|upgrade)|observe/(events|log))',
-    'api/(node-action|node-exit|host-faults|host-folder|maintenance|wipe|json-log|log-line)',
-    'api/(pod-supervisor|pod-layout|out-of-memory|quantity|scripts|time-jumps)',
+    'api/control/(node-action|host-faults|maintenance|wipe|out-of-memory|time-jumps)',
+    'api/observing/(node-exit|json-log|log-line)',
+    'api/cluster/(pod-supervisor|pod-layout)',
+    'api/(configs/host-folder|values/quantity|testnet/scripts)',
   ],
   node: [...base, 'runtime', 'chaos/workload/standing-load'],
 
@@ -130,14 +132,14 @@ module.exports = {
       comment:
         'whatever else ends a testnet, or fails to start it, keeps its data; the end of a ttl is asked for in its file',
       severity: 'error',
-      from: { pathNot: '^local/(take-down|supervise)\\.ts$' },
-      to: { path: '^local/delete-testnet\\.ts$' },
+      from: { pathNot: '^local/(stop/take-down|supervisor/supervise)\\.ts$' },
+      to: { path: '^local/stop/delete-testnet\\.ts$' },
     },
     {
       name: 'take-down-is-the-command-down',
       severity: 'error',
       from: { pathNot: ['^sdk/local/(driver|up)\\.ts$', '^test/'] },
-      to: { path: '^local/take-down\\.ts$' },
+      to: { path: '^local/stop/take-down\\.ts$' },
     },
     {
       name: 'zx-is-not-shipped',

@@ -7,9 +7,9 @@
 ARG BASE=docker.io/library/node:26-slim
 
 FROM ${BASE} AS files
-COPY tools/image-files.ts LICENSE /build/
+COPY tools/images/image-files.ts LICENSE /build/
 COPY tools/notices/system.ts tools/notices/text.ts /build/notices/
-COPY foundation/program-files.ts /foundation/
+COPY foundation/programs/program-files.ts /foundation/programs/
 COPY native /build/native
 COPY dist /build/dist
 COPY node_modules /build/node_modules

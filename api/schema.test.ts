@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { experimentSchema } from '../chaos/experiment/schema.ts'
-import { testnetSchema } from './testnet.ts'
+import { testnetSchema } from './testnet/testnet.ts'
 
 // The custom resource definitions are generated from these schemas, so an API server must accept them.
 

@@ -1,5 +1,5 @@
 // The text of errors: what was wrong, where, and the fix.
-import type { Paint } from '../foundation/theme.ts'
+import type { Paint } from '../foundation/text/theme.ts'
 import { describeFailure } from '../sdk/failure.ts'
 import { type ExitCode, exitCode } from './exit-codes.ts'
 

@@ -1,6 +1,6 @@
 // Finds the command that somebody meant who wrote it at the wrong level, or with the word of another tool.
 import type { Command } from 'commander'
-import { nearestOf } from '../api/explain.ts'
+import { nearestOf } from '../api/parsing/explain.ts'
 import { removedOptions } from '../sdk/removed-options.ts'
 import { commandPathOf } from './examples.ts'
 

@@ -1,7 +1,7 @@
 // The option -o: the same rows as a table, as names for a shell, or as JSON or YAML for programs.
 import { InvalidArgumentError, Option } from 'commander'
 import { stringify } from 'yaml'
-import { nearestOf } from '../api/explain.ts'
+import { nearestOf } from '../api/parsing/explain.ts'
 
 export type Format = 'table' | 'wide' | 'json' | 'yaml' | 'name'
 

@@ -2,7 +2,7 @@
 import { Command, CommanderError, Help, Option } from 'commander'
 import { UsageError } from '../sdk/errors.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
-import { addChaos } from './commands/chaos.ts'
+import { addChaos } from './commands/chaos/chaos.ts'
 import { addCheck } from './commands/check.ts'
 import { addCompletion } from './commands/completion.ts'
 import { addDemo } from './commands/demo.ts'

@@ -1,7 +1,7 @@
 // Progress on stderr: what a command waits for. A terminal shows one block of lines that changes in place. Elsewhere a line
 // is printed when its text changed, by default at most one per second, and again if it stays the same for half a minute.
 import { stripVTControlCharacters } from 'node:util'
-import { cut, widthOf } from '../foundation/width.ts'
+import { cut, widthOf } from '../foundation/text/width.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
 /** How often a log is shown that a command which waits for the same thing is alive. */

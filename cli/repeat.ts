@@ -1,7 +1,7 @@
 // Shows a listing once, or with --watch until Ctrl-C: redrawn in place on a terminal, elsewhere only what changed.
 
 import { type Command, Option } from 'commander'
-import { pause } from '../foundation/pause.ts'
+import { pause } from '../foundation/async/pause.ts'
 import { isServerAway } from '../sdk/cluster/api-errors.ts'
 import { interruptible } from './interruptible.ts'
 import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'

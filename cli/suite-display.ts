@@ -1,6 +1,6 @@
 // Shows the runs that go on side by side: on a terminal a line for each and the time that is left, and in a log only the sum.
 import type { RunProgress } from '../chaos/progress/progress.ts'
-import { age } from '../foundation/format.ts'
+import { age } from '../foundation/text/format.ts'
 import type { StepListener } from '../sdk/driver.ts'
 import type { ProgressDisplay } from './progress.ts'
 import { phaseLine } from './views/chaos-progress.ts'

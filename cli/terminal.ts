@@ -1,6 +1,6 @@
 // What a command writes to: results on stdout, progress and errors on stderr.
 
-import { choosePaint, type Paint } from '../foundation/theme.ts'
+import { choosePaint, type Paint } from '../foundation/text/theme.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
 
 export interface Terminal {

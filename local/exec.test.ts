@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { commandEndOf } from '../chaos/target/command-end.ts'
 import { execHere } from './exec.ts'
-import { findByArgument } from './process-identity.ts'
+import { findByArgument } from './state/process-identity.ts'
 
 const never = new AbortController().signal
 const run = (words: string[], signal = never) =>

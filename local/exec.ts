@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Duplex } from 'node:stream'
-import type { Exec } from '../foundation/exec.ts'
-import { RunningCommand } from '../foundation/running-command.ts'
-import { sendSignal } from '../foundation/signals.ts'
+import type { Exec } from '../foundation/process/exec.ts'
+import { RunningCommand } from '../foundation/process/running-command.ts'
+import { sendSignal } from '../foundation/process/signals.ts'
 
 /**
  * Starts a watchdog and then becomes the command. The watchdog waits until descriptor 3 is closed, which the kernel also does when

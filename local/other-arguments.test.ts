@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
-import { parseDocuments } from '../api/parse.ts'
+import { parseDocuments } from '../api/parsing/parse.ts'
+import { clientPorts } from '../testnet/configs/sidecar-config.ts'
 import { expand } from '../testnet/expand.ts'
-import { clientPorts } from '../testnet/sidecar-config.ts'
 import { otherArguments } from './other-arguments.ts'
-import type { TestnetRecord } from './record.ts'
+import type { TestnetRecord } from './state/record.ts'
 
 function argumentsWith(chain: string, client: string, args: readonly string[]): readonly string[] {
   const text = `apiVersion: trellis.dev/v1alpha1

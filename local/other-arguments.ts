@@ -1,14 +1,14 @@
 // The arguments that another build gives each client: those it would have if the testnet's file named that build.
 
-import type { OtherBuild } from '../api/node-action.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { withBuild } from '../testnet/client-arguments.ts'
+import type { OtherBuild } from '../api/control/node-action.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
+import { withBuild } from '../testnet/configs/client-arguments.ts'
+import { processConfigs } from '../testnet/configs/process-configs.ts'
 import { expand } from '../testnet/expand.ts'
-import { processConfigs } from '../testnet/process-configs.ts'
 import { relayedTestnet } from './other-testnets/plan.ts'
-import { placesOf } from './places.ts'
-import type { TestnetRecord } from './record.ts'
-import { absoluteWord } from './relative-words.ts'
+import { placesOf } from './start/places.ts'
+import { absoluteWord } from './start/relative-words.ts'
+import type { TestnetRecord } from './state/record.ts'
 
 /** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
 export function otherArguments(

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { claimTestnet } from './experiment-claim.ts'
 import { restartNode } from './restart-node.ts'
-import type { LocalTestnet } from './testnets.ts'
+import { claimTestnet } from './state/experiment-claim.ts'
+import type { LocalTestnet } from './state/testnets.ts'
 
 test('refuses a restart while an experiment runs on the testnet, except with force', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'restart-'))

@@ -1,13 +1,13 @@
 // `trellis restart`: restarts one node of a running testnet, with or without its data.
-import type { Testnet } from '../api/testnet.ts'
-import { pause } from '../foundation/pause.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
+import { pause } from '../foundation/async/pause.ts'
 import { restartAdvice, upAdvice } from './advice.ts'
-import { askRecord, controlNode } from './control-client.ts'
 import { LocalError } from './errors.ts'
-import { claimed } from './experiment-claim.ts'
-import { readyTimeoutMs } from './ready-timeout.ts'
-import { cannotRun } from './record.ts'
-import type { LocalTestnet } from './testnets.ts'
+import { readyTimeoutMs } from './start/ready-timeout.ts'
+import { claimed } from './state/experiment-claim.ts'
+import { cannotRun } from './state/record.ts'
+import type { LocalTestnet } from './state/testnets.ts'
+import { askRecord, controlNode } from './supervisor/control-client.ts'
 
 /** Enough also for a node that has to synchronise, because that is ready before it has finished. */
 const READY_WITHIN_MS = 60_000

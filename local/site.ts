@@ -9,11 +9,11 @@ import type { ExpandedTestnet } from '../testnet/spec.ts'
 import type { AttachedNode, AttachedNodeOptions } from './attached/node.ts'
 import { Namespaces } from './network/namespaces.ts'
 import type { LinkCalls } from './network/protocol.ts'
-import { childHandle, type NodeReports, type SupervisedHandle } from './node-handle.ts'
-import { hasSidecar } from './program.ts'
-import { reportingPrograms } from './ran-programs.ts'
-import { hasNamespaces, type NodeRecord, type SocketAddress, type TestnetRecord } from './record.ts'
-import { Sidecars } from './sidecars.ts'
+import { hasSidecar } from './start/program.ts'
+import { reportingPrograms } from './state/ran-programs.ts'
+import { hasNamespaces, type NodeRecord, type SocketAddress, type TestnetRecord } from './state/record.ts'
+import { childHandle, type NodeReports, type SupervisedHandle } from './supervisor/node-handle.ts'
+import { Sidecars } from './supervisor/sidecars.ts'
 
 export interface NodeSite {
   /** Prepares all that the nodes need. @throws LocalError */

@@ -1,19 +1,19 @@
 // The nodes of a testnet on this machine, as a run reaches them: through the testnet's supervisor and the record that it keeps.
 
-import type { ActionOptions, OtherBuild } from '../api/node-action.ts'
-import type { SidecarConfig } from '../api/sidecar-config.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { addressChangeAt, changeAt } from '../chaos/history/interruptions.ts'
+import type { SidecarConfig } from '../api/configs/sidecar-config.ts'
+import type { ActionOptions, OtherBuild } from '../api/control/node-action.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
+import { addressChangeAt, changeAt } from '../chaos/history/nodes/interruptions.ts'
 import type { Interruption } from '../chaos/journal/record.ts'
 import { LOG_TAIL_LINES, type TargetNode } from '../chaos/target/node.ts'
 import type { NodeEndpoint } from '../chaos/target/node-client.ts'
-import type { Exec } from '../foundation/exec.ts'
-import { lacksAfterUpgrade } from './changed-releases.ts'
-import { controlNode } from './control-client.ts'
-import { tailLog } from './log-file.ts'
+import type { Exec } from '../foundation/process/exec.ts'
 import { otherArguments } from './other-arguments.ts'
-import type { NodeRecord, TestnetRecord } from './record.ts'
-import { nodeConfigFile, nodeLogFile, readJson } from './state-folder.ts'
+import { lacksAfterUpgrade } from './state/changed-releases.ts'
+import { tailLog } from './state/log-file.ts'
+import type { NodeRecord, TestnetRecord } from './state/record.ts'
+import { nodeConfigFile, nodeLogFile, readJson } from './state/state-folder.ts'
+import { controlNode } from './supervisor/control-client.ts'
 
 interface RunningTestnet {
   readonly folder: string

@@ -5,7 +5,7 @@
 // stays until then. Without a tracer it would end the process, so the tracer stays attached for good.
 #include "native.h"
 
-/** MAX_COVERED_PROGRAMS of api/coverage.ts. */
+/** MAX_COVERED_PROGRAMS of api/observing/coverage.ts. */
 #define MAX_PROGRAMS 16
 /** A new process starts without breakpoints if its program has not been read after this time. */
 #define TABLE_WITHIN_MS 60000

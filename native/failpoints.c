@@ -7,7 +7,7 @@
 #define MAX_COUNTED 256
 #define MAX_PATTERN 256
 
-/** The calls are in the order of api/failpoints.ts. */
+/** The calls are in the order of api/experiment/failpoints.ts. */
 enum disk_call { NO_CALL = -1, WRITE, SYNC, RENAME };
 
 static struct failpoint {

@@ -250,7 +250,7 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
 }
 
 static void begin(pid_t process) {
-  // By this name a pause knows the process that it must not stop (foundation/freeze.ts).
+  // By this name a pause knows the process that it must not stop (foundation/process/freeze.ts).
   prctl(PR_SET_NAME, "trellis-tracer");
   node = process;
 }

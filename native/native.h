@@ -312,7 +312,7 @@ void disk_on_entry(struct tracee *tracee);
 
 /** As many as a node holds faults. */
 #define MAX_FAILPOINTS 16
-/** What the client does now, in the order of api/life-phases.ts. */
+/** What the client does now, in the order of api/observing/life-phases.ts. */
 extern enum phase { ANY_PHASE = -1, STARTING, CATCHING_UP, RUNNING, STOPPING } phase;
 
 const char *failpoint_request(const char *arguments);

@@ -346,7 +346,7 @@ static void resume(struct tracee *tracee) {
   if (request == PTRACE_DETACH) forget(tracee);
 }
 
-/** A pause leaves a SIGSTOP pending, because it also sends one to a process that has stopped (foundation/freeze.ts). */
+/** A pause leaves a SIGSTOP pending, because it also sends one to a process that has stopped (foundation/process/freeze.ts). */
 static bool is_paused(const struct tracee *tracee) { return status_field(tracee->thread, "\nShdPnd:", 16) >> (SIGSTOP - 1) & 1; }
 
 /** Other calls wait for a change of a folder, so that changes and syncs are recorded in the order that they have. */

@@ -1,8 +1,8 @@
 // Everything that happens to the chain: import, votes, the pool and production. It knows no peers, and reports to the
 // network through `ChainListener`.
 
-import { trueTimeOf } from '../api/time-jumps.ts'
-import { type SigningKey, signingKey } from '../foundation/ed25519.ts'
+import { trueTimeOf } from '../api/control/time-jumps.ts'
+import { type SigningKey, signingKey } from '../foundation/secrets/ed25519.ts'
 import { steadyNow } from '../runtime/clock.ts'
 import { toHex } from './chain/hex.ts'
 import {
@@ -18,8 +18,8 @@ import {
   type SignedVote,
 } from './chain/index.ts'
 import { Pool } from './chain/pool.ts'
-import { encodeSnapshot } from './chain/snapshot.ts'
 import { encodeBlockForImport } from './chain/ssz.ts'
+import { encodeSnapshot } from './chain/state/snapshot.ts'
 import { Payloads } from './execution/payloads.ts'
 import { POOL_FILTER } from './gossip/pool-filter.ts'
 import type { NodeContext } from './node-context.ts'

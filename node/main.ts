@@ -7,7 +7,7 @@ import { adaptHeapToWorkload } from './heap-policy.ts'
 becomeSupervisor()
 restartWithTracer('beside')
 const countTransactions = adaptHeapToWorkload()
-const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
+const { nodeConfigSchema, rosterSchema } = await import('../api/configs/node-config.ts')
 const { Node } = await import('./node.ts')
 const { runProcess } = await import('../runtime/run-process.ts')
 

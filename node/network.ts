@@ -1,7 +1,7 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
 
-import { aheadMsAt } from '../api/time-jumps.ts'
-import { expectedPeers } from '../api/wipe.ts'
+import { aheadMsAt } from '../api/control/time-jumps.ts'
+import { expectedPeers } from '../api/control/wipe.ts'
 import { steadyNow } from '../runtime/clock.ts'
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
 import type { ChainListener } from './ledger.ts'

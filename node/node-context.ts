@@ -1,7 +1,7 @@
 // What every part of one node shares.
 
-import type { NodeConfig } from '../api/node-config.ts'
-import type { TimeJump } from '../api/time-jumps.ts'
+import type { NodeConfig } from '../api/configs/node-config.ts'
+import type { TimeJump } from '../api/control/time-jumps.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import type { Metrics } from '../runtime/observe/metrics.ts'
 import type { Observer } from '../runtime/observe/observer.ts'

@@ -2,12 +2,12 @@
 // When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 53).
 
 import { Router } from 'express'
-import { type HostFault, mayProduce } from '../api/host-faults.ts'
-import type { NodeConfig, Roster } from '../api/node-config.ts'
-import type { RunningServer } from '../foundation/http-listener.ts'
-import { tryParseJson } from '../foundation/json.ts'
-import { latest } from '../foundation/latest.ts'
-import { pause } from '../foundation/pause.ts'
+import type { NodeConfig, Roster } from '../api/configs/node-config.ts'
+import { type HostFault, mayProduce } from '../api/control/host-faults.ts'
+import { latest } from '../foundation/async/latest.ts'
+import { pause } from '../foundation/async/pause.ts'
+import { tryParseJson } from '../foundation/json/json.ts'
+import type { RunningServer } from '../foundation/net/http-listener.ts'
 import { chainTime, steadyNow } from '../runtime/clock.ts'
 import type { FaultHost } from '../runtime/host/host.ts'
 import { HostLeases } from '../runtime/host/leases.ts'

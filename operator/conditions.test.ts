@@ -1,10 +1,10 @@
 // The conditions of a testnet mean the same for processes of one machine and for pods.
 import { expect, test } from 'vitest'
-import { testnetConditions as names } from '../api/conditions.ts'
-import type { NodeStatus } from '../api/observation.ts'
-import { localConditions } from '../testnet/convergence.ts'
-import { answersOf } from './testnet/answers.ts'
-import { assessConditions } from './testnet/testnet-conditions.ts'
+import { testnetConditions as names } from '../api/cluster/conditions.ts'
+import type { NodeStatus } from '../api/observing/observation.ts'
+import { localConditions } from '../testnet/state/convergence.ts'
+import { answersOf } from './testnet/observing/answers.ts'
+import { assessConditions } from './testnet/reporting/testnet-conditions.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
 const chainTerms = { blockIntervalMs: 1_000, checkpointInterval: 2 }

@@ -1,8 +1,8 @@
 // The operator's configuration, which the chart writes and the operator reads once, when it starts.
 import { z } from 'zod'
-import { checkPod } from '../api/check/platform.ts'
-import { accountPodSchema, type PodOptions, podSchema } from '../api/pod-options.ts'
-import { canonicalCpu, canonicalMemory, cpu, memory } from '../api/quantity.ts'
+import { checkPod } from '../api/check/cluster/platform.ts'
+import { accountPodSchema, type PodOptions, podSchema } from '../api/cluster/pod-options.ts'
+import { canonicalCpu, canonicalMemory, cpu, memory } from '../api/values/quantity.ts'
 import { chartLimitsSchema } from './limits.ts'
 
 const name = z.string().min(1).max(253)

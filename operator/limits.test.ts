@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Testnet } from '../api/testnet.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
 import { chartLimitsSchema, checkChartLimits, openLimits } from './limits.ts'
 import { problemLines } from './stored-document.ts'
 

@@ -2,11 +2,11 @@
 // what the chart's value `limits` lists (SECURITY.md).
 import { BlockList, isIP } from 'node:net'
 import { z } from 'zod'
-import type { Path, RuleViolation } from '../api/errors.ts'
-import type { Expose } from '../api/expose.ts'
-import type { PodOptions } from '../api/pod-options.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { matchesWildcards } from '../foundation/wildcard.ts'
+import type { Expose } from '../api/cluster/expose.ts'
+import type { PodOptions } from '../api/cluster/pod-options.ts'
+import type { Path, RuleViolation } from '../api/parsing/errors.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
+import { matchesWildcards } from '../foundation/text/wildcard.ts'
 
 type Spec = Testnet['spec']
 /** A value, and its place in the Testnet. */

@@ -9,7 +9,7 @@ import { Log } from '../runtime/observe/log.ts'
 import { type OperatorConfig, operatorConfigSchema } from './config.ts'
 import { startOperator } from './operator.ts'
 import { credentials } from './runtime/credentials.ts'
-import { LeaderThread } from './runtime/leader-thread.ts'
+import { LeaderThread } from './runtime/election/leader-thread.ts'
 import { StartError } from './runtime/start-error.ts'
 
 const USAGE = 'usage: node main.ts --config FILE'

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { SAME_BUILD } from '../api/conditions.ts'
+import { SAME_BUILD } from '../api/cluster/conditions.ts'
 import { FakeCluster, settings } from '../test/fixtures/operator/cluster.ts'
 import { agentsOfOtherBuilds, buildIn } from './other-builds.ts'
-import { Planner } from './testnet/plan.ts'
+import { Planner } from './testnet/planning/plan.ts'
 
 /** Returns the condition that an operator of the build `new` gives a settled testnet whose nodes report these builds. */
 function conditionFor(builds: Record<string, string>, miners: object = {}) {

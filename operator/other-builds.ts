@@ -1,10 +1,11 @@
 // Names the nodes and net agents that run another build of Trellis than the operator and its runners (ADR 138). Pure.
-import type { NodeStatus } from '../api/observation.ts'
-import { selectsPods } from '../api/pod-members.ts'
-import { runsClients, type Testnet } from '../api/testnet.ts'
-import { tryParseJson } from '../foundation/json.ts'
-import { listed } from '../foundation/listed.ts'
-import { groupImage } from '../testnet/images.ts'
+
+import { selectsPods } from '../api/cluster/pod-members.ts'
+import type { NodeStatus } from '../api/observing/observation.ts'
+import { runsClients, type Testnet } from '../api/testnet/testnet.ts'
+import { tryParseJson } from '../foundation/json/json.ts'
+import { listed } from '../foundation/text/listed.ts'
+import { groupImage } from '../testnet/containers/images.ts'
 import { GROUP_LABEL, TESTNET_LABEL } from './build/names.ts'
 
 export const AGENT_SELECTOR = 'app.kubernetes.io/name=trellis-agent'

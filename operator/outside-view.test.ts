@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeView } from '../api/read-api.ts'
-import type { ExperimentStatus } from '../api/status.ts'
+import type { NodeView } from '../api/cluster/read-api.ts'
+import type { ExperimentStatus } from '../api/cluster/status.ts'
 import { trunk } from '../test/fixtures/api/branch.ts'
 import type { StoredExperiment } from './chaos/stored-experiment.ts'
 import { outcomeOf, outsideView } from './outside-view.ts'

@@ -1,11 +1,11 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
 
-import { isProgressCondition, SAME_BUILD } from '../api/conditions.ts'
-import { followsChain } from '../api/roles.ts'
-import type { ExperimentStatus } from '../api/status.ts'
-import { readTraffic } from '../api/status-texts.ts'
-import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
-import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
+import { isProgressCondition, SAME_BUILD } from '../api/cluster/conditions.ts'
+import type { ExperimentStatus } from '../api/cluster/status.ts'
+import { readTraffic } from '../api/cluster/status-texts.ts'
+import { followsChain } from '../api/testnet/roles.ts'
+import type { OutsideView, RunOutcome } from '../testnet/state/outside-metrics.ts'
+import type { SeenExperiment, SeenTestnet } from '../testnet/state/outside-view.ts'
 import { latestEnd } from './chaos/deadlines.ts'
 import { isOver } from './chaos/run.ts'
 import { type StoredExperiment, testnetOf, testnetsOfRun } from './chaos/stored-experiment.ts'

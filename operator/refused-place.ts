@@ -1,7 +1,8 @@
 // Finds the field of a Testnet behind the API server's refusal of an object that the operator made of it. Pure.
-import { formatPath, type Path } from '../api/errors.ts'
-import type { PodOptions } from '../api/pod-options.ts'
-import type { Testnet } from '../api/testnet.ts'
+
+import type { PodOptions } from '../api/cluster/pod-options.ts'
+import { formatPath, type Path } from '../api/parsing/errors.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
 
 type Spec = Testnet['spec']
 

@@ -1,9 +1,9 @@
 // Objects of our own kinds as the API server returns them. An older definition may have accepted the spec, and another
 // version of the operator or a person may have written the status, so neither is trusted. Pure.
 import type { z } from 'zod'
-import { formatPath } from '../api/errors.ts'
-import { API_VERSION } from '../api/metadata.ts'
-import { checkPlain, type Kind } from '../api/parse.ts'
+import { formatPath } from '../api/parsing/errors.ts'
+import { API_VERSION } from '../api/parsing/metadata.ts'
+import { checkPlain, type Kind } from '../api/parsing/parse.ts'
 import type { KubeObject } from './runtime/resource.ts'
 
 /** Problems listed of one object. */

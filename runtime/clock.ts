@@ -2,8 +2,8 @@
 // `steadyNow`, which only runs forward. The chain reads `chainTime`: the wall clock and what faults add to it.
 // Events, logs and the ends of faults use the true time.
 
-import type { HostFault } from '../api/host-faults.ts'
-import { aheadMsAt, type TimeJumps } from '../api/time-jumps.ts'
+import type { HostFault } from '../api/control/host-faults.ts'
+import { aheadMsAt, type TimeJumps } from '../api/control/time-jumps.ts'
 
 /** Milliseconds since the epoch at the start of the process, counted on by a monotonic clock. */
 export const steadyNow = (): number => performance.timeOrigin + performance.now()

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { parseArgs } from 'node:util'
 import type { z } from 'zod'
-import { type ConfigLayer, mergeLayers } from '../api/config-layers.ts'
+import { type ConfigLayer, mergeLayers } from '../api/testnet/config-layers.ts'
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
 
 /** A node's configuration is at most this long, all files together; 4,096 validators and 65,536 accounts fit. */

@@ -2,7 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
-import { withNode } from '../foundation/node-command.ts'
+import { withNode } from '../foundation/programs/node-command.ts'
 
 /** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
 export type NodeChild = EventEmitter &

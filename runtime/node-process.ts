@@ -1,7 +1,7 @@
 // The processes of a node, as the code sees them that starts programs there and applies faults to them. For a built-in
 // node that is its own process, and for a client a `ProgramGroup`.
 
-import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'
+import { NODE_PID_VARIABLE } from '../api/configs/sidecar-config.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
 import { type ChildOptions, type NodeChild, spawnChild } from './node-child.ts'
 

@@ -1,7 +1,7 @@
 // Reads /readyz of a node process.
 
-import { requestText } from '../foundation/http-request.ts'
-import { tryParseJson } from '../foundation/json.ts'
+import { tryParseJson } from '../foundation/json/json.ts'
+import { requestText } from '../foundation/net/http-request.ts'
 
 const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
 const MAX_REASON_CHARS = 512

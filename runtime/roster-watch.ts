@@ -2,7 +2,7 @@
 // All other changes of the configuration are ignored.
 import { stat } from 'node:fs/promises'
 import type { z } from 'zod'
-import type { Roster } from '../api/node-config.ts'
+import type { Roster } from '../api/configs/node-config.ts'
 import { parseLayers, readLayers } from './config.ts'
 import type { Log } from './observe/log.ts'
 

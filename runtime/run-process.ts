@@ -3,9 +3,9 @@
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for an error of the configuration or the machine, 1 for a defect.
 import { flushCompileCache } from 'node:module'
 import type { z } from 'zod'
-import type { ConfigLayer } from '../api/config-layers.ts'
-import type { NodeConfig, Roster } from '../api/node-config.ts'
-import { isTwin } from '../api/roles.ts'
+import type { NodeConfig, Roster } from '../api/configs/node-config.ts'
+import type { ConfigLayer } from '../api/testnet/config-layers.ts'
+import { isTwin } from '../api/testnet/roles.ts'
 import { configFiles, readConfig } from './config.ts'
 import { stayDormant } from './dormant.ts'
 import { Log } from './observe/log.ts'
@@ -26,7 +26,7 @@ interface Runnable<R extends Roster> {
 
 export interface ProcessParts<Config extends Roster, R extends Roster> {
   readonly schema: z.ZodType<Config>
-  /** Completes the configuration of a pod with a client, which has the field `members` (testnet/client-launch.ts). */
+  /** Completes the configuration of a pod with a client, which has the field `members` (testnet/configs/client-launch.ts). */
   readonly complete?: (merged: ConfigLayer) => Promise<ConfigLayer>
   /** The part of the configuration that is read again while the process runs. */
   readonly roster: z.ZodType<R>

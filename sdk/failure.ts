@@ -1,6 +1,6 @@
 // Turns any error into sentences with a fix, and a code that a program can act on.
-import { formatProblem, InputError } from '../api/errors.ts'
-import { PreflightFailed } from '../chaos/runner/preflight.ts'
+import { formatProblem, InputError } from '../api/parsing/errors.ts'
+import { PreflightFailed } from '../chaos/runner/phases/preflight.ts'
 import { LocalError, type LocalErrorCode } from '../local/errors.ts'
 import { explainApiError } from './cluster/api-errors.ts'
 import { SeveralRefusals, UsageError } from './errors.ts'

@@ -1,6 +1,6 @@
 // Reads the input file of a command.
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs'
-import { MAX_INPUT_CHARS } from '../api/parse.ts'
+import { MAX_INPUT_CHARS } from '../api/parsing/parse.ts'
 import { UsageError } from './errors.ts'
 
 /** UTF-8 takes at most four bytes a character. */

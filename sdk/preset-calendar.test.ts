@@ -1,9 +1,9 @@
 // The calendar of a preset, from the text of a file to the settings that its nodes get.
 import { expect, test } from 'vitest'
-import { API_VERSION } from '../api/metadata.ts'
-import type { Testnet } from '../api/testnet.ts'
+import { API_VERSION } from '../api/parsing/metadata.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
 import { parseResources } from '../chaos/experiment/resources.ts'
-import { entryText, isAwaited } from '../chaos/model/calendar.ts'
+import { entryText, isAwaited } from '../chaos/model/calendar/calendar.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetKindIn } from './presets.ts'
 

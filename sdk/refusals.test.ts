@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { type Site, sites } from '../api/sites.ts'
 import { planErrors, planWarnings, testnetAt } from '../test/fixtures/sites.ts'
-import { siteOf } from '../testnet/abilities.ts'
+import { siteOf } from '../testnet/experiments/abilities.ts'
 import { assertAble } from './refusals.ts'
 
 const attached: Site[] = ['attachedContainer', 'url', 'attachedPod']

@@ -1,10 +1,10 @@
 // Turns what a site refuses, and the obstacles in a plan, into the errors of commands.
 
 import { type Ability, refusalsOf } from '../api/abilities.ts'
-import { InputError } from '../api/errors.ts'
-import { testnetsIn } from '../api/several-testnets.ts'
-import type { Testnet } from '../api/testnet.ts'
-import { lacksOf, type WorldName } from '../testnet/abilities.ts'
+import { InputError } from '../api/parsing/errors.ts'
+import { testnetsIn } from '../api/testnet/several-testnets.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
+import { lacksOf, type WorldName } from '../testnet/experiments/abilities.ts'
 import type { Driver } from './driver.ts'
 import { InterruptedError, SeveralRefusals, UsageError } from './errors.ts'
 import type { PlannedRun } from './experiment-plan.ts'

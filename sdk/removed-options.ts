@@ -1,4 +1,4 @@
-import { INSTEAD_OF_VARY } from '../api/variations.ts'
+import { INSTEAD_OF_VARY } from '../api/experiment/variations.ts'
 
 /** What to use in place of each option of the library that was removed. The command's flags had the same names. */
 export const removedOptions: ReadonlyMap<string, string> = new Map([

@@ -2,7 +2,7 @@ import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { copyFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { LogLine } from '../api/log-line.ts'
+import type { LogLine } from '../api/observing/log-line.ts'
 import { RUNNER_LOST } from '../chaos/journal/lines.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
 import { startRecording } from '../chaos/runner/recorder.ts'

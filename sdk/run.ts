@@ -1,10 +1,10 @@
 // One run of an experiment, in any world: the driver records it, its journal goes into the run's folder, and only then it is judged.
 
-import type { LogLine } from '../api/log-line.ts'
-import { type Verdict, worst } from '../api/verdict.ts'
+import type { LogLine } from '../api/observing/log-line.ts'
+import { type Verdict, worst } from '../api/results/verdict.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunRecord } from '../chaos/journal/record.ts'
-import { PreflightFailed } from '../chaos/runner/preflight.ts'
+import { PreflightFailed } from '../chaos/runner/phases/preflight.ts'
 import { judge } from '../chaos/verdict/judge.ts'
 import type { Recording, RunDriver, RunOrigin, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'

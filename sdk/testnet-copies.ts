@@ -1,7 +1,7 @@
 // Names for the copies of a testnet that exist at the same time, in one namespace or in one state folder.
 
 import { randomBytes } from 'node:crypto'
-import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../api/testnet.ts'
+import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { renamed } from './documents.ts'
 

@@ -1,7 +1,7 @@
 // Random numbers from one seed, with a sequence of its own for each process of the simulation.
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
-import { fastRng, type Rng } from '../foundation/random.ts'
+import { fastRng, type Rng } from '../foundation/math/random.ts'
 import { currentProcess } from './clock.ts'
 
 let seed = ''

@@ -6,7 +6,7 @@ import './globals.ts'
 import 'zod/compile'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
-import { PreflightFailed } from '../chaos/runner/preflight.ts'
+import { PreflightFailed } from '../chaos/runner/phases/preflight.ts'
 import {
   JOURNAL_FD,
   OWN_FAILURE_CODE,

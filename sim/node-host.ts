@@ -1,10 +1,10 @@
 // The host of one node. Each start of the node is a process of the simulation; its data stay.
 
 import { join } from 'node:path'
-import { type ActionOptions, noProcess, type ProcessAct } from '../api/node-action.ts'
-import type { NodeConfig } from '../api/node-config.ts'
-import { isTwin } from '../api/roles.ts'
-import { WIPE_FILE } from '../api/wipe.ts'
+import type { NodeConfig } from '../api/configs/node-config.ts'
+import { type ActionOptions, noProcess, type ProcessAct } from '../api/control/node-action.ts'
+import { WIPE_FILE } from '../api/control/wipe.ts'
+import { isTwin } from '../api/testnet/roles.ts'
 import { WITNESSED } from '../chaos/runner/simulation-job.ts'
 import { LOG_TAIL_LINES } from '../chaos/target/node.ts'
 import { Attacker } from '../node/attacker/attacker.ts'

@@ -1,5 +1,5 @@
 // What hosts send each other.
-import type { ActionOptions, NodeAction, ProcessAct } from '../api/node-action.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../api/control/node-action.ts'
 
 /** What travels from one end of a connection to the other. */
 export type Segment =

@@ -1,5 +1,5 @@
 // The faults of the CPU and the disk that each simulated process has, and what they have done.
-import type { HostCounters, HostFault } from '../api/host-faults.ts'
+import type { HostCounters, HostFault } from '../api/control/host-faults.ts'
 import { combineFaults, type HostState, noCounters } from '../runtime/host/host.ts'
 import { currentProcess, occupy } from './clock.ts'
 import { runMap } from './run-map.ts'

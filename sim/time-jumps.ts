@@ -1,5 +1,5 @@
 // The jumps of the time that each simulated host has stored, and how its process follows them (ADR 154).
-import { aheadMsAt, type ChainTime, mergeJumps, type TimeJump, type TimeJumps } from '../api/time-jumps.ts'
+import { aheadMsAt, type ChainTime, mergeJumps, type TimeJump, type TimeJumps } from '../api/control/time-jumps.ts'
 import { currentProcess, type SimulatedProcess, schedule } from './clock.ts'
 import { runMap } from './run-map.ts'
 

@@ -1,9 +1,9 @@
 // The hosts of a simulation: one for the runner, and one for each node.
-import type { NodeConfig } from '../api/node-config.ts'
-import type { Testnet } from '../api/testnet.ts'
+import type { NodeConfig } from '../api/configs/node-config.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
 import type { Log } from '../runtime/observe/log.ts'
+import { type NodeAddresses, nodeConfigs } from '../testnet/configs/node-config.ts'
 import { expand } from '../testnet/expand.ts'
-import { type NodeAddresses, nodeConfigs } from '../testnet/node-config.ts'
 import type { ExpandedTestnet } from '../testnet/spec.ts'
 import { EPOCH } from './clock.ts'
 import { NodeHost } from './node-host.ts'

@@ -2,9 +2,9 @@
 // would overload the machine that the test judges. What cannot be installed is named here, and its tests skip.
 import { spawnSync } from 'node:child_process'
 import pLimit from 'p-limit'
-import type { ClientName } from '../api/protocols.ts'
+import type { ClientName } from '../api/testnet/protocols.ts'
 import { clients } from '../clients/families/presets.ts'
-import { goProgram } from '../foundation/go-tool.ts'
+import { goProgram } from '../foundation/programs/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
 import { missingPackages } from './agent/tools.ts'
 import { getParts, whyNoVm } from './agent/vm/parts.ts'

@@ -1,7 +1,7 @@
 import { cpSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { exitCodes } from '../api/verdict.ts'
+import { exitCodes } from '../api/results/verdict.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { judge } from '../chaos/verdict/judge.ts'
 import { exampleOf } from './guide-examples.ts'

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { accessVariables } from '../api/access.ts'
-import { maySend } from '../api/attached.ts'
 import { checkAttached } from '../api/check/attached.ts'
-import { testnetSchema } from '../api/testnet.ts'
+import { maySend } from '../api/testnet/attached.ts'
+import { testnetSchema } from '../api/testnet/testnet.ts'
 import { planErrors } from '../test/fixtures/sites.ts'
-import { lacksOfCommands } from './abilities.ts'
-import { chainAccess } from './endpoints.ts'
 import { expand } from './expand.ts'
+import { lacksOfCommands } from './experiments/abilities.ts'
+import { chainAccess } from './network/endpoints.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'net' } }
 const nodes = ['a', 'b', 'c', 'd'].map(name => ({ name, url: `http://${name}` }))

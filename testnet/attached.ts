@@ -1,7 +1,7 @@
 // What follows from the file for a node that already runs. Pure.
-import { type ListedNode, listedNodeValues } from '../api/attached.ts'
-import { isProducer } from '../api/roles.ts'
-import type { TestnetGroup } from '../api/testnet.ts'
+import { type ListedNode, listedNodeValues } from '../api/testnet/attached.ts'
+import { isProducer } from '../api/testnet/roles.ts'
+import type { TestnetGroup } from '../api/testnet/testnet.ts'
 import type { NodeSpec } from './spec.ts'
 
 /** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */

@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { multiaddr } from '@multiformats/multiaddr'
 import { describe, expect, test } from 'vitest'
-import { nodeConfigSchema } from '../api/node-config.ts'
-import type { ParsedDocument } from '../api/parse.ts'
+import { nodeConfigSchema } from '../api/configs/node-config.ts'
+import type { ParsedDocument } from '../api/parsing/parse.ts'
 import { checkAgainst } from '../chaos/experiment/check.ts'
 import { parseResources, type Resource } from '../chaos/experiment/resources.ts'
+import { type NodeAddresses, nodeConfigs } from './configs/node-config.ts'
 import { expand, placements } from './expand.ts'
-import { type NodeAddresses, nodeConfigs } from './node-config.ts'
 
 const folder = new URL('../examples/', import.meta.url)
 const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>

@@ -6,7 +6,7 @@ import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { dropOldest } from '../foundation/bounded-map.ts'
-import { signingKey } from '../foundation/ed25519.ts'
+import { signingKey } from '../foundation/secrets/ed25519.ts'
 
 /** Changing it changes every identity of every testnet. */
 const SALT = utf8ToBytes('trellis.dev/v1alpha1')

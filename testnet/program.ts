@@ -1,5 +1,5 @@
 // Which of our programs runs the nodes of a testnet, and with which settings of Node.js. The same on one machine and in pods.
-import { protocolOf, type Testnet } from '../api/testnet.ts'
+import { protocolOf, type Testnet } from '../api/testnet/testnet.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { checkReachable } from '../api/check/reachable.ts'
-import { testnetSchema } from '../api/testnet.ts'
+import { checkReachable } from '../api/check/built-in/reachable.ts'
+import { testnetSchema } from '../api/testnet/testnet.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { expand } from './expand.ts'
 

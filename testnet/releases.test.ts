@@ -1,15 +1,15 @@
 // What `spec.releases` gives the nodes, which faults it allows, and which upgrades it adds.
 import { describe, expect, test } from 'vitest'
-import { withRelease } from '../api/releases.ts'
-import { joinTestnets } from '../api/several-testnets.ts'
+import { withRelease } from '../api/testnet/releases.ts'
+import { joinTestnets } from '../api/testnet/several-testnets.ts'
 import { compile } from '../chaos/faults/compile.ts'
 import { readExperiment } from '../sdk/documents.ts'
 import { UnfitError } from '../sdk/errors.ts'
 import { planRuns, type TestnetUnderTest } from '../sdk/experiment-plan.ts'
 import { planErrors, testnetAt } from '../test/fixtures/sites.ts'
+import { groupImage, namesImages, withoutImages } from './containers/images.ts'
 import { clientOf, placements } from './expand.ts'
-import { experimentOn } from './heal-time.ts'
-import { groupImage, namesImages, withoutImages } from './images.ts'
+import { experimentOn } from './experiments/heal-time.ts'
 
 const next = { args: ['--v2'] }
 const together = { next, sideBySide: true }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
-import { parseDocuments } from '../api/parse.ts'
+import { parseDocuments } from '../api/parsing/parse.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { chainDifference, GENESIS_FILE_ANNOTATION } from './same-chain.ts'
 

@@ -2,13 +2,13 @@
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { clientWithCalendar } from '../api/preset-calendar.ts'
-import { roleWords } from '../api/roles.ts'
-import type { Testnet } from '../api/testnet.ts'
+import { clientWithCalendar } from '../api/testnet/preset-calendar.ts'
+import { roleWords } from '../api/testnet/roles.ts'
+import type { Testnet } from '../api/testnet/testnet.ts'
 import { pickFamilySettings } from '../clients/families/specs.ts'
-import { listed } from '../foundation/listed.ts'
+import { listed } from '../foundation/text/listed.ts'
+import { clientPorts, sidecarConfigs } from './configs/sidecar-config.ts'
 import { expand } from './expand.ts'
-import { clientPorts, sidecarConfigs } from './sidecar-config.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
 /** The hash of the content of `chain.cosmos.genesisFile`. It is absent when the file is gone, because only a new chain needs it. */

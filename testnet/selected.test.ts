@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { can } from '../api/abilities.ts'
 import { testnetKind } from '../api/check/testnet.ts'
-import { checkPlain } from '../api/parse.ts'
-import { resolvePresets } from '../api/preset.ts'
-import { plannedFacts } from './facts.ts'
+import { resolvePresets } from '../api/client/preset.ts'
+import { checkPlain } from '../api/parsing/parse.ts'
+import { plannedFacts } from './experiments/facts.ts'
 import { withSelected } from './selected.ts'
 
 function select(found: Record<string, string[]>, containers: object = { labels: { a: 'b' } }, spec: object = {}) {

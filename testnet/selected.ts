@@ -1,12 +1,13 @@
 // Turns what the selections of a Testnet have matched into the `nodes` of its groups. Pure.
-import { type ListedNode, MAX_ATTACHED_NODES } from '../api/attached.ts'
+
 import { checkTestnet } from '../api/check/testnet.ts'
-import type { RuleViolation } from '../api/errors.ts'
-import { MAX_STOP_TIMEOUT } from '../api/exec.ts'
-import { USUAL_STOP_TIMEOUT_MS } from '../api/node-exit.ts'
-import type { Testnet, TestnetGroup } from '../api/testnet.ts'
-import { milliseconds } from '../api/units.ts'
-import { secondsText } from '../foundation/format.ts'
+import { MAX_STOP_TIMEOUT } from '../api/client/exec.ts'
+import { USUAL_STOP_TIMEOUT_MS } from '../api/observing/node-exit.ts'
+import type { RuleViolation } from '../api/parsing/errors.ts'
+import { type ListedNode, MAX_ATTACHED_NODES } from '../api/testnet/attached.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet/testnet.ts'
+import { milliseconds } from '../api/values/units.ts'
+import { secondsText } from '../foundation/text/format.ts'
 
 const MAX_NAME_CHARS = 63
 

@@ -1,11 +1,11 @@
 // A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
 
-import { bridgeService } from '../api/bridge.ts'
-import { mergeResources, type Resources } from '../api/pod-settings.ts'
-import { SERVICE_ROLE } from '../api/roles.ts'
-import { type ServiceSettings, serviceCommand, usedNodesOf, usedServicesOf } from '../api/service.ts'
-import type { Settings } from '../api/settings.ts'
-import type { Testnet, TestnetGroup } from '../api/testnet.ts'
+import { mergeResources, type Resources } from '../api/cluster/pod-settings.ts'
+import { bridgeService } from '../api/testnet/bridge.ts'
+import { SERVICE_ROLE } from '../api/testnet/roles.ts'
+import { type ServiceSettings, serviceCommand, usedNodesOf, usedServicesOf } from '../api/testnet/service.ts'
+import type { Settings } from '../api/testnet/settings.ts'
+import type { Testnet, TestnetGroup } from '../api/testnet/testnet.ts'
 import { withExec } from '../clients/families/with-exec.ts'
 import type { ClientPorts } from '../clients/presets/client.ts'
 import { portsIn, usualEndpoint } from '../clients/presets/endpoints.ts'

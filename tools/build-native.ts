@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nativeBuild } from '../foundation/native-program.ts'
+import { nativeBuild } from '../foundation/programs/native-program.ts'
 import { compileTracer, hashTracerSources, tracerTargets } from './native-compiler.ts'
 
 const root = join(import.meta.dirname, '..')

@@ -24,7 +24,7 @@ export const fingerprintOutputs = (root: string): string => fingerprint(root, gl
 /** The folders whose code runs in a cluster. */
 const CLUSTER_SOURCES = '{api,chaos,clients,foundation,node,operator,runtime,testnet}/**/*.ts'
 
-/** Returns the id of a build (foundation/build-id.ts). It depends only on contents, so all machines get the same. */
+/** Returns the id of a build (foundation/programs/build-id.ts). It depends only on contents, so all machines get the same. */
 export function computeBuildId(root: string): string {
   const paths = globSync([CLUSTER_SOURCES, 'native/build.json'], { cwd: root, exclude: notInputs })
   const lines = paths.sort().map(path => `${path} ${hash('sha256', readFileSync(join(root, path)))}`)

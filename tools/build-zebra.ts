@@ -6,7 +6,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../foundation/cache-folder.ts'
+import { cacheFolder } from '../foundation/programs/cache-folder.ts'
 import { writeCrateLicenses } from './notices/crates.ts'
 import { CARGO_TARGETS, NATIVE_ZEBRA, ZEBRA_FOLDER, ZEBRA_TARGETS, zebraSourceHash } from './zebra-sources.ts'
 

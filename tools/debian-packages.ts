@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { appendFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { cacheFolder } from '../foundation/cache-folder.ts'
+import { cacheFolder } from '../foundation/programs/cache-folder.ts'
 
 const execute = promisify(execFile)
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024

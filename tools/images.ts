@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { $, ProcessOutput } from 'zx'
-import { cacheFolder } from '../foundation/cache-folder.ts'
 import { exclusively } from '../foundation/exclusively.ts'
-import { nativeBuild } from '../foundation/native-program.ts'
+import { cacheFolder } from '../foundation/programs/cache-folder.ts'
+import { nativeBuild } from '../foundation/programs/native-program.ts'
 import { canInstall } from './debian-packages.ts'
 import { installPrograms } from './debian-programs.ts'
-import { type Descriptor, imageArchitecture, writeArchive } from './image-archive.ts'
-import { baseKey, imageBase } from './image-base.ts'
+import { type Descriptor, imageArchitecture, writeArchive } from './images/image-archive.ts'
+import { baseKey, imageBase } from './images/image-base.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
 import { writeCachedPackage } from './package.ts'
 import { stageFiles } from './staging.ts'
@@ -29,7 +29,7 @@ export const imageNames = ['node', 'operator', 'agent'] as const
 /** Those of a cluster, and that of the command. */
 export const releasedImages = [...imageNames, 'cli']
 export type ImageName = (typeof imageNames)[number]
-/** Bundles in each image (tools/image-files.ts). */
+/** Bundles in each image (tools/images/image-files.ts). */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
   node: ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker'],
   operator: ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results'],
@@ -134,8 +134,8 @@ function key(files: readonly string[], arch: string, options: readonly string[])
   for (const file of [
     'Dockerfile',
     '.dockerignore',
-    'tools/image-files.ts',
-    'foundation/program-files.ts',
+    'tools/images/image-files.ts',
+    'foundation/programs/program-files.ts',
     'package-lock.json',
     ...notices,
     nativeBuild(arch),

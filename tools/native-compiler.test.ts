@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { nativeBuild } from '../foundation/native-program.ts'
+import { nativeBuild } from '../foundation/programs/native-program.ts'
 import built from '../native/build.json' with { type: 'json' }
 import { hashTracerSources, tracerTargets } from './native-compiler.ts'
 

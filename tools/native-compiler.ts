@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { existsSync, globSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder } from '../foundation/cache-folder.ts'
+import { cacheFolder } from '../foundation/programs/cache-folder.ts'
 
 const cwd = join(import.meta.dirname, '../native')
 const STRICT = ['-std=gnu11', '-O1', '-Wall', '-Wextra', '-Werror']

@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { nativeBuild } from '../foundation/native-program.ts'
+import { nativeBuild } from '../foundation/programs/native-program.ts'
 import ofTracer from '../native/third-party.json' with { type: 'json' }
 import { describeNode } from './notices/system.ts'
 import { formatNotices, NOTICES_FILE } from './notices/text.ts'

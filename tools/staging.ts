@@ -2,7 +2,7 @@
 import { chmodSync, cpSync, globSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { create } from 'tar'
-import { unlinkOmittedFiles } from './markdown-links.ts'
+import { unlinkOmittedFiles } from './lint/markdown-links.ts'
 
 const root = join(import.meta.dirname, '..')
 

@@ -1,11 +1,11 @@
 // Converts a captured terminal screen to an SVG picture with real text. Pure.
-import { widthOf } from '../foundation/width.ts'
+import { widthOf } from '../foundation/text/width.ts'
 
 const CELL = { width: 8.4, height: 18, font: 14 } as const
 const MARGIN = 14
 const INK = '#d8dee9'
 const PAPER = '#1b2230'
-/** The colours, by the colour codes of foundation/theme.ts, as tmux prints them. */
+/** The colours, by the colour codes of foundation/text/theme.ts, as tmux prints them. */
 const palette: Readonly<Record<string, string>> = {
   '33': '#ebcb8b',
   '34': '#81a1c1',

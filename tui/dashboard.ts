@@ -1,7 +1,7 @@
 // Runs the dashboard on a terminal: feeds and keys change the state, and Ink shows it.
 import { Box, Text, useWindowSize } from 'ink'
 import { createElement, useEffect, useReducer, useSyncExternalStore } from 'react'
-import type { Paint } from '../foundation/theme.ts'
+import type { Paint } from '../foundation/text/theme.ts'
 import type { ExperimentControl } from '../sdk/driver.ts'
 import type { Feed, OnFeed } from '../sdk/watch/feed.ts'
 import type { Focus } from '../sdk/watch/picture.ts'

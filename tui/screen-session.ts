@@ -3,7 +3,7 @@
 
 import { type Instance, render } from 'ink'
 import type { ReactNode } from 'react'
-import { pause } from '../foundation/pause.ts'
+import { pause } from '../foundation/async/pause.ts'
 import { type Interrupts, listenForInterrupts } from '../sdk/interrupts.ts'
 import { Keyboard } from './input/keyboard.ts'
 import type { Input } from './input/parser.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { formatPath } from '../errors.ts'
-import { checkPlain } from '../parse.ts'
-import { resolvePresets } from '../preset.ts'
+import { resolvePresets } from '../client/preset.ts'
+import { formatPath } from '../parsing/errors.ts'
+import { checkPlain } from '../parsing/parse.ts'
 import { testnetKind } from './testnet.ts'
 
 const nodes = ['a', 'b'].map(name => ({ name, url: `https://me:secret@${name}.example.com/rpc` }))

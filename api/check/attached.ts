@@ -1,6 +1,11 @@
 // Rules of a Testnet that lists or selects its nodes. It may have only the fields that Trellis can honour there.
 
 import { describeApi } from '../../clients/families/specs.ts'
+import { apiSettingsOf, isExpression, mappedUrl, standardApis } from '../client/client-api.ts'
+import { hasOwnQuery, sendsTransactions } from '../client/exec.ts'
+import { fill } from '../client/placeholders.ts'
+import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { valueAt } from '../parsing/explain.ts'
 import {
   attachedPlaceholders,
   cutsOneLink,
@@ -9,18 +14,13 @@ import {
   maySend,
   pathPrefixOf,
   undoCommands,
-} from '../attached.ts'
-import { apiSettingsOf, isExpression, mappedUrl, standardApis } from '../client-api.ts'
-import type { Path, RuleViolation } from '../errors.ts'
-import { hasOwnQuery, sendsTransactions } from '../exec.ts'
-import { valueAt } from '../explain.ts'
-import { fill } from '../placeholders.ts'
-import { isProducer } from '../roles.ts'
-import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet.ts'
-import { checkClientApi } from './client-api.ts'
-import { checkQuery } from './exec.ts'
-import { checkTexts } from './placeholders.ts'
-import { checkPodReading } from './pods.ts'
+} from '../testnet/attached.ts'
+import { isProducer } from '../testnet/roles.ts'
+import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet/testnet.ts'
+import { checkClientApi } from './clients/client-api.ts'
+import { checkQuery } from './clients/exec.ts'
+import { checkTexts } from './clients/placeholders.ts'
+import { checkPodReading } from './cluster/pods.ts'
 import { when } from './when.ts'
 
 type Spec = Testnet['spec']

@@ -1,8 +1,8 @@
 // Rules between the fields of an entry in a chain's calendar.
 
-import { RETAINED_BLOCKS, SIGNING_WINDOW, type WrittenCalendarEntry } from '../calendar.ts'
-import type { RuleViolation } from '../errors.ts'
-import type { Testnet } from '../testnet.ts'
+import type { RuleViolation } from '../parsing/errors.ts'
+import { RETAINED_BLOCKS, SIGNING_WINDOW, type WrittenCalendarEntry } from '../testnet/calendar.ts'
+import type { Testnet } from '../testnet/testnet.ts'
 
 export function checkCalendar({ spec }: Testnet): RuleViolation[] {
   return Object.entries(spec.chain.calendar ?? {}).flatMap(([name, entry]) => {

@@ -1,6 +1,6 @@
 // Rules of a Testnet's chain and load: the size of genesis, and that a transaction fits into a block.
-import type { RuleViolation } from '../errors.ts'
-import { MAX_GENESIS_ACCOUNTS } from '../genesis-limits.ts'
+import type { RuleViolation } from '../parsing/errors.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../testnet/genesis-limits.ts'
 import {
   builtInLoad,
   DAG_STACK,
@@ -9,8 +9,8 @@ import {
   runsClients,
   sendsByDefault,
   type Testnet,
-} from '../testnet.ts'
-import { byteCount } from '../units.ts'
+} from '../testnet/testnet.ts'
+import { byteCount } from '../values/units.ts'
 
 /** Size of a block body with one transaction without payload; node/chain/bounds.ts lists its parts. */
 export const TRANSACTION_OVERHEAD_BYTES = 164

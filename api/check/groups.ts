@@ -1,14 +1,14 @@
 // Rules of a Testnet's groups and of the settings of their nodes.
 
-import { hasListedNodes } from '../attached.ts'
-import type { Path, RuleViolation } from '../errors.ts'
-import { didYouMean } from '../explain.ts'
-import { MAX_VALIDATORS } from '../genesis-limits.ts'
-import { mergeResources, type PodSettingsLayer } from '../pod-settings.ts'
-import { memoryBytes, milliCores } from '../quantity.ts'
-import { isProducer } from '../roles.ts'
-import { builtInSettings, mergeSettings, type Settings, type SettingsLayer } from '../settings.ts'
-import { MAX_NODES, type Testnet, type TestnetGroup } from '../testnet.ts'
+import { mergeResources, type PodSettingsLayer } from '../cluster/pod-settings.ts'
+import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { didYouMean } from '../parsing/explain.ts'
+import { hasListedNodes } from '../testnet/attached.ts'
+import { MAX_VALIDATORS } from '../testnet/genesis-limits.ts'
+import { isProducer } from '../testnet/roles.ts'
+import { builtInSettings, mergeSettings, type Settings, type SettingsLayer } from '../testnet/settings.ts'
+import { MAX_NODES, type Testnet, type TestnetGroup } from '../testnet/testnet.ts'
+import { memoryBytes, milliCores } from '../values/quantity.ts'
 
 export function checkGroups({ spec }: Testnet): RuleViolation[] {
   const { groups, defaults, network } = spec

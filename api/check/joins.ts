@@ -1,11 +1,11 @@
 // Rules of groups that join later: the other groups must find each other, produce blocks and finalize them alone.
 
-import { defaultPromises } from '../default-promises.ts'
-import type { RuleViolation } from '../errors.ts'
-import { isProducer } from '../roles.ts'
-import { builtInSettings } from '../settings.ts'
-import { protocolOf, type Testnet, type TestnetGroup } from '../testnet.ts'
-import { fractionParts } from '../units.ts'
+import type { RuleViolation } from '../parsing/errors.ts'
+import { defaultPromises } from '../testnet/default-promises.ts'
+import { isProducer } from '../testnet/roles.ts'
+import { builtInSettings } from '../testnet/settings.ts'
+import { protocolOf, type Testnet, type TestnetGroup } from '../testnet/testnet.ts'
+import { fractionParts } from '../values/units.ts'
 
 export function checkJoins({ spec }: Testnet): RuleViolation[] {
   const violations = spec.groups.flatMap(({ joins, role }, index): RuleViolation[] => {

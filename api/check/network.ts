@@ -1,10 +1,10 @@
 // Rules of a Testnet's network: regions, links, topology, and that every node can be found.
-import type { Path, RuleViolation } from '../errors.ts'
-import { didYouMean } from '../explain.ts'
-import { places } from '../places.ts'
-import { hasCoordinates } from '../regions.ts'
-import { builtInSettings, mergeSettings } from '../settings.ts'
-import { type LinkEntry, MAX_STATIC_PEERS, type Testnet, topologyOf } from '../testnet.ts'
+import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { didYouMean } from '../parsing/explain.ts'
+import { places } from '../testnet/places.ts'
+import { hasCoordinates } from '../testnet/regions.ts'
+import { builtInSettings, mergeSettings } from '../testnet/settings.ts'
+import { type LinkEntry, MAX_STATIC_PEERS, type Testnet, topologyOf } from '../testnet/testnet.ts'
 
 /** Maximum number of bootstrap nodes in a node's configuration. */
 const MAX_BOOTSTRAP_NODES = 64

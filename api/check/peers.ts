@@ -1,7 +1,7 @@
 // Rules of `groups[].peers`: every node must still have a path to every other.
-import type { RuleViolation } from '../errors.ts'
-import { isTwin } from '../roles.ts'
-import { type Testnet, type TestnetGroup, topologyOf } from '../testnet.ts'
+import type { RuleViolation } from '../parsing/errors.ts'
+import { isTwin } from '../testnet/roles.ts'
+import { type Testnet, type TestnetGroup, topologyOf } from '../testnet/testnet.ts'
 
 const relays = (group: TestnetGroup): boolean => group.role !== 'light' && !isTwin(group)
 

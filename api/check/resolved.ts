@@ -1,10 +1,10 @@
 // The command and the library put the presets into a Testnet when they read its file. One that still names a preset came another way.
 
-import type { RuleViolation } from '../errors.ts'
-import { splitClient } from '../preset.ts'
-import { presetFiles } from '../protocols.ts'
-import type { Testnet } from '../testnet.ts'
-import type { PolicyValidation } from './rules.ts'
+import { splitClient } from '../client/preset.ts'
+import type { RuleViolation } from '../parsing/errors.ts'
+import { presetFiles } from '../testnet/protocols.ts'
+import type { Testnet } from '../testnet/testnet.ts'
+import type { PolicyValidation } from './cluster/rules.ts'
 
 const HOW_TO_RESOLVE =
   'use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints'

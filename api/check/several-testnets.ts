@@ -1,17 +1,17 @@
 // Rules of `dependsOn` and `bridges`, and those between the Testnets of one file.
 
 import { describeProtocol } from '../../clients/families/specs.ts'
-import { hasListedNodes } from '../attached.ts'
-import { type BridgeSettings, bridgeQueries, bridgeService, MAX_TESTNETS } from '../bridge.ts'
-import type { Path, RuleViolation } from '../errors.ts'
-import { listedAccounts } from '../exec.ts'
-import { didYouMean } from '../explain.ts'
-import { placeholdersIn } from '../placeholders.ts'
-import { isVariableName } from '../service.ts'
-import { foreignUses, orderTestnets } from '../several-testnets.ts'
-import { runsClients, type Testnet } from '../testnet.ts'
-import { checkRequest } from './client-api.ts'
-import { usableNodeNames } from './services.ts'
+import { listedAccounts } from '../client/exec.ts'
+import { placeholdersIn } from '../client/placeholders.ts'
+import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { didYouMean } from '../parsing/explain.ts'
+import { hasListedNodes } from '../testnet/attached.ts'
+import { type BridgeSettings, bridgeQueries, bridgeService, MAX_TESTNETS } from '../testnet/bridge.ts'
+import { isVariableName } from '../testnet/service.ts'
+import { foreignUses, orderTestnets } from '../testnet/several-testnets.ts'
+import { runsClients, type Testnet } from '../testnet/testnet.ts'
+import { checkRequest } from './clients/client-api.ts'
+import { usableNodeNames } from './clients/services.ts'
 import { when } from './when.ts'
 
 const hasIbcAccount = ({ spec }: Testnet): boolean =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { bad, good } from '../../test/fixtures/api/testnet-cases.ts'
-import { InputError } from '../errors.ts'
+import { InputError } from '../parsing/errors.ts'
 
 test.each(good)('%s is a Testnet', (_name, text) => {
   const parsed = parseResources(text, 'demo.yaml')

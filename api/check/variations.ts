@@ -1,9 +1,10 @@
 // Rules of `spec.variations`. Whether an alternative fits the rest of the testnet is checked when a search begins.
-import type { Path, RuleViolation } from '../errors.ts'
-import { didYouMean } from '../explain.ts'
-import { checkPlain } from '../parse.ts'
-import { type Testnet, testnetSpecSchema } from '../testnet.ts'
-import { builtInVariations, hasAlternatives, isBuiltInVariation } from '../variations.ts'
+
+import { builtInVariations, hasAlternatives, isBuiltInVariation } from '../experiment/variations.ts'
+import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { didYouMean } from '../parsing/explain.ts'
+import { checkPlain } from '../parsing/parse.ts'
+import { type Testnet, testnetSpecSchema } from '../testnet/testnet.ts'
 
 const alternativeKind = {
   kind: 'an alternative',

@@ -1,5 +1,5 @@
 // Metrics of a net agent.
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 export const agentMetrics = {
   trellis_agent_rows: { type: 'gauge', labels: [], help: 'Fault rules installed in the kernel' },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { MetricDefinition } from '../../foundation/metric-definition.ts'
+import type { MetricDefinition } from '../../foundation/metrics/metric-definition.ts'
 import { catalogues } from './catalogue.ts'
 
 const catalogue: [string, MetricDefinition][] = catalogues.flatMap(({ metrics }) => Object.entries(metrics))

@@ -1,6 +1,6 @@
 // All metrics, by the process that serves them.
 
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 import { agentMetrics } from './agent.ts'
 import { nodeMetrics } from './node.ts'
 import { nodeNotes } from './node-notes.ts'

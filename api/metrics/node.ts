@@ -1,5 +1,5 @@
 // Metrics of a node.
-import type { MetricDefinition } from '../../foundation/metric-definition.ts'
+import type { MetricDefinition } from '../../foundation/metrics/metric-definition.ts'
 
 /** The buckets range from delays within one machine to those of a partitioned network. */
 const deliveryBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.15, 0.2, 0.3, 0.5, 0.75, 1, 2, 4, 8, 15, 30, 60, 300]

@@ -1,6 +1,6 @@
 // Metrics of the operator, with the names of controller-runtime and client-go where these exist, so that their dashboards work.
 // Sources: controller-runtime pkg/internal/controller/metrics, pkg/metrics; client-go tools/metrics.
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 // The buckets of controller-runtime and client-go.
 const reconcileBuckets = [

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
-import { registerMetrics } from '../../foundation/metrics-registry.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
+import { registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
 import { catalogues } from './catalogue.ts'
 
 const few = {

@@ -1,5 +1,5 @@
 // Metrics of the runner of an experiment.
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 export const runnerMetrics = {
   trellis_runner_faults_active: { type: 'gauge', labels: ['fault', 'kind'], help: '1 while the fault is in force' },

@@ -1,6 +1,6 @@
 // Finds the targets of a fault on processes that another fault keeps down when their turn comes. Pure.
 
-import { type CompiledFault, staggerOf } from '../model/link-rules.ts'
+import { type CompiledFault, staggerOf } from '../model/network/link-rules.ts'
 import { plannedOutages } from '../model/timeline.ts'
 import { actsOnProcesses, keepsNodesDown } from '../model/traits.ts'
 

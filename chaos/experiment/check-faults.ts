@@ -1,11 +1,11 @@
 // Rules between the fields of a fault. Those of one kind are in its module, and those about the testnet's nodes in chaos/experiment/check.ts.
 
-import type { RuleViolation } from '../../api/errors.ts'
-import { milliseconds } from '../../api/units.ts'
-import { secondsText } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { secondsText } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
-import { processRules } from '../faults/one-process.ts'
+import { processRules } from '../faults/process/one-process.ts'
 import { faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { stopsNodes } from '../model/traits.ts'
 import { MAX_RUN_FAULTS } from '../model/values.ts'

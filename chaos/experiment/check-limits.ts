@@ -1,9 +1,9 @@
 // Checks the limits of an experiment against the table of figures and against its faults.
 
-import type { Path, RuleViolation } from '../../api/errors.ts'
-import { didYouMean } from '../../api/explain.ts'
-import { checkPlain } from '../../api/parse.ts'
-import { MAX_NAMED_METRICS } from '../../api/usage.ts'
+import { MAX_NAMED_METRICS } from '../../api/observing/usage.ts'
+import type { Path, RuleViolation } from '../../api/parsing/errors.ts'
+import { didYouMean } from '../../api/parsing/explain.ts'
+import { checkPlain } from '../../api/parsing/parse.ts'
 import {
   absoluteFigures,
   boundNames,

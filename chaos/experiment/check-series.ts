@@ -1,6 +1,6 @@
 // Rules of an experiment that starts runs: on a schedule, repeated, or one for each combination of a matrix.
-import { problemOf } from '../../api/cron.ts'
-import type { RuleViolation } from '../../api/errors.ts'
+import { problemOf } from '../../api/experiment/cron.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
 import { type ChaosExperiment, isSeries, MAX_SERIES_NAME } from './schema.ts'
 
 export function checkSeries({ metadata: { name }, spec }: Pick<ChaosExperiment, 'metadata' | 'spec'>): RuleViolation[] {

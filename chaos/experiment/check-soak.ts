@@ -1,6 +1,6 @@
 // Rules of a soak test: those between its fields, and what its testnet must be like.
 
-import type { RuleViolation } from '../../api/errors.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
 import type { LoadFacts } from '../model/load.ts'
 import { type ChaosExperiment, MAX_SERIES_NAME } from './schema.ts'
 

@@ -1,7 +1,7 @@
 // Rules between the fields of a check.
 
-import { checkRequest } from '../../api/check/client-api.ts'
-import type { RuleViolation } from '../../api/errors.ts'
+import { checkRequest } from '../../api/check/clients/client-api.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
 import type { ChaosExperiment } from './schema.ts'
 
 export const checkUserCheckFields = ({ spec: { checks = [] } }: ChaosExperiment): RuleViolation[] =>

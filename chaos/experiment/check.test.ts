@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { InputError } from '../../api/errors.ts'
-import { parseDocuments } from '../../api/parse.ts'
+import { InputError } from '../../api/parsing/errors.ts'
+import { parseDocuments } from '../../api/parsing/parse.ts'
 import { checkAgainst } from './check.ts'
 import { experimentKind } from './document.ts'
 

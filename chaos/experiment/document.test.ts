@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { InputError } from '../../api/errors.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { InputError } from '../../api/parsing/errors.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { runsOf, testnetOfRun, violationsInRuns } from './document.ts'
 import { resolveExperiment } from './resolve.ts'
 import { parseResources } from './resources.ts'

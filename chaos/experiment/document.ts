@@ -2,11 +2,7 @@
 
 import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { formatPath, type RuleViolation } from '../../api/errors.ts'
-import type { Kind } from '../../api/parse.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { MAX_COMBINATIONS, type Variations } from '../../api/variations.ts'
+import { MAX_COMBINATIONS, type Variations } from '../../api/experiment/variations.ts'
 import {
   type Assignment,
   assignmentsText,
@@ -18,7 +14,11 @@ import {
   TESTNET,
   type Varied,
   vary,
-} from '../../api/vary.ts'
+} from '../../api/experiment/vary.ts'
+import { formatPath, type RuleViolation } from '../../api/parsing/errors.ts'
+import type { Kind } from '../../api/parsing/parse.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { writtenCommand } from '../faults/run.ts'
 import { typesIn } from '../faults/table.ts'
 import { figureNames } from '../model/limits.ts'

@@ -1,22 +1,24 @@
 // Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
 // and what would make the run inconclusive. Pure.
 
-import { isOpen } from '../../api/link.ts'
-import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
-import type { ValidatorChange } from '../../api/validator-changes.ts'
-import { span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { isOpen } from '../../api/control/link.ts'
+import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
+import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
+import { span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { compile } from '../faults/compile.ts'
 import type { FaultOutlook, TestnetOutlook } from '../faults/fault-type.ts'
-import { testnetLinkOf } from '../faults/link.ts'
+import { testnetLinkOf } from '../faults/network/link.ts'
 import { plannedPayers } from '../faults/payers.ts'
 import type { FaultKind } from '../faults/table.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { FAILS_BELOW } from '../history/constants.ts'
 import { inFlightMs } from '../history/spans.ts'
-import type { Reachability } from '../model/connectivity.ts'
+import { votingPower } from '../model/chain/quorum.ts'
 import type { RunObstacle } from '../model/intended-run.ts'
 import { findLimit } from '../model/limits.ts'
+import { describeLoad } from '../model/load.ts'
+import type { Reachability } from '../model/network/connectivity.ts'
 import {
   actsOnLinks,
   type CompiledFault,
@@ -25,9 +27,7 @@ import {
   linkUnder,
   staggerOf,
   stopsForGood,
-} from '../model/link-rules.ts'
-import { describeLoad } from '../model/load.ts'
-import { votingPower } from '../model/quorum.ts'
+} from '../model/network/link-rules.ts'
 import { healLimitMs, observeMs, runLength, SAMPLE_MS } from '../model/run-length.ts'
 import type { TargetPick } from '../model/select.ts'
 import { matchingNodes } from '../model/select.ts'

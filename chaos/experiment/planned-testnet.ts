@@ -2,7 +2,7 @@
 
 import { comesAfter } from '../faults/families/releases.ts'
 import { weightsAfter } from '../faults/validator/action.ts'
-import { type CompiledFault, isLasting } from '../model/link-rules.ts'
+import { type CompiledFault, isLasting } from '../model/network/link-rules.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 
 /** Returns the testnet with the weights and releases that these faults give its nodes, in the order of their earliest starts. */

@@ -1,9 +1,10 @@
 // The fields by which the author of an experiment runs a program, or sends a request, of their own choice. In a cluster they need
 // the permissions of someone who may run pods (SECURITY.md). The chart's admission policy is generated from these lists, and the
 // generator fails while a field with text is in none of them.
-import { formatPath, type Path } from '../../api/errors.ts'
-import { variedFields } from '../../api/vary.ts'
-import { matchesWildcards } from '../../foundation/wildcard.ts'
+
+import { variedFields } from '../../api/experiment/vary.ts'
+import { formatPath, type Path } from '../../api/parsing/errors.ts'
+import { matchesWildcards } from '../../foundation/text/wildcard.ts'
 import type { ChaosExperiment } from './schema.ts'
 
 /** Paths below `spec`, in which `[]` is any item of a list. Each includes all fields below it. */

@@ -1,8 +1,8 @@
 // Turns a checked ChaosExperiment into values.
 
-import { resolveCommand, type UserCommand } from '../../api/commands.ts'
-import { milliseconds, percentage } from '../../api/units.ts'
-import { resolveUserCheck } from '../../api/user-checks.ts'
+import { resolveCommand, type UserCommand } from '../../api/experiment/commands.ts'
+import { resolveUserCheck } from '../../api/experiment/user-checks.ts'
+import { milliseconds, percentage } from '../../api/values/units.ts'
 import type { ElsewhereAction } from '../faults/elsewhere.ts'
 import { isStep } from '../faults/run.ts'
 import { faultTypeOf, resolveAction } from '../faults/table.ts'

@@ -1,8 +1,8 @@
 // The kinds of documents that a file can contain.
 
 import { testnetKind } from '../../api/check/testnet.ts'
-import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parsing/parse.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { experimentKind } from './document.ts'
 import type { ChaosExperiment } from './schema.ts'
 

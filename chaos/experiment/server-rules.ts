@@ -1,11 +1,11 @@
 // The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, the
 // units and fault names of limits, and whether a schedule has a date that exists.
 
-import type { KindRules, Rule } from '../../api/check/rules.ts'
-import { needsImage } from '../../api/commands.ts'
-import { CRON_PATTERN } from '../../api/cron.ts'
-import { onlyOwnTestnets, TESTNET } from '../../api/vary.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { KindRules, Rule } from '../../api/check/cluster/rules.ts'
+import { needsImage } from '../../api/experiment/commands.ts'
+import { CRON_PATTERN } from '../../api/experiment/cron.ts'
+import { onlyOwnTestnets, TESTNET } from '../../api/experiment/vary.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { allFaultTypes, faultKinds, lastingKinds } from '../faults/table.ts'
 import { boundNames, type Figure, figureNames, figures } from '../model/limits.ts'
 import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'

@@ -1,8 +1,8 @@
 // The faults that a search draws between testnets: on their links, and on the services that use both.
 
-import type { SearchKind } from '../../api/search.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { sample } from '../../foundation/random.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { sample } from '../../foundation/math/random.ts'
 import { SHORTEST_MS } from '../faults/choices.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { inStages, type WrittenFault } from './candidate.ts'

@@ -3,7 +3,7 @@ import { type PlannedCandidate, planCandidate } from '../../sdk/explore/check.ts
 import { headAt, runWith, standsStillUntil } from '../../test/fixtures/chaos/record-changes.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { resolveExperiment } from '../experiment/resolve.ts'
-import { endOf } from '../model/link-rules.ts'
+import { endOf } from '../model/network/link-rules.ts'
 import { judge } from '../verdict/judge.ts'
 import type { CheckedCandidate } from './candidate.ts'
 import { confirm, isCertain } from './confirm.ts'

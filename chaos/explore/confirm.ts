@@ -1,17 +1,17 @@
 // Decides whether a failure is a find. Proof and a halt, also of one node or validator, are one at once; any other must happen again, and not happen without the faults.
 
-import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
-import { milliseconds } from '../../api/units.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { USUAL_HEAL_MS } from '../experiment/schema.ts'
 import { tenthsText } from '../faults/choices.ts'
 import { historyOf } from '../faults/history-of.ts'
-import { keptBlocks } from '../history/blocks.ts'
+import { keptBlocks } from '../history/chain/blocks.ts'
 import { DEEP_BLOCKS } from '../history/constants.ts'
+import { timelinesOf } from '../history/nodes/timeline.ts'
 import { heightAt } from '../history/rounds.ts'
-import { timelinesOf } from '../history/timeline.ts'
 import type { RunRecord } from '../journal/record.ts'
-import { endOf } from '../model/link-rules.ts'
+import { endOf } from '../model/network/link-rules.ts'
 import { LONGEST_OBSERVE_MS, usualObserveMs } from '../model/run-length.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import {

@@ -1,7 +1,7 @@
 // Which crash points a search learns, the runs that it makes of them, and what it then reports.
 // @module-tag gate
 import { expect, test } from 'vitest'
-import type { CountedCall } from '../../api/failpoints.ts'
+import type { CountedCall } from '../../api/experiment/failpoints.ts'
 import {
   action,
   all,

@@ -1,12 +1,12 @@
 // The crash points of a client: the distinct calls with which it changes its files. They are learned from the records of runs, and each
 // becomes a stage with a failpoint (ADR 121).
 
-import { type CountedCall, failpointText } from '../../api/failpoints.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { type CountedCall, failpointText } from '../../api/experiment/failpoints.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { tenthsText } from '../faults/choices.ts'
 import type { RunHistory } from '../history/history.ts'
-import { timelinesOf } from '../history/timeline.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import { timelinesOf } from '../history/nodes/timeline.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { endsProcess } from '../model/traits.ts'
 import { holdsNode, isSynced } from '../model/triggers.ts'

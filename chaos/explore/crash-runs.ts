@@ -1,8 +1,8 @@
 // The runs in which the ordinary search uses crash points. What a crash breaks depends on what the other nodes do in that moment.
 
-import type { SearchKind } from '../../api/search.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { BRIEFLY_DOWN, type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'

@@ -1,11 +1,11 @@
 // Draws the faults of one stage. Each stage uses only a random part of the kinds, because some faults hide the bugs that
 // others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
 
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { SearchKind } from '../../api/search.ts'
-import { milliseconds } from '../../api/units.ts'
-import { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import {
   FaultChoices,
   type FaultDraft,
@@ -14,7 +14,7 @@ import {
   tenthsText,
   type Variant,
 } from '../faults/choices.ts'
-import { drawPowerLoss } from '../faults/power-loss.ts'
+import { drawPowerLoss } from '../faults/host/power-loss.ts'
 import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
 import type { FaultTraits } from '../model/traits.ts'
 import { actsOnProcesses, endsProcess, skewsClocks } from '../model/traits.ts'

@@ -1,9 +1,9 @@
 // Which validators a chain with a signing window may jail under planned faults. They stay out of the set in all later stages.
 
-import { type CompiledFault, untilHealOf } from '../model/link-rules.ts'
-import { canSpare } from '../model/quorum.ts'
+import { downtimeRuleOf } from '../model/calendar/windows.ts'
+import { canSpare } from '../model/chain/quorum.ts'
+import { type CompiledFault, untilHealOf } from '../model/network/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import { downtimeRuleOf } from '../model/windows.ts'
 
 /** After a fault, a node misses about so many blocks until it has reconnected and caught up. */
 const RECOVERY_BLOCKS = 4

@@ -1,6 +1,6 @@
 // Which runs of a search are about functions, which about generated transactions, and which about the life of the chain. The others keep their order, and what a seed draws for them.
 
-import type { LifeThemeName } from '../../api/search.ts'
+import type { LifeThemeName } from '../../api/results/search.ts'
 
 /** `turn` counts the earlier runs of the same theme, and `number` the earlier ordinary runs. */
 export type PlaceInSearch =

@@ -1,5 +1,5 @@
 // A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan et al., OSDI 2014).
-import { isProducer } from '../../api/roles.ts'
+import { isProducer } from '../../api/testnet/roles.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
 /** The fewest of which the chain can spare one. */

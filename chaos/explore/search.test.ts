@@ -1,7 +1,7 @@
 // The decisions of the search, on bugs that are functions of the faults. test/process/explore.test.ts runs it on nodes.
 // @module-tag gate
 import { expect, test } from 'vitest'
-import type { Doubt, Finding, Result } from '../../api/verdict.ts'
+import type { Doubt, Finding, Result } from '../../api/results/verdict.ts'
 import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { stagesOf } from '../model/stages.ts'

@@ -1,6 +1,6 @@
 // The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
 
-import type { ThemeName } from '../../api/search.ts'
+import type { ThemeName } from '../../api/results/search.ts'
 import { historyOf } from '../faults/history-of.ts'
 import {
   type Candidate,

@@ -1,13 +1,13 @@
 // The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
 
-import { isProducer } from '../../api/roles.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import { milliseconds } from '../../api/units.ts'
+import { isProducer } from '../../api/testnet/roles.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
 import { testnetFor } from '../faults/testnet-for.ts'
-import { hasBoundaries } from '../model/calendar.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import { hasBoundaries } from '../model/calendar/calendar.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import { timeInStage } from '../model/stages.ts'
 import { stopsNodes } from '../model/traits.ts'
 import { isFailpoint, isFirst, writtenName } from '../model/values.ts'

@@ -1,8 +1,8 @@
 // Stages in which one long fault puts consensus under strain, while short ones hit the nodes. On a healthy network nearly every height
 // is decided in its first round, and a spare validator covers for one that fails. Most code of consensus runs only when that is not so.
 
-import type { SearchKind } from '../../api/search.ts'
-import { shuffled } from '../../foundation/random.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import { type FaultChoices, tenthsText, type WrittenAction } from '../faults/choices.ts'
 import { isolation } from '../faults/partition/partition.ts'
 import type { TriggerEvent } from '../model/values.ts'

@@ -1,9 +1,9 @@
 // What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
 
-import type { Coverage } from '../../api/coverage.ts'
-import type { SearchKind, ThemeName } from '../../api/search.ts'
-import type { VariedValue } from '../../api/variations.ts'
-import type { JudgedGap, Result, Verdict } from '../../api/verdict.ts'
+import type { VariedValue } from '../../api/experiment/variations.ts'
+import type { Coverage } from '../../api/observing/coverage.ts'
+import type { SearchKind, ThemeName } from '../../api/results/search.ts'
+import type { JudgedGap, Result, Verdict } from '../../api/results/verdict.ts'
 import type { Candidate } from './candidate.ts'
 import type { MetPairs } from './combinations.ts'
 import type { CrashPoint } from './crash-points.ts'

@@ -1,7 +1,7 @@
 // Turns the state of a search into its report.
 
 import { stringify } from 'yaml'
-import { summarizeCoverage } from '../../api/coverage.ts'
+import { summarizeCoverage } from '../../api/observing/coverage.ts'
 import {
   type Find,
   faultsTried,
@@ -10,10 +10,10 @@ import {
   type SearchReport,
   survivedText,
   type ThemeName,
-} from '../../api/search.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+} from '../../api/results/search.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { WrittenDraft } from '../faults/transactions/action.ts'
 import { isSent } from '../model/drafts.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'

@@ -1,6 +1,6 @@
 // Decides whether two runs failed in the same way. In doubt they did not, and are at most related: both are kept, in one folder.
 
-import type { Finding, Verdict } from '../../api/verdict.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
 import { failuresOf, type TrialRun } from './trial.ts'
 
 /** The last line of a process that has none of these may be any line of its log. */

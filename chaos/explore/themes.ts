@@ -1,8 +1,8 @@
 // What each run of a search is about. Whole runs differ, because faults hide each other's bugs: a restart clears what has built up in a
 // process, and a chain that is halted all the time stays young (ADR 122).
 
-import type { SearchKind, ThemeName } from '../../api/search.ts'
-import { Chance } from '../../foundation/chance.ts'
+import type { SearchKind, ThemeName } from '../../api/results/search.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
 import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
 import type { CrashPoint } from './crash-points.ts'

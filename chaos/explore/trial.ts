@@ -1,8 +1,8 @@
 // What a search needs from the world in which it runs.
 
-import type { LogLine } from '../../api/log-line.ts'
-import type { ThreadDump } from '../../api/thread-dump.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import type { ThreadDump } from '../../api/observing/thread-dump.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { wasOverloaded } from '../verdict/overload.ts'

@@ -1,12 +1,7 @@
 // Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
 
-import { mergeLayers } from '../../api/config-layers.ts'
-import { valueAt } from '../../api/explain.ts'
-import { overrideClient } from '../../api/preset.ts'
-import { isProducer } from '../../api/roles.ts'
-import { builtInSettings } from '../../api/settings.ts'
-import { firstSnapshotHeight } from '../../api/state-sync.ts'
-import { fractionParts, percentage } from '../../api/units.ts'
+import { overrideClient } from '../../api/client/preset.ts'
+import { firstSnapshotHeight } from '../../api/client/state-sync.ts'
 import {
   type Alternative,
   type BuiltInVariation,
@@ -14,9 +9,14 @@ import {
   type Variation,
   type Variations,
   type VariedValue,
-} from '../../api/variations.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { isOlder } from '../../foundation/versions.ts'
+} from '../../api/experiment/variations.ts'
+import { valueAt } from '../../api/parsing/explain.ts'
+import { mergeLayers } from '../../api/testnet/config-layers.ts'
+import { isProducer } from '../../api/testnet/roles.ts'
+import { builtInSettings } from '../../api/testnet/settings.ts'
+import { fractionParts, percentage } from '../../api/values/units.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { isOlder } from '../../foundation/text/versions.ts'
 import type { WrittenTestnet } from './candidate.ts'
 import type { Levels } from './combinations.ts'
 

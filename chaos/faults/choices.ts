@@ -1,11 +1,11 @@
 // The random choices with which the modules of chaos/faults draw their faults. Sizes and moments follow studies of real failures: most
 // need one node cut off (Alquraan et al., OSDI 2018), or a few crashes whose moment matters (Gao et al., FSE 2018).
 
-import type { SearchKind } from '../../api/search.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { secondsText } from '../../foundation/format.ts'
-import { shuffled } from '../../foundation/random.ts'
-import { canSpare, votingPower } from '../model/quorum.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
+import { secondsText } from '../../foundation/text/format.ts'
+import { canSpare, votingPower } from '../model/chain/quorum.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
 

@@ -1,12 +1,12 @@
 // Gives the faults of an experiment their targets, their cut links and their traits.
 
-import { isHonest } from '../../api/attack.ts'
-import { openLink } from '../../api/link.ts'
-import { isTwin, SERVICE_ROLE } from '../../api/roles.ts'
-import { type Rng, seededRng } from '../../foundation/random.ts'
+import { isHonest } from '../../api/control/attack.ts'
+import { openLink } from '../../api/control/link.ts'
+import { isTwin, SERVICE_ROLE } from '../../api/testnet/roles.ts'
+import { type Rng, seededRng } from '../../foundation/math/random.ts'
 import type { FaultStart } from '../journal/record.ts'
-import { drops } from '../model/grudge.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import { drops } from '../model/network/grudge.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import type { Select, SelectableNode } from '../model/select.ts'
 import { selectNodes, servicesOf } from '../model/select.ts'
 import { type FaultTraits, keepsNodesDown } from '../model/traits.ts'

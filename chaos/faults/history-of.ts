@@ -2,12 +2,12 @@
 
 import type { RunHistory } from '../history/history.ts'
 import { historyUnder } from '../history/history.ts'
+import { withServicesAsNodes } from '../history/nodes/services.ts'
 import type { Observations, ObservedPart } from '../history/observations.ts'
 import { oncePerHistory } from '../history/once.ts'
 import type { RunRound } from '../history/rounds.ts'
-import { withServicesAsNodes } from '../history/services.ts'
 import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
-import { withoutAction } from '../model/link-rules.ts'
+import { withoutAction } from '../model/network/link-rules.ts'
 import { compile } from './compile.ts'
 
 /**

@@ -1,15 +1,15 @@
 // The counters of a fault show what Trellis did. This looks at each target for signs that the client did not feel it.
 
 import { can } from '../../api/abilities.ts'
-import { plural } from '../../foundation/format.ts'
-import { madeAfter } from '../history/blocks.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { madeAfter } from '../history/chain/blocks.ts'
 import { POLL_MS, REPEATS, SPELL_MS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
+import type { ProcessStop } from '../history/nodes/stops.ts'
+import { nodesOutOfReach } from '../history/nodes/usage-figures.ts'
 import { isWithin, partsInside } from '../history/spans.ts'
-import type { ProcessStop } from '../history/stops.ts'
-import { nodesOutOfReach } from '../history/usage-figures.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
-import { actsOnLinks } from '../model/link-rules.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
+import { actsOnLinks } from '../model/network/link-rules.ts'
 import { keepsNodesDown } from '../model/traits.ts'
 import type { FaultEffect } from './effect.ts'
 

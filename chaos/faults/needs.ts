@@ -1,7 +1,7 @@
 // The abilities that a fault needs. They follow from its traits, so that a new fault knows no site.
 
 import type { Ability } from '../../api/abilities.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import { type FaultTraits, whyOnlyKernel } from '../model/traits.ts'
 import { isFailpoint } from '../model/values.ts'
 

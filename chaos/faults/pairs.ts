@@ -1,8 +1,8 @@
 // Faults that must meet on the same nodes at the right moment. Independent draws seldom bring them together.
 import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from './choices.ts'
-import { drawDamage } from './disk.ts'
+import { drawDamage } from './host/disk.ts'
+import { drawPowerLoss } from './host/power-loss.ts'
 import { isolation } from './partition/partition.ts'
-import { drawPowerLoss } from './power-loss.ts'
 
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]

@@ -1,8 +1,8 @@
 // Each kind of fault in its plainest strong form, as a person would try it first. A search begins with these.
 
-import type { SearchKind } from '../../api/search.ts'
+import type { SearchKind } from '../../api/results/search.ts'
 import type { FaultChoices, TargetSize, Variant, WrittenAction } from './choices.ts'
-import { restartAfterFailedWrites } from './disk.ts'
+import { restartAfterFailedWrites } from './host/disk.ts'
 import { isolation } from './partition/partition.ts'
 
 /** Returns one fault on nodes of this size, for so many block intervals. */

@@ -1,10 +1,10 @@
 // `run` is a step: a command of the user among the faults.
 
 import { z } from 'zod'
-import type { UserCommand } from '../../api/commands.ts'
-import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts'
+import type { UserCommand } from '../../api/experiment/commands.ts'
+import { commandFields, needsImage, resolveCommand } from '../../api/experiment/commands.ts'
 import { commandEndText, commandRunOf } from '../history/command-runs.ts'
-import { endOf } from '../model/link-rules.ts'
+import { endOf } from '../model/network/link-rules.ts'
 import { COMMAND_START_MS } from '../model/run-length.ts'
 import { consensusPromises } from '../model/traits.ts'
 import type { ActionValues } from '../model/values.ts'

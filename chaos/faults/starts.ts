@@ -1,8 +1,8 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
 
-import { MAX_HOLD_MS } from '../../api/failpoints.ts'
-import { plural, span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { MAX_HOLD_MS } from '../../api/experiment/failpoints.ts'
+import { plural, span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { REPEATS } from '../history/constants.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import type { FaultStart, RunRecord } from '../journal/record.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { parseRun } from '../../sdk/recorded-run.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { FaultChoices } from './choices.ts'

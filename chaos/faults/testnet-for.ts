@@ -2,7 +2,7 @@
 // and generated transactions find more where the nodes differ.
 
 import type { z } from 'zod'
-import { canHaveCoverage, possibleDifferences, type testnetSpecSchema } from '../../api/testnet.ts'
+import { canHaveCoverage, possibleDifferences, type testnetSpecSchema } from '../../api/testnet/testnet.ts'
 import { writtenTraits } from './table.ts'
 
 type Experiments = readonly { readonly spec: { readonly faults?: readonly object[] | undefined } }[]

@@ -1,7 +1,7 @@
 // Finds the runs of the user's steps in a record.
 
-import type { CommandRun } from '../../api/commands.ts'
-import { span } from '../../foundation/format.ts'
+import type { CommandRun } from '../../api/experiment/commands.ts'
+import { span } from '../../foundation/text/format.ts'
 import type { RunRecord } from '../journal/record.ts'
 
 export const commandRunOf = ({ commands }: Pick<RunRecord, 'commands'>, name: string): CommandRun | undefined =>

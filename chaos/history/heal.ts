@@ -1,18 +1,25 @@
 // When the nodes were back on one chain after the last fault, and whether they stayed there.
 
-import { milliseconds } from '../../api/units.ts'
-import { median } from '../../foundation/statistics.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
-import { chainOf, firstStable, highestHead, isOneHead, MAX_LAG_BLOCKS, withoutNodes } from '../model/convergence.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import {
+  chainOf,
+  firstStable,
+  highestHead,
+  isOneHead,
+  MAX_LAG_BLOCKS,
+  withoutNodes,
+} from '../model/chain/convergence.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
-import { ancestry } from './blocks.ts'
+import { ancestry } from './chain/blocks.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from './constants.ts'
 import type { RunHistory } from './history.ts'
 import { lateMs } from './lateness.ts'
+import { hasEventGap } from './nodes/timeline.ts'
 import { oncePerHistory } from './once.ts'
 import { heightAt, type RunRound } from './rounds.ts'
 import { isWithin, overruns, type Spell } from './spans.ts'
-import { hasEventGap } from './timeline.ts'
 
 export interface Heal {
   /** The first round from which all nodes had one head while the chain grew. */

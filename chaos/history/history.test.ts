@@ -21,7 +21,7 @@ import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { healthOf } from '../verdict/health.ts'
 import { checkEffect } from '../verdict/validity/effect.ts'
-import { deepestReorgs } from './reorgs.ts'
+import { deepestReorgs } from './chain/reorgs.ts'
 
 describe('an upgrade that lasts until the end', () => {
   /** From 20.1 s on, one node after the other gets another build. The last one does after the reorg at 41 s. */

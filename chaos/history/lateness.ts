@@ -1,16 +1,16 @@
 // The time that the machine took from the nodes, and the time in which nobody was looking. Only that can excuse a missed time limit.
 
-import { lateness } from '../../api/observation.ts'
-import { span } from '../../foundation/format.ts'
-import { median } from '../../foundation/statistics.ts'
+import { lateness } from '../../api/observing/observation.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import { span } from '../../foundation/text/format.ts'
 import type { RunRecord } from '../journal/record.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { CLOCK_MS, POLL_MS, RESPONDS_WITHIN_MS, SPELL_MS, USUAL_LATENESS } from './constants.ts'
 import type { RunHistory } from './history.ts'
+import { type NodeTimeline, timelineOf, timelinesOf } from './nodes/timeline.ts'
 import { oncePerHistory } from './once.ts'
 import { usualRoundMs } from './rounds.ts'
 import { partsInside, totalMs, unionOf } from './spans.ts'
-import { type NodeTimeline, timelineOf, timelinesOf } from './timeline.ts'
 
 /** Returns how much of a time was lost to one node, or without `node` to the one that lost the most. Milliseconds. */
 export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {

@@ -1,11 +1,11 @@
 // The part of a history that grows with the samples and events. A runner keeps one and extends it, so each of them is read once.
 
-import type { NodeEventKind } from '../../api/observation.ts'
+import type { NodeEventKind } from '../../api/observing/observation.ts'
 import type { RecordedEvent, RunRecord } from '../journal/record.ts'
-import { type BlockHistory, BlockLog } from './blocks.ts'
+import { type BlockHistory, BlockLog } from './chain/blocks.ts'
+import { EraLog, type ValidatorEra } from './chain/validator-eras.ts'
 import { type EventOf, RoundLog } from './rounds.ts'
-import { EraLog, type ValidatorEra } from './validator-eras.ts'
-import { WorkloadLog } from './workload-log.ts'
+import { WorkloadLog } from './workload/workload-log.ts'
 
 type Observed = Pick<RunRecord, 'samples' | 'events' | 'operations' | 'blockReadings'>
 

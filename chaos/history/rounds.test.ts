@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { RunRecord, Sample } from '../journal/record.ts'
-import { nodesBehind } from '../model/convergence.ts'
+import { nodesBehind } from '../model/chain/convergence.ts'
 import { RoundLog } from './rounds.ts'
 
 /** Each write is a block, and 20 come in a second. */

@@ -1,12 +1,12 @@
 // The samples of a record, as rounds.
 
-import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
-import { listed } from '../../foundation/listed.ts'
-import { median } from '../../foundation/statistics.ts'
+import type { NodeEvent, NodeEventKind } from '../../api/observing/observation.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
-import { blocksAbove, highestHead, type NodeChain, type SampleRound } from '../model/convergence.ts'
+import { blocksAbove, highestHead, type NodeChain, type SampleRound } from '../model/chain/convergence.ts'
 import { SPELL_MS } from './constants.ts'
-import { Newcomers } from './newcomers.ts'
+import { Newcomers } from './nodes/newcomers.ts'
 
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 

@@ -1,7 +1,7 @@
 // Arithmetic on times. A span includes its start and not its end.
 
-import type { TimeSpan } from '../model/connectivity.ts'
-import { MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import { MAX_LAG_BLOCKS } from '../model/chain/convergence.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { POLL_MS, SPELL_MS, SPELL_WINDOWS } from './constants.ts'
 
 export const isWithin = (spans: readonly TimeSpan[], at: number): boolean =>

@@ -1,12 +1,12 @@
 // The phrases that findings share.
 
-import type { Finding } from '../../api/verdict.ts'
-import { span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
+import type { Finding } from '../../api/results/verdict.ts'
+import { span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import type { Experiment } from '../model/values.ts'
-import type { Halt } from './halts.ts'
 import { type BegunFaults, hasWaitedInVain } from './in-vain.ts'
+import type { Halt } from './nodes/halts.ts'
 
 /** Returns a time as the logs of clients have it: `12:00:41.539 UTC`. */
 export const clockText = (at: number): string => `${new Date(at).toISOString().slice(11, 23)} UTC`

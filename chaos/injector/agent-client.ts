@@ -1,8 +1,8 @@
 // Client of the net agent for one node (runtime/network/protocol.ts).
 
-import { isWorthPacking, withoutPeerIds } from '../../api/compact.ts'
-import type { LinkRow } from '../../api/link.ts'
-import { packText, textDigest } from '../../foundation/packed-text.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import { isWorthPacking, withoutPeerIds } from '../../api/observing/compact.ts'
+import { packText, textDigest } from '../../foundation/text/packed-text.ts'
 import type { ClassesReference } from '../../runtime/network/packed-classes.ts'
 import type {
   ContainerOrder,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Link } from '../../api/link.ts'
+import type { Link } from '../../api/control/link.ts'
 import type { PartReport } from '../../runtime/network/protocol.ts'
 import { faultStatus } from './agent-links.ts'
 

@@ -2,8 +2,8 @@
 // of different faults are independent, and a row that was ended is refused from then on.
 
 import { createHash } from 'node:crypto'
-import { dropsEverything, type LinkRow } from '../../api/link.ts'
-import type { FaultStatus, LinkCounters } from '../../api/observation.ts'
+import { dropsEverything, type LinkRow } from '../../api/control/link.ts'
+import type { FaultStatus, LinkCounters } from '../../api/observing/observation.ts'
 import type { Report } from '../../runtime/network/protocol.ts'
 import type { NodeStore } from '../target/node.ts'
 import type { AgentClient } from './agent-client.ts'

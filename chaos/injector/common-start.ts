@@ -1,9 +1,9 @@
 // Makes a fault cut its links at the same moment at all nodes, although the agents apply their rows at different times:
 // every row has the same start, a second in the near future, and the kernels wait for it (runtime/network/protocol.ts,
 // `startsAt`).
-import type { LinkRow } from '../../api/link.ts'
-import { pause } from '../../foundation/pause.ts'
-import { hasRules } from '../../runtime/network/steering.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { hasRules } from '../../runtime/network/nftables/steering.ts'
 
 /** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
 const LEAD_MS = 500

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Link, LinkRow } from '../../api/link.ts'
+import type { Link, LinkRow } from '../../api/control/link.ts'
 import { primitiveNames } from '../../runtime/network/preflight.ts'
 import type { ExperimentFault } from '../model/values.ts'
 import { chooseInjector, whyUnsupported } from './injector.ts'

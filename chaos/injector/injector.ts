@@ -1,11 +1,11 @@
 // Decides whether the kernel or the nodes themselves inject the faults, from what was found at each node. Pure.
 
-import type { LinkRow } from '../../api/link.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { missingFor, type Primitive } from '../../runtime/network/preflight.ts'
 import { compile } from '../faults/compile.ts'
 import { traitsOf } from '../faults/table.ts'
-import { rowsOf } from '../model/link-rules.ts'
+import { rowsOf } from '../model/network/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { whyOnlyKernel } from '../model/traits.ts'
 import type { Experiment } from '../model/values.ts'

@@ -1,4 +1,4 @@
-import { span } from '../../foundation/format.ts'
+import { span } from '../../foundation/text/format.ts'
 
 /** The leases of one row at one node. Times are milliseconds since the epoch. */
 export class LeaseHistory {

@@ -1,9 +1,9 @@
 // The entries of a run's journal. Each says what has just become known; fold.ts says how it changes the record.
 
 import { z } from 'zod'
-import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
-import { trafficSchema } from '../../api/traffic.ts'
-import { checkRunSchema } from '../../api/user-checks.ts'
+import { checkRunSchema } from '../../api/experiment/user-checks.ts'
+import { consensusRoundSchema, validatorSetSchema } from '../../api/observing/read-node.ts'
+import { trafficSchema } from '../../api/results/traffic.ts'
 import { digestSchema, type FaultStart, type FaultWindow, routeRecordSchema, runRecordSchema } from './record.ts'
 
 const { shape } = runRecordSchema

@@ -2,7 +2,7 @@
 // a record. Pure.
 
 import { isDeepStrictEqual } from 'node:util'
-import type { BlockRef, NodeEvent } from '../../api/observation.ts'
+import type { BlockRef, NodeEvent } from '../../api/observing/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { EntryOf, JournalEntry, PackedSample } from './entries.ts'
 import {

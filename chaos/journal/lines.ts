@@ -1,7 +1,7 @@
 // A journal as text: one line of JSON for each entry. Each line has its number, so that a missing one is noticed. Pure.
 
-import { compileLazily } from '../../foundation/compiled-schema.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { compileLazily } from '../../foundation/json/compiled-schema.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
 import { assertRecordVersion, MAX_RUN_BYTES, type RunRecord } from './record.ts'

@@ -1,31 +1,16 @@
 // The record of a run: everything that the verdict needs. It is the fold of the run's journal (fold.ts).
 
 import { z } from 'zod'
-import { answerCheckSchema, MAX_ANSWER_CHECKS } from '../../api/answers.ts'
-import { attackReportSchema } from '../../api/attack.ts'
-import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/bridge.ts'
-import { commandRunSchema } from '../../api/commands.ts'
-import { coverageSchema } from '../../api/coverage.ts'
-import { countedCallsSchema } from '../../api/failpoints.ts'
-import {
-  draftResultSchema,
-  draftSchema,
-  fillerReportSchema,
-  transactionTypesSchema,
-} from '../../api/generator-calls.ts'
-import { MAX_HASH_CHARS } from '../../api/hash.ts'
-import { hostFaultStatusSchema, lostDataSchema } from '../../api/host-faults.ts'
-import { exitSchema } from '../../api/node-exit.ts'
-import type { NodeEvent } from '../../api/observation.ts'
-import {
-  blockReadingSchema,
-  fundingSendSchema,
-  MAX_FUNDING_SENDS,
-  MAX_OPERATIONS,
-  operationSchema,
-} from '../../api/operations.ts'
-import { ownWorkloadRunSchema } from '../../api/own-workload.ts'
-import { ranImagesSchema } from '../../api/ran-images.ts'
+import { attackReportSchema } from '../../api/control/attack.ts'
+import { hostFaultStatusSchema, lostDataSchema } from '../../api/control/host-faults.ts'
+import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
+import { commandRunSchema } from '../../api/experiment/commands.ts'
+import { countedCallsSchema } from '../../api/experiment/failpoints.ts'
+import { checkRunSchema, MAX_CHECKS } from '../../api/experiment/user-checks.ts'
+import { answerCheckSchema, MAX_ANSWER_CHECKS } from '../../api/observing/answers.ts'
+import { coverageSchema } from '../../api/observing/coverage.ts'
+import { exitSchema } from '../../api/observing/node-exit.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
 import {
   consensusRoundSchema,
   isNodeEvent,
@@ -34,14 +19,29 @@ import {
   stateSchema,
   timestampCountsSchema,
   validatorSetSchema,
-} from '../../api/read-node.ts'
-import { MAX_SERVICES, readingSchema } from '../../api/service.ts'
-import { timeJumpsSchema } from '../../api/time-jumps.ts'
-import { usageSchema } from '../../api/usage.ts'
-import { checkRunSchema, MAX_CHECKS } from '../../api/user-checks.ts'
-import { MAX_PAYERS } from '../../api/wallet-calls.ts'
-import { truncated } from '../../foundation/truncated.ts'
-import { disagreementSchema } from '../model/disagreement.ts'
+} from '../../api/observing/read-node.ts'
+import { usageSchema } from '../../api/observing/usage.ts'
+import { ranImagesSchema } from '../../api/results/ran-images.ts'
+import { bridgeStateSchema, MAX_BRIDGES, MAX_TESTNETS, MAX_TRANSFERS } from '../../api/testnet/bridge.ts'
+import { MAX_SERVICES, readingSchema } from '../../api/testnet/service.ts'
+import { MAX_HASH_CHARS } from '../../api/values/hash.ts'
+import {
+  draftResultSchema,
+  draftSchema,
+  fillerReportSchema,
+  transactionTypesSchema,
+} from '../../api/workload/generator-calls.ts'
+import {
+  blockReadingSchema,
+  fundingSendSchema,
+  MAX_FUNDING_SENDS,
+  MAX_OPERATIONS,
+  operationSchema,
+} from '../../api/workload/operations.ts'
+import { ownWorkloadRunSchema } from '../../api/workload/own-workload.ts'
+import { MAX_PAYERS } from '../../api/workload/wallet-calls.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
+import { disagreementSchema } from '../model/chain/disagreement.ts'
 import { MAX_RECORDED_DRAFTS, MAX_RECORDED_FILLINGS } from '../model/drafts.ts'
 import { figureNames } from '../model/limits.ts'
 import { MAX_TEXT_CHARS, millis, recordedName as node, text } from '../model/record-fields.ts'

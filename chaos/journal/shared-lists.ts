@@ -2,7 +2,7 @@
 // the file would otherwise grow with the square of their number. Pure.
 
 import { z } from 'zod'
-import { consensusRoundSchema, validatorSetSchema } from '../../api/read-node.ts'
+import { consensusRoundSchema, validatorSetSchema } from '../../api/observing/read-node.ts'
 import type { RunRecord, Sample } from './record.ts'
 
 /** The file of a run with up to so many nodes is the record as it is. */

@@ -1,6 +1,6 @@
 // The drafts of generated transactions, as a fault orders them and a record keeps them.
 
-import type { Draft } from '../../api/generator.ts'
+import type { Draft } from '../../api/workload/generator.ts'
 import type { LoadShape } from './shapes.ts'
 
 /** A run generates no more once its record has so many drafts, or they have so many characters. */

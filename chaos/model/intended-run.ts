@@ -1,8 +1,8 @@
 // A run that has not begun, and what may keep it from running or from passing.
 
 import type { Lacks } from '../../api/abilities.ts'
-import type { Path } from '../../api/errors.ts'
-import type { CompiledFault } from './link-rules.ts'
+import type { Path } from '../../api/parsing/errors.ts'
+import type { CompiledFault } from './network/link-rules.ts'
 import type { TestnetFacts } from './testnet-facts.ts'
 import type { Experiment } from './values.ts'
 

@@ -1,11 +1,11 @@
 // The limits of an experiment, and the table of the figures that they can name (ADR 61).
 
 import { z } from 'zod'
-import { type Criteria, criteriaFields } from '../../api/criteria.ts'
-import { objectName } from '../../api/metadata.ts'
-import { byteCount, bytes, duration, MAX_UNIT_CHARS, milliseconds, percent } from '../../api/units.ts'
-import { MAX_SELECTOR_CHARS, METRIC_SELECTOR } from '../../api/usage.ts'
-import { byteText, percentText, plural, span } from '../../foundation/format.ts'
+import { type Criteria, criteriaFields } from '../../api/experiment/criteria.ts'
+import { MAX_SELECTOR_CHARS, METRIC_SELECTOR } from '../../api/observing/usage.ts'
+import { objectName } from '../../api/parsing/metadata.ts'
+import { byteCount, bytes, duration, MAX_UNIT_CHARS, milliseconds, percent } from '../../api/values/units.ts'
+import { byteText, percentText, plural, span } from '../../foundation/text/format.ts'
 
 const MAX_LIMITS = 128
 /** The values of `during` that name no fault. */

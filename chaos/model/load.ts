@@ -1,9 +1,9 @@
 // What the workload of a run sends, at which rate and to which nodes.
 
 import { z } from 'zod'
-import type { GeneratorOptions } from '../../api/generator.ts'
-import { whyNotPermitted } from '../../api/wallet.ts'
-import { plural } from '../../foundation/format.ts'
+import type { GeneratorOptions } from '../../api/workload/generator.ts'
+import { whyNotPermitted } from '../../api/workload/wallet.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { text } from './record-fields.ts'
 
 /** The journal takes so many transactions at any rate, with their results about 200 MB. */

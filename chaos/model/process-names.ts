@@ -1,7 +1,7 @@
 // The names of single processes, such as `validator-3/app`, and the links between them.
 
-import type { ProcessFault } from '../../api/host-faults.ts'
-import type { LinkPeer } from '../../api/link.ts'
+import type { ProcessFault } from '../../api/control/host-faults.ts'
+import type { LinkPeer } from '../../api/control/link.ts'
 import type { SelectableNode } from './select.ts'
 
 /** What a fault does to one process of each of its targets. */

@@ -1,4 +1,4 @@
-import { type Coverage, mergeCoverage } from '../../api/coverage.ts'
+import { type Coverage, mergeCoverage } from '../../api/observing/coverage.ts'
 
 interface Covered {
   readonly coverage?: Coverage | undefined

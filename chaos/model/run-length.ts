@@ -1,10 +1,10 @@
 // The maximum length of an experiment's run. Pure.
 
-import type { TransferLimit } from '../../api/bridge.ts'
-import { hasRotation } from '../../api/promises.ts'
-import { isAwaited } from './calendar.ts'
-import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import { type CompiledFault, endOf, untilHealOf } from './link-rules.ts'
+import type { TransferLimit } from '../../api/testnet/bridge.ts'
+import { hasRotation } from '../../api/testnet/promises.ts'
+import { isAwaited } from './calendar/calendar.ts'
+import { blocksToFinalize, checkpointBlocks } from './chain/convergence.ts'
+import { type CompiledFault, endOf, untilHealOf } from './network/link-rules.ts'
 import { stagesOf, timeInStage } from './stages.ts'
 import type { Pace, TestnetFacts } from './testnet-facts.ts'
 import type { Experiment, Trigger } from './values.ts'

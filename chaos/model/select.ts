@@ -1,11 +1,11 @@
 // Selects the nodes that a fault is aimed at.
 
-import type { Criteria } from '../../api/criteria.ts'
-import type { ReleaseName } from '../../api/releases.ts'
-import { roleWords } from '../../api/roles.ts'
-import { shareOf } from '../../api/shares.ts'
-import type { ChangeSenders } from '../../api/validator-changes.ts'
-import { type Rng, sampleInOrder } from '../../foundation/random.ts'
+import type { Criteria } from '../../api/experiment/criteria.ts'
+import type { ChangeSenders } from '../../api/experiment/validator-changes.ts'
+import type { ReleaseName } from '../../api/testnet/releases.ts'
+import { roleWords } from '../../api/testnet/roles.ts'
+import { shareOf } from '../../api/values/shares.ts'
+import { type Rng, sampleInOrder } from '../../foundation/math/random.ts'
 
 /** A process of a node's client, with the TCP ports through which it talks to the others of that node. */
 export interface NamedProcess {

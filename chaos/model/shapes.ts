@@ -1,6 +1,6 @@
 // The shapes of load, and what each means for the rate of all that a run sends (ADR 165). Pure.
 
-import type { FillerRequest } from '../../api/generator.ts'
+import type { FillerRequest } from '../../api/workload/generator.ts'
 
 export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
 export type LoadShape = (typeof loadShapes)[number]

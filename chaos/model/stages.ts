@@ -1,6 +1,6 @@
 // The stages of an experiment, between which the network has to heal (docs/guides/timing.md).
 
-import type { CompiledFault } from './link-rules.ts'
+import type { CompiledFault } from './network/link-rules.ts'
 import type { ExperimentFault } from './values.ts'
 
 const byNumber = <F>(faults: readonly F[], numberOf: (fault: F) => number | undefined): F[][] =>

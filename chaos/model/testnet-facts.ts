@@ -2,12 +2,12 @@
 
 import { z } from 'zod'
 import { lacksSchema } from '../../api/abilities.ts'
-import { calendarEntrySchema, MAX_CALENDAR_ENTRIES } from '../../api/calendar.ts'
-import { joinTimeSchema } from '../../api/join-time.ts'
-import { promiseFields } from '../../api/promises.ts'
-import { releaseFactsSchema, releaseName } from '../../api/releases.ts'
-import { MAX_COMPOSE_SERVICES } from '../../api/selection.ts'
-import { changeSendersSchema, validatorChange } from '../../api/validator-changes.ts'
+import { changeSendersSchema, validatorChange } from '../../api/experiment/validator-changes.ts'
+import { calendarEntrySchema, MAX_CALENDAR_ENTRIES } from '../../api/testnet/calendar.ts'
+import { joinTimeSchema } from '../../api/testnet/join-time.ts'
+import { promiseFields } from '../../api/testnet/promises.ts'
+import { releaseFactsSchema, releaseName } from '../../api/testnet/releases.ts'
+import { MAX_COMPOSE_SERVICES } from '../../api/testnet/selection.ts'
 import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
 
@@ -42,7 +42,7 @@ const runNodeSchema = z.object({
   validator: text.optional(),
   /** The changes of the validator set that it can make. With `join` and no weight, it can become a validator. */
   changes: changeSendersSchema.optional(),
-  /** Its position in the genesis, where events have a bit for each validator (api/signers.ts). */
+  /** Its position in the genesis, where events have a bit for each validator (api/observing/signers.ts). */
   validatorIndex: z.int().min(0).optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),

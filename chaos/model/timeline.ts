@@ -1,7 +1,7 @@
 // The planned faults as times, and which nodes will be able to hear each other at each of them.
 
-import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './connectivity.ts'
-import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './link-rules.ts'
+import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './network/connectivity.ts'
+import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './network/link-rules.ts'
 import { stopsNodes } from './traits.ts'
 
 /** Planned start and end of the fault, milliseconds after the injection begins; infinite for one that lasts until the end of the run. */

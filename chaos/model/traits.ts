@@ -2,12 +2,12 @@
 // for its kind. Several faults set each trait: what only one fault needs belongs in its module (ADR 97).
 
 import type { Ability } from '../../api/abilities.ts'
-import type { Link } from '../../api/link.ts'
-import { openLink, whyKernelOnly } from '../../api/link.ts'
-import type { ReleaseName } from '../../api/releases.ts'
-import type { SearchKind } from '../../api/search.ts'
-import type { ValidatorChange } from '../../api/validator-changes.ts'
-import type { FindingId } from '../../api/verdict.ts'
+import type { Link } from '../../api/control/link.ts'
+import { openLink, whyKernelOnly } from '../../api/control/link.ts'
+import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import type { FindingId } from '../../api/results/verdict.ts'
+import type { ReleaseName } from '../../api/testnet/releases.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Pace } from './testnet-facts.ts'
 

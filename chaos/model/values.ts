@@ -1,8 +1,8 @@
 // An experiment as values, for the runner and the verdict.
 
-import type { UserCommand } from '../../api/commands.ts'
-import type { FailpointTerms } from '../../api/failpoints.ts'
-import type { UserCheck } from '../../api/user-checks.ts'
+import type { UserCommand } from '../../api/experiment/commands.ts'
+import type { FailpointTerms } from '../../api/experiment/failpoints.ts'
+import type { UserCheck } from '../../api/experiment/user-checks.ts'
 import type { Limit } from './limits.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Select } from './select.ts'

@@ -1,9 +1,9 @@
 // What a record says of each fault of its experiment. Pure.
 
-import { testnetLinkOf } from '../faults/link.ts'
+import { testnetLinkOf } from '../faults/network/link.ts'
 import type { FaultWindow, RunRecord } from '../journal/record.ts'
-import { Reachability } from '../model/connectivity.ts'
-import { type CompiledFault, isLasting } from '../model/link-rules.ts'
+import { Reachability } from '../model/network/connectivity.ts'
+import { type CompiledFault, isLasting } from '../model/network/link-rules.ts'
 import type { SelectableNode } from '../model/select.ts'
 import { writtenName } from '../model/values.ts'
 import type { CountedFault, FaultProgress } from './progress.ts'

@@ -1,11 +1,11 @@
 // The state of a running experiment, for display.
 
-import type { Branch } from '../../api/branch.ts'
-import type { RouteProgress } from '../../api/bridge.ts'
-import type { faultStates } from '../../api/status.ts'
-import type { TrafficSeries } from '../../api/traffic.ts'
+import type { faultStates } from '../../api/cluster/status.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { TrafficSeries } from '../../api/results/traffic.ts'
+import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import type { PhaseName, RunRecord } from '../journal/record.ts'
-import type { NodeChain } from '../model/convergence.ts'
+import type { NodeChain } from '../model/chain/convergence.ts'
 import type { Repetition } from '../model/values.ts'
 
 export interface FaultProgress {

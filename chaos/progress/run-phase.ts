@@ -1,6 +1,6 @@
 // Maps the runner's phases to those of a ChaosExperiment's status.
 
-import type { ExperimentPhase } from '../../api/status.ts'
+import type { ExperimentPhase } from '../../api/cluster/status.ts'
 import type { PhaseName } from '../journal/record.ts'
 
 export const experimentPhaseOf = {

@@ -1,6 +1,6 @@
 // The finding of an attack as numbers.
-import { type AttackFigures, attackFiguresSchema } from '../../api/attack.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { type AttackFigures, attackFiguresSchema } from '../../api/control/attack.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { figureOf } from './outcome.ts'
 
 /** Undefined for a run without an attack. */

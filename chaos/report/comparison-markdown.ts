@@ -1,6 +1,6 @@
 // The runs of a suite as Markdown, for the summary of a CI job or a comment on a pull request.
 
-import type { Comparison } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
 import { comparisonTable, FIGURES, fidelityNote, tallyText } from './comparison.ts'
 import { resultWords } from './outcome.ts'
 

@@ -1,6 +1,6 @@
 // The runs of a matrix as one table for a terminal, with the reason below each run that did not pass.
-import type { Comparison } from '../../api/verdict.ts'
-import { wrap } from '../../foundation/width.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
+import { wrap } from '../../foundation/text/width.ts'
 import { comparisonTable, FIGURES, fidelityNote, tallyText } from './comparison.ts'
 import { distributionLines } from './distribution.ts'
 import { aligned, type LineOptions, page, resultLines } from './lines.ts'

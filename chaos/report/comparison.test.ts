@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ComparedRun, Comparison, Result } from '../../api/verdict.ts'
+import type { ComparedRun, Comparison, Result } from '../../api/results/verdict.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../verdict/judge.ts'
 import { compare, comparisonTable, shortNames } from './comparison.ts'

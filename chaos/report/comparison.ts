@@ -1,7 +1,7 @@
 // The runs of a matrix side by side: their figures as texts that every report shows.
 
-import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/verdict.ts'
-import { percentText, plural, span } from '../../foundation/format.ts'
+import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/results/verdict.ts'
+import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
 

@@ -1,8 +1,8 @@
 // How much of the clients' own code has run, for all reports.
 
-import type { CoverageCounts, CoverageSummary } from '../../api/coverage.ts'
-import type { SearchKind } from '../../api/search.ts'
-import { percentText } from '../../foundation/format.ts'
+import type { CoverageCounts, CoverageSummary } from '../../api/observing/coverage.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import { percentText } from '../../foundation/text/format.ts'
 
 /** A package counts as hardly tested below this share. Sound code spends the rest of a well-tested one on errors. */
 const LOW_SHARE = 0.25

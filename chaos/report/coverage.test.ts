@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Coverage, mergeCoverage, NEVER_RAN, summarizeCoverage } from '../../api/coverage.ts'
+import { type Coverage, mergeCoverage, NEVER_RAN, summarizeCoverage } from '../../api/observing/coverage.ts'
 import { coverageTexts, hardlyReached } from './coverage-text.ts'
 import { lcovOf } from './lcov.ts'
 

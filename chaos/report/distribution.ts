@@ -1,7 +1,7 @@
 // How heal times and reorg depths are distributed over runs that differ only in their seed.
-import type { ComparedRun } from '../../api/verdict.ts'
-import { plural, span } from '../../foundation/format.ts'
-import { median } from '../../foundation/statistics.ts'
+import type { ComparedRun } from '../../api/results/verdict.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import { plural, span } from '../../foundation/text/format.ts'
 import { figureOf } from './outcome.ts'
 import { roundStep } from './round-step.ts'
 

@@ -1,8 +1,8 @@
 // The words and the table for what drifts in a soak.
 
-import type { Drift, DriftFigure, SoakSummary } from '../../api/soak.ts'
-import { age, byteText, span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { Drift, DriftFigure, SoakSummary } from '../../api/experiment/soak.ts'
+import { age, byteText, span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 
 const fineSpan = (ms: number): string =>
   ms < 10 ? `${ms.toFixed(1)} ms` : ms < 10_000 ? `${Math.round(ms)} ms` : span(ms)

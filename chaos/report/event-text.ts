@@ -1,9 +1,9 @@
 // The events that nodes report, as texts that continue their name and kind. Pure.
 
-import { shortHash } from '../../api/hash.ts'
-import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
-import { plural, span } from '../../foundation/format.ts'
-import { clientStartText } from '../history/process-lines.ts'
+import { type NodeEvent, UNSEEN } from '../../api/observing/observation.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { plural, span } from '../../foundation/text/format.ts'
+import { clientStartText } from '../history/nodes/process-lines.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { alarmLines } from '../verdict/liveness/alarm-text.ts'
 

@@ -1,8 +1,8 @@
 // The types of transactions that a run has generated, for all reports.
 
-import type { ExercisedType, Verdict } from '../../api/verdict.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { ExercisedType, Verdict } from '../../api/results/verdict.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 
 type Exercising = Pick<Verdict, 'exercised'>
 

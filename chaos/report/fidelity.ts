@@ -1,5 +1,5 @@
 // How reports say what made the faults of a run, and in which time it ran.
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'Faults on links acted on real packets in the kernel (fidelity: kernel)',

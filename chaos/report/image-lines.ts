@@ -1,5 +1,5 @@
 // The images and programs of a run, as reports name them.
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 
 const MAX_NAMED = 6
 

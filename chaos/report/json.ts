@@ -1,7 +1,7 @@
 // A verdict or several, and the recorded run, as files.
 
-import type { SearchReport } from '../../api/search.ts'
-import type { Comparison, Verdict } from '../../api/verdict.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import type { Comparison, Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { withSharedLists } from '../journal/shared-lists.ts'
 

@@ -1,8 +1,8 @@
 // Verdicts as JUnit XML: one test suite a run, one case a finding. CI systems read failures, skips and errors from it, and
 // follow a case over time by its name. docs/guides/reports.md lists the names.
 
-import type { SearchReport } from '../../api/search.ts'
-import type { ComparedRun, Comparison, Finding, Verdict } from '../../api/verdict.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import type { ComparedRun, Comparison, Finding, Verdict } from '../../api/results/verdict.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { knownSentence } from '../verdict/known-bugs.ts'

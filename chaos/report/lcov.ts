@@ -1,6 +1,6 @@
 // The coverage of clients in the format of lcov's `geninfo`, which other tools merge and show.
 
-import { type Coverage, type FileCoverage, NEVER_RAN } from '../../api/coverage.ts'
+import { type Coverage, type FileCoverage, NEVER_RAN } from '../../api/observing/coverage.ts'
 
 /** A breakpoint is removed at its first hit, so code that ran has a count of 1. */
 const countOf = (ranAfterMs: number): number => Number(ranAfterMs !== NEVER_RAN)

@@ -1,7 +1,7 @@
 // Lines for a terminal, for all text reports.
 
-import type { Result } from '../../api/verdict.ts'
-import { wrap } from '../../foundation/width.ts'
+import type { Result } from '../../api/results/verdict.ts'
+import { wrap } from '../../foundation/text/width.ts'
 import { resultWords } from './outcome.ts'
 
 export interface LineOptions {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { LogLine } from '../../api/log-line.ts'
-import { readLogMessage } from '../../foundation/log-message.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import { readLogMessage } from '../../foundation/text/log-message.ts'
 import { entriesOfNewKinds, logEntriesOf, newKindOf } from './log-kinds.ts'
 
 const linesOf = (at: number, text: string, node = 'a'): LogLine[] =>

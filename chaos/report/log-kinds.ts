@@ -1,7 +1,7 @@
 // Joins the lines of a stack trace into one entry, and finds the kinds of lines that only appear once the faults have begun. Pure.
 
 import { stripVTControlCharacters } from 'node:util'
-import type { LogLine } from '../../api/log-line.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
 import {
   cachingLogReader,
   isErrorLevel,
@@ -9,7 +9,7 @@ import {
   readLogMessage,
   type Severity,
   severities,
-} from '../../foundation/log-message.ts'
+} from '../../foundation/text/log-message.ts'
 
 /** A line with those that continue it. Its `text` has them all. */
 export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {

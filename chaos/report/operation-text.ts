@@ -1,8 +1,8 @@
 // The operations that prove a finding, as text for all reports.
 
-import type { Operation } from '../../api/operations.ts'
-import type { Finding } from '../../api/verdict.ts'
-import { plural, span } from '../../foundation/format.ts'
+import type { Finding } from '../../api/results/verdict.ts'
+import type { Operation } from '../../api/workload/operations.ts'
+import { plural, span } from '../../foundation/text/format.ts'
 import { clockText } from '../history/wording.ts'
 
 /** Returns the request and its answer. Ids are whole, so that the reader can search the journal and the logs. */

@@ -1,8 +1,8 @@
 // How reports and statuses word and order the outcome of a run, its findings and its remarks.
 
-import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/verdict.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/results/verdict.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { gapNames, gapSentence } from '../verdict/gaps.ts'
 import { knownSentence } from '../verdict/known-bugs.ts'
 import { releaseSentence } from '../verdict/releases.ts'

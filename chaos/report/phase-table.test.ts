@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { PhaseFigures } from '../../api/verdict.ts'
+import type { PhaseFigures } from '../../api/results/verdict.ts'
 import { phaseTable } from './phase-table.ts'
 
 const phase = (a: number | null, b: number | null): PhaseFigures => ({

@@ -1,10 +1,10 @@
 // The figures before, during and after the faults and the targets of each fault, as texts for all reports.
 
-import { waitAt, waitStages, waitText } from '../../api/traffic.ts'
-import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
-import { percentText, plural, span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import { countedFigures, type UsageFigure, usersOf } from '../history/usage-figures.ts'
+import { waitAt, waitStages, waitText } from '../../api/results/traffic.ts'
+import type { FaultTargets, PhaseFigures, Verdict } from '../../api/results/verdict.ts'
+import { percentText, plural, span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { countedFigures, type UsageFigure, usersOf } from '../history/nodes/usage-figures.ts'
 import { figures } from '../model/limits.ts'
 
 /** Nodes that are named of one fault, or of one side. */

@@ -1,6 +1,6 @@
 // What a failed run has kept of its nodes besides their logs, as the reports show it.
 
-import type { ThreadDump } from '../../api/thread-dump.ts'
+import type { ThreadDump } from '../../api/observing/thread-dump.ts'
 
 /** The data of a failure are deleted after so many days. */
 export const FAILURE_DATA_DAYS = 7

@@ -1,8 +1,8 @@
 // The result of a search as lines for a terminal, and a find as the summary in its folder.
 
-import { type Find, faultsTried, type SearchReport, survivedText } from '../../api/search.ts'
-import { age, plural } from '../../foundation/format.ts'
-import { wrap } from '../../foundation/width.ts'
+import { type Find, faultsTried, type SearchReport, survivedText } from '../../api/results/search.ts'
+import { age, plural } from '../../foundation/text/format.ts'
+import { wrap } from '../../foundation/text/width.ts'
 import { gapSentence } from '../verdict/gaps.ts'
 import { valuesText } from './comparison.ts'
 import { coverageTexts, hardlyReached } from './coverage-text.ts'

@@ -1,6 +1,6 @@
 // A verdict as the lines of a status, which kubectl, the dashboard and the web page show. sdk/watch/verdict-sections.ts reads them.
-import { MAX_VERDICT_LINE_CHARS, MAX_VERDICT_REMARKS } from '../../api/status.ts'
-import type { Finding, Verdict } from '../../api/verdict.ts'
+import { MAX_VERDICT_LINE_CHARS, MAX_VERDICT_REMARKS } from '../../api/cluster/status.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
 import { firstLines } from '../history/wording.ts'
 import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from './outcome.ts'
 

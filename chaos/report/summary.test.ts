@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { LogLine } from '../../api/log-line.ts'
-import { dumpNote, IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../api/thread-dump.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import { dumpNote, IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../api/observing/thread-dump.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import {
   aborted,
   all,

@@ -1,12 +1,12 @@
 // The verdict on one screen: the sentence on what happened, the lines that prove it, and where the results are.
 
 import { stripVTControlCharacters } from 'node:util'
-import type { LogLine } from '../../api/log-line.ts'
-import type { ThreadDump } from '../../api/thread-dump.ts'
-import type { Doubt, Finding, Verdict } from '../../api/verdict.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import { cut, wrap } from '../../foundation/width.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import type { ThreadDump } from '../../api/observing/thread-dump.ts'
+import type { Doubt, Finding, Verdict } from '../../api/results/verdict.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { cut, wrap } from '../../foundation/text/width.ts'
 import { clockText, sentenceOf } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { failedFindings } from '../verdict/judge.ts'

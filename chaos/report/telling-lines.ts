@@ -1,8 +1,8 @@
 // Chooses the lines of the logs that most likely show the cause of a finding. Pure.
 
-import type { LogLine } from '../../api/log-line.ts'
-import type { Finding } from '../../api/verdict.ts'
-import { severities } from '../../foundation/log-message.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import type { Finding } from '../../api/results/verdict.ts'
+import { severities } from '../../foundation/text/log-message.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { entriesOfNewKinds, type LogEntry, type NewKind, newKindOf } from './log-kinds.ts'
 

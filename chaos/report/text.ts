@@ -1,8 +1,8 @@
 // The verdict as lines for a terminal: its summary, and on request before that all findings, the remarks and the figures.
 
 import { stripVTControlCharacters } from 'node:util'
-import type { Finding, Verdict } from '../../api/verdict.ts'
-import { wrap } from '../../foundation/width.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
+import { wrap } from '../../foundation/text/width.ts'
 import { clockText } from '../history/wording.ts'
 import { coverageTables } from './coverage-text.ts'
 import { DRIFT_NOTE, driftTable } from './drift-text.ts'

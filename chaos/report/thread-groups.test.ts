@@ -1,7 +1,7 @@
 // test/process/thread-dumps.test.ts reads the dumps of real programs.
 
 import { expect, test } from 'vitest'
-import { dumpNote, processHeading, threadText } from '../../api/thread-dump.ts'
+import { dumpNote, processHeading, threadText } from '../../api/observing/thread-dump.ts'
 import { groupThreads } from './thread-groups.ts'
 
 const goroutine = (id: number, state: string, call: string): string =>

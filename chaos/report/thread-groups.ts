@@ -1,6 +1,6 @@
-// Reads the thread dumps of a run (api/thread-dump.ts), and groups the threads that have the same stack. Pure.
+// Reads the thread dumps of a run (api/observing/thread-dump.ts), and groups the threads that have the same stack. Pure.
 
-import { DUMP_MARKS, IN_KERNEL, type ThreadDump, UNKNOWN_PLACE } from '../../api/thread-dump.ts'
+import { DUMP_MARKS, IN_KERNEL, type ThreadDump, UNKNOWN_PLACE } from '../../api/observing/thread-dump.ts'
 
 export interface ThreadGroup {
   readonly program: string

@@ -1,16 +1,16 @@
 // The obstacles of a run as the runner sees them: those of the plan, with what only the running nodes know.
 
 import type { Lacks } from '../../api/abilities.ts'
-import { hostAbilities, lacksOfHost } from '../../api/host-faults.ts'
+import { hostAbilities, lacksOfHost } from '../../api/control/host-faults.ts'
 import { findObstacles, nodesInvolved, obstacleText, whyImpossible } from '../experiment/obstacles.ts'
-import { testnetLinkOf } from '../faults/link.ts'
 import { needsOf } from '../faults/needs.ts'
+import { testnetLinkOf } from '../faults/network/link.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { IntendedRun } from '../model/intended-run.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import { writtenName } from '../model/values.ts'
 import { CANNOT_PASS, findGapObstacles, foreseeGaps, lacksWithoutWatch } from '../verdict/foresight.ts'
-import { unknownFunctions } from './client-code.ts'
+import { unknownFunctions } from './observing/client-code.ts'
 import type { Session } from './session.ts'
 
 const withoutKernel: Lacks = {

@@ -1,15 +1,15 @@
 // Decides which entries a run's journal gets, within the record's bounds. The runner's record is the fold of those entries.
 
 import { isDeepStrictEqual } from 'node:util'
-import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/alarm.ts'
-import { exitSchema, isCrash } from '../../api/node-exit.ts'
-import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
-import { compileLazily } from '../../foundation/compiled-schema.ts'
-import { truncated } from '../../foundation/truncated.ts'
-import type { Newcomers } from '../history/newcomers.ts'
+import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/client/alarm.ts'
+import { exitSchema, isCrash } from '../../api/observing/node-exit.ts'
+import type { NodeEvent, NodeStatus } from '../../api/observing/observation.ts'
+import { compileLazily } from '../../foundation/json/compiled-schema.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
+import type { Newcomers } from '../history/nodes/newcomers.ts'
+import { withServicesAsNodes } from '../history/nodes/services.ts'
 import { Observations } from '../history/observations.ts'
 import type { RunRound } from '../history/rounds.ts'
-import { withServicesAsNodes } from '../history/services.ts'
 import type { EntryOf, FaultEvidence, JournalEntry, JournalSink, StartEvidence } from '../journal/entries.ts'
 import { RecordFold } from '../journal/fold.ts'
 import {
@@ -30,7 +30,7 @@ import {
   type StatusDigest,
 } from '../journal/record.ts'
 import { SamplePacker } from '../journal/sample-packer.ts'
-import { chainInStatus } from '../model/convergence.ts'
+import { chainInStatus } from '../model/chain/convergence.ts'
 import { MAX_SAMPLES } from '../model/run-length.ts'
 import { ProgressFold } from '../progress/fold.ts'
 import type { JournalProgress } from '../progress/progress.ts'

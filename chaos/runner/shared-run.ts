@@ -1,8 +1,8 @@
 // The points at which the chains of a run wait for each other (chains/run.ts).
 
-import type { TimeJump } from '../../api/time-jumps.ts'
+import type { TimeJump } from '../../api/control/time-jumps.ts'
 import type { FaultWindow } from '../journal/record.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 
 /** Prepares the nodes of a chain for a fault that a script has just added, and returns whether that took time. */
 export type PrepareFault = (fault: CompiledFault) => Promise<boolean>

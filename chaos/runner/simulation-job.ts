@@ -1,6 +1,6 @@
 // What the simulator (sim/) and the process that started it tell each other.
 
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
 
 export interface SimulationJob {

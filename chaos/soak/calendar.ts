@@ -1,8 +1,8 @@
 // What a soak has met of the chain's calendar, and which entries only a jump of the clocks lets it reach.
 
-import type { CalendarEntry } from '../../api/calendar.ts'
-import type { CalendarReport } from '../../api/verdict.ts'
-import { crossingsOf, positionAt } from '../history/boundaries.ts'
+import type { CalendarReport } from '../../api/results/verdict.ts'
+import type { CalendarEntry } from '../../api/testnet/calendar.ts'
+import { crossingsOf, positionAt } from '../history/chain/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import {
   boundaryText,
@@ -12,7 +12,7 @@ import {
   lastBoundary,
   nextBoundary,
   untilText,
-} from '../model/calendar.ts'
+} from '../model/calendar/calendar.ts'
 
 /** The way that the chain has come in the rounds so far. */
 export interface SoakedWay {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { growthTexts } from '../report/drift-text.ts'
 import { driftOf, MAX_DRIFT_POINTS, type SoakSeries, withMeasures } from './drift.ts'
 

@@ -1,8 +1,8 @@
 // The series of a soak, which keep their size however long it runs, and what they say about the course of each figure.
 
-import type { Drift, DriftFigure, DriftPoint } from '../../api/soak.ts'
-import { median } from '../../foundation/statistics.ts'
-import { trendOf } from '../../foundation/trend.ts'
+import type { Drift, DriftFigure, DriftPoint } from '../../api/experiment/soak.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import { trendOf } from '../../foundation/math/trend.ts'
 import type { RoundMeasure } from './measure.ts'
 
 /** A chart shows no more. */

@@ -1,17 +1,17 @@
 // What a soak keeps of the record of one round: a value for each figure, and what the next round has to find.
 
-import type { DriftFigure } from '../../api/soak.ts'
-import { median } from '../../foundation/statistics.ts'
-import { chainContains } from '../history/chains.ts'
+import type { DriftFigure } from '../../api/experiment/soak.ts'
+import { median } from '../../foundation/math/statistics.ts'
+import { chainContains } from '../history/chain/chains.ts'
 import { healOf } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs } from '../history/lateness.ts'
+import { timelineOf } from '../history/nodes/timeline.ts'
 import { heightAt } from '../history/rounds.ts'
 import { isWithin } from '../history/spans.ts'
-import { timelineOf } from '../history/timeline.ts'
 import type { PreviousRound } from '../journal/record.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
-import { highestHead, MAX_LAG_BLOCKS } from '../model/convergence.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../model/chain/convergence.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { hadLoad } from '../verdict/liveness/continuity.ts'
 
 /** The usage of so many nodes is followed. */

@@ -1,7 +1,7 @@
 // The faults of a soak, and which of them is due in a round. All but a jump of the clocks hit one spare node.
 
-import type { ValidatorChange } from '../../api/validator-changes.ts'
-import { Chance } from '../../foundation/chance.ts'
+import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import type { WrittenFault } from '../explore/candidate.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { askedWeight } from '../faults/validator/action.ts'

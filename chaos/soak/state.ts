@@ -1,10 +1,10 @@
 // All that a soak remembers of its rounds. Its size does not depend on their number.
 
-import type { SoakSummary } from '../../api/soak.ts'
-import type { Finding, Remark, Result, Verdict } from '../../api/verdict.ts'
+import type { SoakSummary } from '../../api/experiment/soak.ts'
+import type { Finding, Remark, Result, Verdict } from '../../api/results/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
 import type { PreviousRound } from '../journal/record.ts'
-import { highestHead } from '../model/convergence.ts'
+import { highestHead } from '../model/chain/convergence.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { extendWay, type SoakedWay } from './calendar.ts'
 import { type SoakSeries, withMeasures } from './drift.ts'

@@ -1,10 +1,10 @@
 // The verdict on a soak, at its end or so far. docs/guides/soak.md defines what it means.
 
-import type { DriftPoint, SoakSummary } from '../../api/soak.ts'
-import type { Finding, Verdict } from '../../api/verdict.ts'
-import { age, percentText, plural, span } from '../../foundation/format.ts'
-import { meanOf, ratioTest } from '../../foundation/significance.ts'
-import { trendOf } from '../../foundation/trend.ts'
+import type { DriftPoint, SoakSummary } from '../../api/experiment/soak.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
+import { meanOf, ratioTest } from '../../foundation/math/significance.ts'
+import { trendOf } from '../../foundation/math/trend.ts'
+import { age, percentText, plural, span } from '../../foundation/text/format.ts'
 import { FAILS_BELOW, USUAL_PACE } from '../history/constants.ts'
 import { CLOSING_ROUNDS } from '../model/soak.ts'
 import { growthTexts } from '../report/drift-text.ts'

@@ -1,6 +1,6 @@
 // The rows, faults of machines and orders for maintenance that a node holds itself, behind its administration port.
-import type { HostFault, HostFaultStatus } from '../../api/host-faults.ts'
-import type { LinkRow } from '../../api/link.ts'
+import type { HostFault, HostFaultStatus } from '../../api/control/host-faults.ts'
+import type { LinkRow } from '../../api/control/link.ts'
 import type { MaintenanceOrders, NodeStore } from './node.ts'
 import type { NodeClient } from './node-client.ts'
 

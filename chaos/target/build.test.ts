@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { noProcess } from '../../api/node-action.ts'
+import { noProcess } from '../../api/control/node-action.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { buildTarget } from './build.ts'
 import type { TargetNode } from './node.ts'

@@ -1,5 +1,5 @@
 // Builds the target of a run from its nodes, for every site.
-import { undoesAction } from '../../api/node-action.ts'
+import { undoesAction } from '../../api/control/node-action.ts'
 import type { Interruption } from '../journal/record.ts'
 import { adminLinks, adminMachine, adminMaintenance } from './admin-port.ts'
 import type { LeasedItem, NodeStore, TargetNode } from './node.ts'

@@ -1,4 +1,4 @@
-import type { ExecResult } from '../../foundation/exec.ts'
+import type { ExecResult } from '../../foundation/process/exec.ts'
 import type { CommandEnd } from './target.ts'
 
 /** Returns the end of a step or a check, whose outputs were merged. */

@@ -1,7 +1,35 @@
 // One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
 
 import { z } from 'zod'
-import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
+import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/control/attack.ts'
+import {
+  type Ballot,
+  type ProposalState,
+  proposalStateSchema,
+  type SentProposal,
+  sentProposalSchema,
+  type UpgradeRequest,
+} from '../../api/control/governance.ts'
+import {
+  type HostFault,
+  type HostFaultStatus,
+  type HostReport,
+  hostFaultStatusSchema,
+  hostReportSchema,
+} from '../../api/control/host-faults.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import {
+  type MaintenanceOrder,
+  type MaintenanceReport,
+  maintenanceReportSchema,
+} from '../../api/control/maintenance.ts'
+import type { ChangeRequest } from '../../api/experiment/validator-changes.ts'
+import { type Coverage, coverageSchema, MAX_COVERAGE_BYTES } from '../../api/observing/coverage.ts'
+import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
+import { checkedNodeStatus, faultStatusSchema, readPeers } from '../../api/observing/read-node.ts'
+import { THREADS_ROUTE, type ThreadDumpOrder } from '../../api/observing/thread-dump.ts'
+import { type MetricsQuery, type NodeUsage, usageSchema } from '../../api/observing/usage.ts'
+import { readingSchema, type ServiceReading } from '../../api/testnet/service.ts'
 import {
   type BatchKind,
   type BatchResult,
@@ -10,33 +38,9 @@ import {
   blockTransfersSchema,
   MAX_BATCH_BYTES,
   MAX_BATCH_ITEMS,
-} from '../../api/batches.ts'
-import { type Coverage, coverageSchema, MAX_COVERAGE_BYTES } from '../../api/coverage.ts'
-import {
-  type Ballot,
-  type ProposalState,
-  proposalStateSchema,
-  type SentProposal,
-  sentProposalSchema,
-  type UpgradeRequest,
-} from '../../api/governance.ts'
-import {
-  type HostFault,
-  type HostFaultStatus,
-  type HostReport,
-  hostFaultStatusSchema,
-  hostReportSchema,
-} from '../../api/host-faults.ts'
-import type { LinkRow } from '../../api/link.ts'
-import { type MaintenanceOrder, type MaintenanceReport, maintenanceReportSchema } from '../../api/maintenance.ts'
-import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import { checkedNodeStatus, faultStatusSchema, readPeers } from '../../api/read-node.ts'
-import { readingSchema, type ServiceReading } from '../../api/service.ts'
-import { THREADS_ROUTE, type ThreadDumpOrder } from '../../api/thread-dump.ts'
-import { type MetricsQuery, type NodeUsage, usageSchema } from '../../api/usage.ts'
-import type { ChangeRequest } from '../../api/validator-changes.ts'
-import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+} from '../../api/workload/batches.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/net/http-request.ts'
 import type { OldBlock } from '../journal/record.ts'
 import { NodeStream, type NodeStreamOptions } from './node-stream.ts'
 
@@ -288,7 +292,7 @@ export class NodeClient {
     return await unlessMissing(usageSchema, this.#public('GET', path, options))
   }
 
-  /** Returns what the threads of the node's client are doing, as the text of api/thread-dump.ts. */
+  /** Returns what the threads of the node's client are doing, as the text of api/observing/thread-dump.ts. */
   threads(order: ThreadDumpOrder, options: NodeCallOptions): Promise<string> {
     return this.#admin('POST', THREADS_ROUTE, options, order)
   }

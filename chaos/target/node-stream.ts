@@ -1,13 +1,18 @@
 // Follows one node across reconnects and restarts, for the runner, the operator and the dashboard. One connection
-// carries its events and its statuses (api/status-change.ts). The node may run any image, so all of it is checked.
+// carries its events and its statuses (api/observing/status-change.ts). The node may run any image, so all of it is checked.
 import type { Duplex } from 'node:stream'
 import { createParser, type EventSourceMessage } from 'eventsource-parser'
-import type { NodeEvent } from '../../api/observation.ts'
-import { readNodeEvent } from '../../api/read-node.ts'
-import { applyStatusChange, type StreamedStatus, statusRefusalSchema, WATCH_PROTOCOL } from '../../api/status-change.ts'
-import { exponentialDelayMs } from '../../foundation/backoff.ts'
-import { type BoundedRequest, requestText, startDeadline } from '../../foundation/http-request.ts'
-import { pause } from '../../foundation/pause.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
+import { readNodeEvent } from '../../api/observing/read-node.ts'
+import {
+  applyStatusChange,
+  type StreamedStatus,
+  statusRefusalSchema,
+  WATCH_PROTOCOL,
+} from '../../api/observing/status-change.ts'
+import { exponentialDelayMs } from '../../foundation/async/backoff.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { type BoundedRequest, requestText, startDeadline } from '../../foundation/net/http-request.ts'
 
 const CONNECT_TIMEOUT_MS = 5_000
 /** Nodes send a comment every ten seconds; a stream silent for longer is dead or its node is paused. */

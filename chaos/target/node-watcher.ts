@@ -1,10 +1,10 @@
 // Watches nodes for the operator, the supervisor of one machine, the commands and the dashboard (ADR 103). A node has
 // one stream while anybody listens to its events, and its statuses then use that too. Others keep no connection.
 import pLimit from 'p-limit'
-import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
-import { MAX_STATUS_BYTES } from '../../api/read-node.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import type { NodeEvent, NodeStatus } from '../../api/observing/observation.ts'
+import { MAX_STATUS_BYTES } from '../../api/observing/read-node.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import { NodeClient, NodeRefused } from './node-client.ts'
 
 /** Concurrent requests. The limit for one round keeps silent nodes from delaying the rounds of other testnets. */

@@ -7,12 +7,12 @@
 //   renewed, because a late renewal would repeat them.
 
 import type { Lacks } from '../../api/abilities.ts'
-import type { LinkRow } from '../../api/link.ts'
-import type { MaintenanceOrder, MaintenanceReport } from '../../api/maintenance.ts'
-import type { ActOnNode } from '../../api/node-action.ts'
-import type { ProcessExit } from '../../api/node-exit.ts'
-import type { FaultStatus } from '../../api/observation.ts'
-import type { Exec } from '../../foundation/exec.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import type { MaintenanceOrder, MaintenanceReport } from '../../api/control/maintenance.ts'
+import type { ActOnNode } from '../../api/control/node-action.ts'
+import type { ProcessExit } from '../../api/observing/node-exit.ts'
+import type { FaultStatus } from '../../api/observing/observation.ts'
+import type { Exec } from '../../foundation/process/exec.ts'
 import type { Interruption } from '../journal/record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { ProcessAct } from '../../api/node-action.ts'
+import type { ProcessAct } from '../../api/control/node-action.ts'
 import { Processes } from './processes.ts'
 import type { ActOnNodes } from './target.ts'
 

@@ -1,8 +1,8 @@
 // Combines overlapping faults on processes: a node is down while any fault kills it, and paused while any other fault pauses
 // it. Their supervisor gets only the changes, one at a time for each node.
 
-import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/node-action.ts'
-import type { ReleaseName } from '../../api/releases.ts'
+import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/control/node-action.ts'
+import type { ReleaseName } from '../../api/testnet/releases.ts'
 import type { ActOnNodes } from './target.ts'
 
 interface Holds {

@@ -1,14 +1,14 @@
-// Runs a command at a port that serves api/exec-route.ts.
+// Runs a command at a port that serves api/control/exec-route.ts.
 import {
   EXEC_HEARTBEAT_MS,
   EXEC_ROUTE,
   type ExecReport,
   execReportSchema,
   MAX_EXEC_CHARS,
-} from '../../api/exec-route.ts'
-import type { Exec } from '../../foundation/exec.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { OutputTail } from '../../foundation/output-tail.ts'
+} from '../../api/control/exec-route.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
+import type { Exec } from '../../foundation/process/exec.ts'
+import { OutputTail } from '../../foundation/text/output-tail.ts'
 import { type NodeEndpoint, refusalIn } from './node-client.ts'
 
 const LOST_AFTER_MS = 10 * EXEC_HEARTBEAT_MS

@@ -1,7 +1,7 @@
 // The generator beside a client's observer, as the runner reaches it.
 import type { z } from 'zod'
-import type { TransactionGenerator } from '../../api/generator.ts'
-import { GENERATOR_PATH, generatorCalls } from '../../api/generator-calls.ts'
+import type { TransactionGenerator } from '../../api/workload/generator.ts'
+import { GENERATOR_PATH, generatorCalls } from '../../api/workload/generator-calls.ts'
 import { callNode, type NodeEndpoint } from './node-client.ts'
 
 /** A call may take a request to the client for each of its drafts, and the first one loads libraries. */

@@ -1,8 +1,8 @@
 // The wallet beside a client's observer, as the runner reaches it.
 
 import { z } from 'zod'
-import type { Wallet } from '../../api/wallet.ts'
-import { WALLET_PATH, walletCalls } from '../../api/wallet-calls.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
+import { WALLET_PATH, walletCalls } from '../../api/workload/wallet-calls.ts'
 import { callNode, type NodeEndpoint, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 import { remoteGenerator } from './remote-generator.ts'

@@ -1,12 +1,12 @@
 // What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
 
-import type { BugSymptom, KnownBug } from '../../api/known-bugs.ts'
-import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/verdict.ts'
-import { span } from '../../foundation/format.ts'
+import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/results/verdict.ts'
+import type { BugSymptom, KnownBug } from '../../api/testnet/known-bugs.ts'
+import { span } from '../../foundation/text/format.ts'
 import { longestWithoutPeers } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
 import { lateMs, latenessText } from '../history/lateness.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { type Excuse, excusedTime, findExcuse, othersSuffice, type Premise } from './excuses.ts'
 
 /** What happened. `limit` replaces that of the check, and names the field that changes it. */

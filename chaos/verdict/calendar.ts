@@ -1,7 +1,7 @@
 // What a verdict says about the chain's calendar: the boundaries that the run crossed, and those that it did not reach.
 
-import type { CalendarReport, Finding } from '../../api/verdict.ts'
-import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/boundaries.ts'
+import type { CalendarReport, Finding } from '../../api/results/verdict.ts'
+import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/chain/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import { inFlightMs } from '../history/spans.ts'
 import {
@@ -13,7 +13,7 @@ import {
   msUntil,
   nextBoundaries,
   untilText,
-} from '../model/calendar.ts'
+} from '../model/calendar/calendar.ts'
 import { LONGEST_OBSERVE_MS } from '../model/run-length.ts'
 
 /** Returns an item for each period and each fork that the run has crossed or still had ahead. */

@@ -1,7 +1,7 @@
 // What the first sentence of a pass must not leave out.
 
-import type { Verdict } from '../../api/verdict.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { acceptedClause } from './gaps.ts'
 import { knownClause } from './known-bugs.ts'
 import { releaseClause } from './releases.ts'

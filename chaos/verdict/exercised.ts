@@ -1,9 +1,9 @@
 // Which types of transactions a run has exercised. It decides nothing.
 
-import type { ExercisedType } from '../../api/verdict.ts'
+import type { ExercisedType } from '../../api/results/verdict.ts'
 import { generates } from '../faults/transactions/action.ts'
-import { type FollowedDraft, followDrafts } from '../history/drafts.ts'
 import type { RunHistory } from '../history/history.ts'
+import { type FollowedDraft, followDrafts } from '../history/workload/drafts.ts'
 import { isSent } from '../model/drafts.ts'
 
 /** Returns all types that the generator knows; none unless a fault has generated. */

@@ -2,7 +2,7 @@
 // the module of its check, and the judge's own rule decides whether it blocks.
 
 import type { Lacks } from '../../api/abilities.ts'
-import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
+import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/results/verdict.ts'
 import type { RunHistory } from '../history/history.ts'
 import { highestFinalized } from '../history/rounds.ts'
 import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'

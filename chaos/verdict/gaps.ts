@@ -1,9 +1,9 @@
 // The one rule for what a run could not test: a gap in a promise that one of its faults tests takes away the pass.
 
-import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/verdict.ts'
-import { plural } from '../../foundation/format.ts'
+import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/results/verdict.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { FEWEST_FOR_SHARE, UNJUDGED_SHARE } from '../history/constants.ts'
-import type { CompiledFault } from '../model/link-rules.ts'
+import type { CompiledFault } from '../model/network/link-rules.ts'
 import { servicesOf } from '../model/select.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { type FaultTraits, restartPromises } from '../model/traits.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type FindingCause, type FindingId, findingIds } from '../../api/verdict.ts'
+import { type FindingCause, type FindingId, findingIds } from '../../api/results/verdict.ts'
 import {
   aborted,
   all,
@@ -27,7 +27,7 @@ import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-run
 import { executing, sending, stranded } from '../../test/fixtures/chaos/transaction-changes.ts'
 import { testResult } from '../../test/fixtures/chaos/verdict-tables.ts'
 import { lacksAt } from '../../test/fixtures/sites.ts'
-import { changeAt } from '../history/interruptions.ts'
+import { changeAt } from '../history/nodes/interruptions.ts'
 import { judge, openFindings } from './judge.ts'
 
 const conflict = withEvent('b', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })

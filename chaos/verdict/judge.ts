@@ -1,7 +1,7 @@
 // The verdict: a pure function of the recorded run. docs/how-it-works/verdicts.md defines what it means.
 
 import { can } from '../../api/abilities.ts'
-import { summarizeCoverage } from '../../api/coverage.ts'
+import { summarizeCoverage } from '../../api/observing/coverage.ts'
 import {
   type Finding,
   type FindingGroup,
@@ -10,14 +10,14 @@ import {
   MAX_EVIDENCE,
   MAX_SHOWN_OPERATIONS,
   type Verdict,
-} from '../../api/verdict.ts'
+} from '../../api/results/verdict.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
-import { testnetLinkOf } from '../faults/link.ts'
-import { powerLossClause } from '../faults/missing-syncs.ts'
+import { powerLossClause } from '../faults/host/missing-syncs.ts'
+import { testnetLinkOf } from '../faults/network/link.ts'
 import { recordedPayers } from '../faults/payers.ts'
-import { isBeforeBoundary } from '../history/boundaries.ts'
+import { isBeforeBoundary } from '../history/chain/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
-import { processLines } from '../history/process-lines.ts'
+import { processLines } from '../history/nodes/process-lines.ts'
 import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { coverageOfAll } from '../model/run-coverage.ts'

@@ -1,9 +1,9 @@
 // The one rule for `promises.knownBugs`: a failure that a listed bug explains decides nothing, and takes away the tick.
 
-import { listsVersion } from '../../api/known-bugs.ts'
-import { type KnownFind, MAX_EVIDENCE } from '../../api/verdict.ts'
+import { type KnownFind, MAX_EVIDENCE } from '../../api/results/verdict.ts'
+import { listsVersion } from '../../api/testnet/known-bugs.ts'
 import type { RunHistory } from '../history/history.ts'
-import { versionsIn } from '../history/versions.ts'
+import { versionsIn } from '../history/nodes/versions.ts'
 import type { Answer, NamedResult } from './answer.ts'
 
 /** Marks a failure or a doubt as known if a listed bug has its symptom, and the release that each of its nodes ran. */

@@ -2,9 +2,9 @@
 // the search report them before anything runs.
 
 import { can } from '../../api/abilities.ts'
-import { hasRotation, hasSlots, isFinalByVotes } from '../../api/promises.ts'
-import type { Finding, FindingId, Gap } from '../../api/verdict.ts'
-import { sumOfWeights } from '../model/quorum.ts'
+import type { Finding, FindingId, Gap } from '../../api/results/verdict.ts'
+import { hasRotation, hasSlots, isFinalByVotes } from '../../api/testnet/promises.ts'
+import { sumOfWeights } from '../model/chain/quorum.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
 /** Only a schedule promises each validator a block. */

@@ -1,15 +1,15 @@
 // The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 144).
 
-import { isRateLimit } from '../../api/observation.ts'
-import type { Operation } from '../../api/operations.ts'
-import { span } from '../../foundation/format.ts'
+import { isRateLimit } from '../../api/observing/observation.ts'
+import type { Operation } from '../../api/workload/operations.ts'
+import { span } from '../../foundation/text/format.ts'
 import { REPEATS } from '../history/constants.ts'
 import { respondsWithinMs } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
+import { timelineOf } from '../history/nodes/timeline.ts'
 import { lastIndexUpTo, partsInside, totalMs } from '../history/spans.ts'
-import { timelineOf } from '../history/timeline.ts'
 import { moment } from '../history/wording.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { type Answer, doubts, missedLimit, passes } from './answer.ts'
 import { healthOf, servingTimes } from './health.ts'
 

@@ -3,7 +3,7 @@
 import { onlySends } from '../faults/transactions/action.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOffInFaults } from '../history/history.ts'
-import type { TimeSpan } from '../model/connectivity.ts'
+import type { TimeSpan } from '../model/network/connectivity.ts'
 import { type Answer, doubts, fails } from './answer.ts'
 import { effectsOf, unprovenBarriers } from './effects.ts'
 

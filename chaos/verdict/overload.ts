@@ -1,6 +1,6 @@
 // What a verdict says about the machine on which its run took place.
 
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 
 /** Whether the machine may have been too slow for the run. That also keeps a testnet from its steady state. */
 export const wasOverloaded = ({ findings }: Pick<Verdict, 'findings'>): boolean =>

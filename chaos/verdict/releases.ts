@@ -1,10 +1,10 @@
 // What shows that the releases of a run differ. It decides nothing, because two builds may report one version.
 
-import { type RanImage, UNREADABLE } from '../../api/ran-images.ts'
-import { MAX_EVIDENCE, type ReleaseReport } from '../../api/verdict.ts'
-import { listed } from '../../foundation/listed.ts'
+import { type RanImage, UNREADABLE } from '../../api/results/ran-images.ts'
+import { MAX_EVIDENCE, type ReleaseReport } from '../../api/results/verdict.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { RunHistory } from '../history/history.ts'
-import { versionsIn } from '../history/versions.ts'
+import { versionsIn } from '../history/nodes/versions.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { effectsOf } from './effects.ts'
 

@@ -1,15 +1,15 @@
 // Where a node gave up a block that it had finalized, although no fault deleted or damaged its data. A power loss and a failing disk
 // excuse nothing: a node must have synced a block before it calls it final.
 
-import { shortHash } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
-import { plural } from '../../foundation/format.ts'
-import { containing } from '../history/chains.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { containing } from '../history/chain/chains.ts'
 import type { RunHistory } from '../history/history.ts'
+import { crashesIn, type NodeTimeline, timelinesOf } from '../history/nodes/timeline.ts'
 import { oncePerHistory } from '../history/once.ts'
-import { crashesIn, type NodeTimeline, timelinesOf } from '../history/timeline.ts'
 import { moment } from '../history/wording.ts'
-import { blocksAbove } from '../model/convergence.ts'
+import { blocksAbove } from '../model/chain/convergence.ts'
 import type { CheckResult, Violation } from './answer.ts'
 
 export interface Setback extends Violation {

@@ -3,8 +3,8 @@
 // Cursors are counted here, because a node forgets those of its mempool when it restarts. An account stays with one
 // node while it has pending transactions, so that no node gets a transaction without the one before it.
 
-import type { SendResult } from '../../api/operations.ts'
-import type { SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import type { SendResult } from '../../api/workload/operations.ts'
+import type { SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 
 /** The most pending transactions of an account, where its wallet names no limit. */

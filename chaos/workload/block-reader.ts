@@ -2,10 +2,10 @@
 // branch.
 
 import { hash as digestOf } from 'node:crypto'
-import { hashKey } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
-import type { BlockResults } from '../../api/operations.ts'
-import { hashAt, heightAtDepth, type NodeChain } from '../model/convergence.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import type { BlockResults } from '../../api/workload/operations.ts'
+import { hashAt, heightAtDepth, type NodeChain } from '../model/chain/convergence.ts'
 import type { OperationLog } from './operation-log.ts'
 import type { SendingNode } from './sender.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Wallet } from '../../api/wallet.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import { FailingWallets } from './failing-wallets.ts'
 
 test('a wallet counts as failing from its first error until the same call succeeds', async () => {

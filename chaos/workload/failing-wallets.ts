@@ -1,6 +1,6 @@
 // Notes the failures of the two calls that leave no operation in the journal. The workload passes over such a node.
 
-import type { Wallet } from '../../api/wallet.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import type { WorkloadFacts } from '../journal/record.ts'
 import { reasonOf } from '../target/reason.ts'
 

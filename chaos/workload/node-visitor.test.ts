@@ -1,9 +1,9 @@
 // Which questions a node gets. The block with the hash H has the one transaction tH.
 
 import { expect, test } from 'vitest'
-import type { QueryResult } from '../../api/operations.ts'
-import type { Wallet, WalletQuery } from '../../api/wallet.ts'
-import { fastRng } from '../../foundation/random.ts'
+import type { QueryResult } from '../../api/workload/operations.ts'
+import type { Wallet, WalletQuery } from '../../api/workload/wallet.ts'
+import { fastRng } from '../../foundation/math/random.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
 import { NodeVisitor } from './node-visitor.ts'
 import { OperationLog } from './operation-log.ts'

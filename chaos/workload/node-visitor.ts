@@ -1,11 +1,11 @@
 // Asks one node what a wallet would: the transactions of its blocks by their ids, values, and events.
 
-import { hashKey } from '../../api/hash.ts'
-import { type BlockResults, type OperationOf, type QueryResult, unknownAfter } from '../../api/operations.ts'
-import type { WalletQuery } from '../../api/wallet.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import { type BlockResults, type OperationOf, type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
+import type { WalletQuery } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rng, sample, sampleInOrder, shuffled } from '../../foundation/random.ts'
-import { heightAtDepth } from '../model/convergence.ts'
+import { type Rng, sample, sampleInOrder, shuffled } from '../../foundation/math/random.ts'
+import { heightAtDepth } from '../model/chain/convergence.ts'
 import { reasonOf } from '../target/reason.ts'
 import { type BlockReader, type FollowedBlock, hasBlock, type ReadNode } from './block-reader.ts'
 import type { OperationLog } from './operation-log.ts'

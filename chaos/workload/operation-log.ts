@@ -1,8 +1,8 @@
 // Writes the operations and block readings of a workload to the journal, and keeps it small enough to be judged.
 
-import { hashKey } from '../../api/hash.ts'
-import type { BlockReading, BlockResults, Operation } from '../../api/operations.ts'
-import type { SentTransaction } from '../../api/wallet.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import type { BlockReading, BlockResults, Operation } from '../../api/workload/operations.ts'
+import type { SentTransaction } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import { MAX_CHECKED_TRANSACTIONS } from '../model/load.ts'

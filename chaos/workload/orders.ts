@@ -1,7 +1,7 @@
 // Numbers the orders of a workload and hands them to wallets, within the limit on what it may spend.
 
-import { unknownAfter } from '../../api/operations.ts'
-import type { SendRequest, SentTransaction, UnsentOrder, WalletPreparation } from '../../api/wallet.ts'
+import { unknownAfter } from '../../api/workload/operations.ts'
+import type { SendRequest, SentTransaction, UnsentOrder, WalletPreparation } from '../../api/workload/wallet.ts'
 import type { LoadFacts } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { SenderParts } from './sender.ts'

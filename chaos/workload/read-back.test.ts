@@ -1,7 +1,7 @@
 // The block mN has ten transactions. Each writes a key of its own, and one of the wallet.
 
 import { expect, test } from 'vitest'
-import { fastRng } from '../../foundation/random.ts'
+import { fastRng } from '../../foundation/math/random.ts'
 import { BlockReader, type ReadNode } from './block-reader.ts'
 import { OperationLog } from './operation-log.ts'
 import { KeyReadBack } from './read-back.ts'

@@ -3,12 +3,12 @@
 // The wallet's own keys are read again and again anyway. Any other key is read once its write is so old that the node
 // must show it: by one node in any case, and by the others as far as their share of the reads goes.
 
-import { hashKey } from '../../api/hash.ts'
-import type { SentTransaction } from '../../api/wallet.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import type { SentTransaction } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rng, sample } from '../../foundation/random.ts'
+import { type Rng, sample } from '../../foundation/math/random.ts'
 import { CLOCK_MS, POLL_MS } from '../history/constants.ts'
-import { heightAtDepth } from '../model/convergence.ts'
+import { heightAtDepth } from '../model/chain/convergence.ts'
 import type { BlockReader, FollowedBlock, ReadNode } from './block-reader.ts'
 
 /** The judge takes it as certain that a node has a head once it has shown it for so long. */

@@ -1,11 +1,11 @@
 // Decides when each node is asked what: before the first transaction, during the run, and at its end.
 
-import { hashKey } from '../../api/hash.ts'
-import type { Operation } from '../../api/operations.ts'
-import type { SentTransaction, WalletQuery } from '../../api/wallet.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import type { Operation } from '../../api/workload/operations.ts'
+import type { SentTransaction, WalletQuery } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { sample } from '../../foundation/random.ts'
-import type { NodeChain } from '../model/convergence.ts'
+import { sample } from '../../foundation/math/random.ts'
+import type { NodeChain } from '../model/chain/convergence.ts'
 import type { ReadNode } from './block-reader.ts'
 import { type NodeReaderParts, NodeVisitor } from './node-visitor.ts'
 import { KeyReadBack, type ReadBackParts } from './read-back.ts'

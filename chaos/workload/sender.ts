@@ -1,6 +1,6 @@
 // Sends transactions at a rate, to some nodes in turn. What a slow or silent node cannot take goes to the others.
 
-import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/wallet.ts'
+import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/workload/wallet.ts'
 import { AccountPool, type SendingAccount } from './accounts.ts'
 
 /** Open requests of one node. */

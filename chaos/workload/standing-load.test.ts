@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import type { Wallet } from '../../api/wallet.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import { createMetrics } from '../../runtime/observe/metrics.ts'
 import { StandingLoad } from './standing-load.ts'
 

@@ -1,11 +1,11 @@
 // Sends a node's share of `spec.load` between runs, and counts what becomes of it. A run sends the load itself, and
 // holds this one back with a lease, so it goes on when the runner dies.
 
-import { hashKey } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
-import type { SentTransaction, Wallet, WalletTerms } from '../../api/wallet.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import type { SentTransaction, Wallet, WalletTerms } from '../../api/workload/wallet.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { OrderDesk } from './orders.ts'

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import type { SentTransaction, Wallet } from '../../api/wallet.ts'
+import type { SentTransaction, Wallet } from '../../api/workload/wallet.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import { type LoadFacts, MAX_CHECKED_TRANSACTIONS, planLoad } from '../model/load.ts'
 import { OperationLog } from './operation-log.ts'

@@ -1,6 +1,6 @@
 // All that a run sends: its streams of transactions, and conflicting ones to the sides of each cut.
 
-import type { SentTransaction, WalletTerms } from '../../api/wallet.ts'
+import type { SentTransaction, WalletTerms } from '../../api/workload/wallet.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { LoadStream } from '../model/load.ts'
 import { LoadSender, readCursors, type SenderParts, type SenderStep, type SendingNode } from './sender.ts'

@@ -1,8 +1,8 @@
 // trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
 
 import type { Command } from 'commander'
-import { testnetsIn } from '../../api/several-testnets.ts'
-import { exitCodes } from '../../api/verdict.ts'
+import { exitCodes } from '../../api/results/verdict.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { tryFile } from '../../sdk/check/file.ts'
 import { TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
@@ -21,7 +21,7 @@ import { encode, type Format, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { ALL_NODES_HINT, checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
-import { checkReports } from './chaos-reports.ts'
+import { checkReports } from './chaos/reports.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
 interface CheckOptions extends PlaceOptions {

@@ -6,7 +6,7 @@ import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
 import { pastableCommand } from '../pastable-command.ts'
 import type { Terminal } from '../terminal.ts'
-import { chaosRun } from './chaos-run.ts'
+import { chaosRun } from './chaos/run.ts'
 
 interface DemoOptions {
   readonly testnet: string

@@ -1,7 +1,7 @@
 // trellis env [NAME]: endpoints, chain id and funded accounts, for a shell or a program.
 import type { Command } from 'commander'
 import { parametersAt } from '../../api/access.ts'
-import { nearestOf } from '../../api/explain.ts'
+import { nearestOf } from '../../api/parsing/explain.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { defaultNode } from '../../sdk/model/access.ts'
 import { encode, outputOption } from '../output.ts'

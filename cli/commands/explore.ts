@@ -1,10 +1,10 @@
 // trellis explore TESTNET: searches for experiments that break it. trellis shrink EXPERIMENT: makes one that fails smaller.
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { nearestOf } from '../../api/explain.ts'
-import type { SearchKind, SearchReport } from '../../api/search.ts'
-import { duration } from '../../api/units.ts'
-import { exitCodes } from '../../api/verdict.ts'
+import { nearestOf } from '../../api/parsing/explain.ts'
+import type { SearchKind, SearchReport } from '../../api/results/search.ts'
+import { exitCodes } from '../../api/results/verdict.ts'
+import { duration } from '../../api/values/units.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { searchJunit } from '../../chaos/report/junit.ts'
@@ -18,7 +18,7 @@ import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkReports, linesFor, type ReportOptions } from './chaos-reports.ts'
+import { checkReports, linesFor, type ReportOptions } from './chaos/reports.ts'
 import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 

@@ -8,7 +8,7 @@ import {
   isReleased,
   RELEASE_PATTERN,
   type ReleasedProgram,
-} from '../../api/protocols.ts'
+} from '../../api/testnet/protocols.ts'
 import { clients, releaseOf } from '../../clients/families/presets.ts'
 import { releasedPrograms } from '../../clients/families/specs.ts'
 import type { GoPreset } from '../../clients/presets/client.ts'

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { presetNames } from '../../api/protocols.ts'
-import { plain } from '../../foundation/theme.ts'
+import { presetNames } from '../../api/testnet/protocols.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import { main } from '../program.ts'
 
 let home: string

@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { isPresetFile, presetNames } from '../../api/protocols.ts'
+import { isPresetFile, presetNames } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'

@@ -1,8 +1,8 @@
 // trellis logs [NAME] [NODE]: the lines of the nodes, merged by time, and with --follow the new ones.
 import { type Command, InvalidArgumentError } from 'commander'
-import type { LogLine } from '../../api/log-line.ts'
-import { milliseconds } from '../../api/units.ts'
-import { utcTimeText } from '../../foundation/format.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { utcTimeText } from '../../foundation/text/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { SUPERVISOR } from '../../sdk/local/logs.ts'
 import type { LogSelection } from '../../sdk/logs/select.ts'

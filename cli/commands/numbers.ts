@@ -1,6 +1,6 @@
 // Options that are numbers.
 import { InvalidArgumentError } from 'commander'
-import { duration, milliseconds } from '../../api/units.ts'
+import { duration, milliseconds } from '../../api/values/units.ts'
 
 /** Returns the milliseconds of a number of seconds, or of a duration such as `90s`. @throws InvalidArgumentError */
 export function parseSeconds(text: string): number {

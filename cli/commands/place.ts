@@ -1,6 +1,6 @@
 // Where a command works: on this machine, or in the cluster that its options (or the name `kubectl trellis`) choose.
 import type { Command } from 'commander'
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import type { Driver } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'

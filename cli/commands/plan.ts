@@ -2,11 +2,11 @@
 // faults hit, which sides they leave, and what is wrong with it.
 
 import type { Command } from 'commander'
-import type { ParsedDocument } from '../../api/parse.ts'
-import { selectsPods } from '../../api/pod-members.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { valuesOf } from '../../api/vary.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
+import { valuesOf } from '../../api/experiment/vary.ts'
+import type { ParsedDocument } from '../../api/parsing/parse.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
 import {
   experimentPath,
@@ -26,7 +26,7 @@ import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
-import { checkReports, type ReportOptions } from './chaos-reports.ts'
+import { checkReports, type ReportOptions } from './chaos/reports.ts'
 import { addPlaceOptions, callDriver, namesCluster, type PlaceOptions } from './place.ts'
 
 interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {

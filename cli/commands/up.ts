@@ -1,7 +1,7 @@
 // trellis up FILE: runs a Testnet on this machine until Ctrl-C, in the background with --detach, or in a cluster.
 
 import { type Command, Option } from 'commander'
-import { testnetsIn } from '../../api/several-testnets.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { readTestnetFile, renamed } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -10,7 +10,7 @@ import { openSavedIfNamed, savedTestnet } from '../../sdk/local/saved.ts'
 import { resolveSelections } from '../../sdk/local/selections.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
 import { assertAble } from '../../sdk/refusals.ts'
-import { canAt, chosenWorld } from '../../testnet/abilities.ts'
+import { canAt, chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { explainError } from '../errors.ts'
 import type { SetExit } from '../exit-codes.ts'
 import { exitCode } from '../exit-codes.ts'

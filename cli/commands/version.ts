@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'

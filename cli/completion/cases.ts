@@ -1,7 +1,7 @@
 // The tables that the scripts of all shells share: the subcommands, the options that take a value, and the arguments.
 import { type CommandTree, flatten, type ValueKind } from './tree.ts'
 
-/** The folder of the testnets on this machine, in shell syntax (local/state-folder.ts). */
+/** The folder of the testnets on this machine, in shell syntax (local/state/state-folder.ts). */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: shell syntax
 export const STATE_FOLDER = '${TRELLIS_HOME:-${XDG_STATE_HOME:-$HOME/.local/state}/trellis}'
 

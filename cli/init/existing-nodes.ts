@@ -1,6 +1,6 @@
 // `init` for nodes that the user's own files describe, or that already run.
 import { existsSync } from 'node:fs'
-import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/pod-members.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { InterruptedError, UsageError } from '../../sdk/errors.ts'
 import type { DescribedSource } from '../../sdk/init/init.ts'

@@ -1,8 +1,8 @@
 // The commented files that `trellis init` writes. Pure.
 
-import { chainFieldOf } from '../../api/check/protocol.ts'
-import { API_VERSION } from '../../api/metadata.ts'
-import { type ClientName, isPresetFile, type PresetFile } from '../../api/protocols.ts'
+import { chainFieldOf } from '../../api/check/clients/protocol.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { type ClientName, isPresetFile, type PresetFile } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 
 /** `trellis` is our own node. */

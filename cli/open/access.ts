@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { isSameSecret } from '../../foundation/same-secret.ts'
+import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 
 /** False for a site whose name resolves to loopback (DNS rebinding). Any port is allowed, for `ssh -L`. */
 export const isLoopbackHost = ({ host = '' }: IncomingHttpHeaders): boolean =>

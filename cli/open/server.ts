@@ -1,8 +1,8 @@
 // Serves the page on loopback: its files and reports over HTTP, and everything about the testnet over WebSockets.
 import type { RequestListener } from 'node:http'
 import { WebSocketServer } from 'ws'
-import { MAX_INPUT_CHARS } from '../../api/parse.ts'
-import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'
+import { listen, type RunningServer } from '../../foundation/net/http-listener.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { isLoopbackHost, PageAccess } from './access.ts'
 import { pageFiles } from './files.ts'

@@ -2,10 +2,10 @@
 
 import type { WebSocket } from 'ws'
 import { z } from 'zod'
-import { InputError } from '../../api/errors.ts'
+import { InputError } from '../../api/parsing/errors.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { webSocketChannel } from '../../foundation/rpc/web-channels.ts'
-import { plain } from '../../foundation/theme.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import type { Driver, ExperimentControl } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import type { NodeRow } from '../../sdk/model/node-rows.ts'

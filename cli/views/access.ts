@@ -1,8 +1,8 @@
 // The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
 
 import { environmentAt } from '../../api/access.ts'
-import { isService } from '../../api/roles.ts'
-import type { TestnetStatus } from '../../api/status.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import { isService } from '../../api/testnet/roles.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 

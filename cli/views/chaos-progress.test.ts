@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { BranchNames } from '../../chaos/model/branches.ts'
-import type { NodeChain } from '../../chaos/model/convergence.ts'
+import { BranchNames } from '../../chaos/model/chain/branches.ts'
+import type { NodeChain } from '../../chaos/model/chain/convergence.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/progress/progress.ts'
-import { plain } from '../../foundation/theme.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import { progressBlock, progressLine } from './chaos-progress.ts'
 
 /** A chain as text, one letter per block from genesis on: `abc` is at height 2. */

@@ -1,12 +1,12 @@
 // A running experiment: its phase, the faults with their countdown, and the branches with their members. During a partition and
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
 
-import type { Branch } from '../../api/branch.ts'
-import { shortHash } from '../../api/hash.ts'
-import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/branches.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/chain/branches.ts'
 import { END_OF_FAULTS, type FaultProgress, type RunProgress } from '../../chaos/progress/progress.ts'
-import { listed } from '../../foundation/listed.ts'
-import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { glyphs, type Paint, type Style } from '../../foundation/text/theme.ts'
 import { phases } from '../../sdk/model/phase-labels.ts'
 import { withTimeLeft } from '../../sdk/model/time-left.ts'
 

@@ -1,7 +1,7 @@
 // The text of `trellis check`: one line per check.
 
 import type { RunProgress } from '../../chaos/progress/progress.ts'
-import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
+import { glyphs, type Paint, type Style } from '../../foundation/text/theme.ts'
 import type { CheckRow, CheckState } from '../../sdk/check/row.ts'
 import type { TestnetCheck } from '../../sdk/check/testnet.ts'
 import { formatTable } from './table.ts'

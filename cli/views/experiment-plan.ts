@@ -1,9 +1,9 @@
 // The text of `trellis plan` for an experiment.
-import { valuesOf } from '../../api/vary.ts'
+import { valuesOf } from '../../api/experiment/vary.ts'
 import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/experiment/plan.ts'
 import { shortNames } from '../../chaos/report/comparison.ts'
-import { percentText, plural, span } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { percentText, plural, span } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { PlannedRun } from '../../sdk/experiment-plan.ts'
 import { type RunWarning, runWarnings } from '../../sdk/model/run-warnings.ts'
 import { formatTable } from './table.ts'

@@ -1,6 +1,6 @@
 // The table of `trellis chaos list`: one line per experiment.
 
-import { age } from '../../foundation/format.ts'
+import { age } from '../../foundation/text/format.ts'
 import type { ExperimentRow } from '../../sdk/model/experiment-rows.ts'
 import { type Column, formatTable } from './table.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { linkWith } from '../../api/link.ts'
+import { linkWith } from '../../api/control/link.ts'
 import { linksText } from './links.ts'
 
 const line = linkWith({ delayMs: 100, jitterMs: 20, correlation: 0.25, loss: 0.005, rate: 250_000_000 })

@@ -1,5 +1,5 @@
 // The configured links of a testnet: delays as a table of regions, everything else in words.
-import { type Link, linkValue, type StreamProperty } from '../../api/link.ts'
+import { type Link, linkValue, type StreamProperty } from '../../api/control/link.ts'
 import type { RegionLink } from '../../testnet/spec.ts'
 import { formatTable } from './table.ts'
 

@@ -1,7 +1,7 @@
 // The table of `trellis nodes`: one line per node.
 
 import type { Endpoints } from '../../api/access.ts'
-import type { Paint } from '../../foundation/theme.ts'
+import type { Paint } from '../../foundation/text/theme.ts'
 import type { NodeRow } from '../../sdk/model/node-rows.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
 import { type Column, formatTable } from './table.ts'

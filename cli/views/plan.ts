@@ -1,9 +1,9 @@
 // The text of `trellis plan` for a Testnet.
 
-import type { ReleaseFacts } from '../../api/releases.ts'
-import { isService } from '../../api/roles.ts'
-import { entryText } from '../../chaos/model/calendar.ts'
-import { plural } from '../../foundation/format.ts'
+import type { ReleaseFacts } from '../../api/testnet/releases.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import { entryText } from '../../chaos/model/calendar/calendar.ts'
+import { plural } from '../../foundation/text/format.ts'
 import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
 import { linksText } from './links.ts'
 import { formatTable } from './table.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { historyRows } from '../../sdk/model/run-history.ts'
 import { experiment, iso, T0 } from '../../test/fixtures/operator/chaos-worlds.ts'
 import { healSummary, historyTable } from './run-history.ts'

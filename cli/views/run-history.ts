@@ -1,6 +1,7 @@
 // The table of `trellis chaos list NAME` for a series: one line per run, with its heal time as a bar.
-import { plural, secondsText } from '../../foundation/format.ts'
-import { median } from '../../foundation/statistics.ts'
+
+import { median } from '../../foundation/math/statistics.ts'
+import { plural, secondsText } from '../../foundation/text/format.ts'
 import type { HistoryRow } from '../../sdk/model/run-history.ts'
 import { type Column, formatTable } from './table.ts'
 

@@ -1,9 +1,9 @@
 // The text of `trellis status`.
-import { shortHash } from '../../api/hash.ts'
-import { branchLabel } from '../../chaos/model/branches.ts'
-import { age } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import { glyphs, type Paint } from '../../foundation/theme.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { branchLabel } from '../../chaos/model/chain/branches.ts'
+import { age } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { glyphs, type Paint } from '../../foundation/text/theme.ts'
 import type { ConditionRow, HeadSummary, TestnetSummary } from '../../sdk/model/testnet-summary.ts'
 import { type Column, formatTable } from './table.ts'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { coloured } from '../../foundation/theme.ts'
-import { cut, widthOf } from '../../foundation/width.ts'
+import { coloured } from '../../foundation/text/theme.ts'
+import { cut, widthOf } from '../../foundation/text/width.ts'
 import { ProgressDisplay } from '../progress.ts'
 import { formatTable } from './table.ts'
 

@@ -1,5 +1,5 @@
 // A text table: columns as wide as their content, separated by two blanks.
-import { cut, padEnd, padStart, widthOf } from '../../foundation/width.ts'
+import { cut, padEnd, padStart, widthOf } from '../../foundation/text/width.ts'
 
 export interface Column<T> {
   readonly title: string

@@ -1,7 +1,7 @@
 // What users ask a Bitcoin node about a block and its outputs (developer.bitcoin.org, "RPC API Reference").
 
 import { z } from 'zod'
-import type { BlockRef } from '../../api/observation.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
 import {
   type ApiSurvey,
   type BlockSurvey,

@@ -1,6 +1,6 @@
 // Asks a node of Bitcoin or of one of its forks. Only with the starting blocks does it assume that blocks have Bitcoin's format.
 import { z } from 'zod'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { RpcError } from '../observer/json-rpc.ts'

@@ -1,7 +1,7 @@
 // Bitcoin Core and its forks: JSON-RPC over HTTP.
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'

@@ -1,5 +1,5 @@
 // Sends from the coins of the starting blocks. An account of the workload is one coin, which is spent again and again.
-import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { canPayFee, coinEffects, firstCursor, makePayment, movedCoin, PAYMENT_FEE } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'

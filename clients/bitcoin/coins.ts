@@ -1,6 +1,6 @@
 // The payments of the workload. Each moves one coin of the starting blocks to another address, and pays its fee from it. Pure.
 import { opcodes, script, Transaction } from 'bitcoinjs-lib'
-import type { BlockResults } from '../../api/operations.ts'
+import type { BlockResults } from '../../api/workload/operations.ts'
 import { hashBytes, payToScript, SPENT_BY_ANYBODY, startingCoin } from './preset/blocks.ts'
 
 const ADDRESSES = 64

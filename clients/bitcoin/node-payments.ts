@@ -1,8 +1,8 @@
 // Lets the wallet of a Bitcoin node pay itself, on a chain where Trellis has no coins of its own.
 
 import { z } from 'zod'
-import { unknownAfter } from '../../api/operations.ts'
-import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import { unknownAfter } from '../../api/workload/operations.ts'
+import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { METHOD_NOT_FOUND, RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 

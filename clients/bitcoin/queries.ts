@@ -1,7 +1,7 @@
 // What the observer and the wallet read from a Bitcoin node.
 import { Block, type Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
-import type { Commitments } from '../../api/operations.ts'
+import type { Commitments } from '../../api/workload/operations.ts'
 import { parseCoin } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
 import { hashBytes, markOf } from './preset/blocks.ts'

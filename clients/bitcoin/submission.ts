@@ -1,5 +1,5 @@
 // Passes signed transactions to a node, and says what its errors mean.
-import { type SendResult, unjudgedAfter, unknownAfter } from '../../api/operations.ts'
+import { type SendResult, unjudgedAfter, unknownAfter } from '../../api/workload/operations.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 

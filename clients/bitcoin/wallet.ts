@@ -1,8 +1,8 @@
 // The wallet of a Bitcoin node. A key is a coin, `TRANSACTION:OUTPUT`, and its value is in satoshi.
 import { z } from 'zod'
-import { hashKey } from '../../api/hash.ts'
-import { type QueryResult, unknownAfter } from '../../api/operations.ts'
-import { preparationPaidBy, type Wallet, type WalletQuery } from '../../api/wallet.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
+import { preparationPaidBy, type Wallet, type WalletQuery } from '../../api/workload/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
 import { onWalletConnections } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'

@@ -1,10 +1,10 @@
 // What a command of a bridge has printed, on this machine or in a pod.
 
-import { BRIDGE_COMMAND_WITHIN_MS, type ChainVariables } from '../../api/bridge.ts'
-import type { Exec } from '../../foundation/exec.ts'
-import { endText } from '../../foundation/process-end.ts'
-import { Redactor } from '../../foundation/redaction.ts'
-import { secretsIn } from '../../foundation/secret-fields.ts'
+import { BRIDGE_COMMAND_WITHIN_MS, type ChainVariables } from '../../api/testnet/bridge.ts'
+import type { Exec } from '../../foundation/process/exec.ts'
+import { endText } from '../../foundation/process/process-end.ts'
+import { Redactor } from '../../foundation/secrets/redaction.ts'
+import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 
 /** Enough for a list of the most transfers. */
 const MAX_CHARS = { stdout: 8 * 1_024 ** 2, stderr: 4_096 }

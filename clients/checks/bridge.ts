@@ -1,6 +1,7 @@
 // A bridge as its file describes it: a command sends, and requests or commands list what each chain has.
 
 import { z } from 'zod'
+import { fillFirst } from '../../api/client/placeholders.ts'
 import {
   type BridgeRoute,
   type BridgeSettings,
@@ -9,12 +10,11 @@ import {
   MAX_TRANSFER_TEXT,
   MAX_TRANSFERS,
   type Transfer,
-} from '../../api/bridge.ts'
-import { fillFirst } from '../../api/placeholders.ts'
-import { findUnknownVariable } from '../../api/service.ts'
-import { parseExactJson, withLargeAsText } from '../../foundation/exact-json.ts'
-import type { Exec } from '../../foundation/exec.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+} from '../../api/testnet/bridge.ts'
+import { findUnknownVariable } from '../../api/testnet/service.ts'
+import { parseExactJson, withLargeAsText } from '../../foundation/json/exact-json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import type { Exec } from '../../foundation/process/exec.ts'
 import { requestErrorText } from '../generic/api-requests.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { bridgeOutput } from './bridge-output.ts'

@@ -1,8 +1,8 @@
 // Sends the requests of checks and of services, as a sidecar sends those of `exec.api`.
 
-import { CANNOT_TELL } from '../../api/commands.ts'
-import type { CheckTry, UserRequest } from '../../api/user-checks.ts'
-import type { ValueRequest } from '../../api/user-request.ts'
+import type { ValueRequest } from '../../api/client/user-request.ts'
+import { CANNOT_TELL } from '../../api/experiment/commands.ts'
+import type { CheckTry, UserRequest } from '../../api/experiment/user-checks.ts'
 import { ApiRequests, requestErrorText, type SendOptions } from '../generic/api-requests.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'

@@ -3,7 +3,7 @@
 import { byNode } from '../../dashboards/source/by-node.ts'
 import { type DashboardSource, lines } from '../../dashboards/source/panel.ts'
 import { perSecond, selectClient, sum } from '../../dashboards/source/series.ts'
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 export const cometbftMetrics = {
   cometbft_consensus_rounds: { type: 'gauge', labels: [], help: 'Round of the current height' },
   cometbft_consensus_round_voting_power_percent: {

@@ -1,7 +1,7 @@
 // Reads what a CometBFT node and its application made of a block.
 
 import { z } from 'zod'
-import type { ExecutedBlock, ExecutedRequest } from '../../api/executed-block.ts'
+import type { ExecutedBlock, ExecutedRequest } from '../../api/observing/executed-block.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { executedFields, type NamedValue } from '../observer/executed-fields.ts'
 import { askCometbft, type CometbftTxResult } from './rpc.ts'

@@ -1,7 +1,7 @@
 // Reads the identities from the folders node0, node1 and so on that `cometbft testnet` makes. Pure.
 import { hash } from 'node:crypto'
 import { z } from 'zod'
-import type { SetupIdentities } from '../../api/identities.ts'
+import type { SetupIdentities } from '../../api/client/identities.ts'
 
 const keysSchema = z
   .array(z.tuple([z.object({ priv_key: z.object({ value: z.base64() }) }), z.object({ address: z.hex() })]))

@@ -1,5 +1,5 @@
 // Reads the answer of CometBFT's `consensus_state`. Pure.
-import type { ConsensusRound } from '../../api/observation.ts'
+import type { ConsensusRound } from '../../api/observing/observation.ts'
 import type { CometbftRoundState } from './rpc.ts'
 
 /** The steps from 1 on. Source: `RoundStepType` in its consensus/types/round_state.go, where each vote has a second step for its timeout. */

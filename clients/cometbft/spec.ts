@@ -1,6 +1,6 @@
 // What a Testnet can say of CometBFT, and what follows from it.
 
-import { isOlder } from '../../foundation/versions.ts'
+import { isOlder } from '../../foundation/text/versions.ts'
 import { documentWith, fieldAt, type PeriodContext, type PeriodSpec } from '../spec/periods.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'

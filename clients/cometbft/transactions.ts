@@ -1,8 +1,8 @@
 // Sends, finds and lists the transactions of a CometBFT node, whatever its application is.
 
 import { hash } from 'node:crypto'
-import { hashKey } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey } from '../../api/values/hash.ts'
 import {
   type BlockResults,
   type Commitments,
@@ -10,8 +10,8 @@ import {
   type SendResult,
   unjudgedAfter,
   unknownAfter,
-} from '../../api/operations.ts'
-import type { WalletQuery } from '../../api/wallet.ts'
+} from '../../api/workload/operations.ts'
+import type { WalletQuery } from '../../api/workload/wallet.ts'
 import { admitsBlock } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import type { CometbftCalls } from './calls.ts'

@@ -2,10 +2,10 @@
 // transactions if it accepts them, but Trellis assumes nothing about its state.
 
 import { hash } from 'node:crypto'
-import type { StateChange } from '../../api/operations.ts'
-import type { Wallet } from '../../api/wallet.ts'
+import type { StateChange } from '../../api/workload/operations.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import { RpcError } from '../observer/json-rpc.ts'
-import { writtenKeys } from '../observer/written-keys.ts'
+import { writtenKeys } from '../observer/workload/written-keys.ts'
 import type { CometbftCalls } from './calls.ts'
 import { askCometbft } from './rpc.ts'
 import {

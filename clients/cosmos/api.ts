@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAX_PARAMETER_CHARS } from '../../api/read-node.ts'
+import { MAX_PARAMETER_CHARS } from '../../api/observing/read-node.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'

@@ -5,7 +5,7 @@ import { QueryClientImpl as EpochQueries } from 'cosmjs-types/cosmos/epochs/v1be
 import { QueryClientImpl as GovernanceQueries } from 'cosmjs-types/cosmos/gov/v1/query'
 import { QueryClientImpl as SlashingQueries } from 'cosmjs-types/cosmos/slashing/v1beta1/query'
 import { QueryClientImpl as StakingQueries } from 'cosmjs-types/cosmos/staking/v1beta1/query'
-import { SIGNING_WINDOW } from '../../api/calendar.ts'
+import { SIGNING_WINDOW } from '../../api/testnet/calendar.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import {
   type CalendarStudy,
@@ -13,7 +13,7 @@ import {
   exactDurationText,
   type FoundSetting,
   periodInTime,
-} from '../observer/calendar-study.ts'
+} from '../observer/study/calendar-study.ts'
 import { queryTransport } from './operators.ts'
 import { toleratedDowntimeFor } from './spec.ts'
 

@@ -1,5 +1,5 @@
-import type { Wallet } from '../../api/wallet.ts'
-import { submitTo } from '../observer/lasting-wallet.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
+import { submitTo } from '../observer/workload/lasting-wallet.ts'
 
 /** Returns a wallet that is opened by its first call, and again after that has failed. */
 export function deferredWallet(open: () => Promise<Wallet>): Wallet {

@@ -1,7 +1,7 @@
 // What a transaction in a block of a Cosmos SDK chain has done to the workload's accounts. Pure.
 
 import { z } from 'zod'
-import type { BlockResults, StateChange } from '../../api/operations.ts'
+import type { BlockResults, StateChange } from '../../api/workload/operations.ts'
 import type { CometbftTxResult } from '../cometbft/rpc.ts'
 import { decodeTransfer, isUnordered } from './transfer.ts'
 

@@ -1,13 +1,13 @@
 // Makes transfers on a Cosmos SDK chain that Trellis has not set up, between the accounts that its file gives.
 
 import { QueryParamsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query'
-import { preparationPaidBy } from '../../api/wallet.ts'
+import { preparationPaidBy } from '../../api/workload/wallet.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
-import { withParts } from '../observer/lasting-wallet.ts'
+import { withParts } from '../observer/workload/lasting-wallet.ts'
 import { cosmosAnswers } from './answers.ts'
 import { deferredWallet } from './deferred-wallet.ts'
 import { openCosmosWallet } from './wallet.ts'

@@ -3,7 +3,7 @@
 import { CommitmentProof } from 'cosmjs-types/cosmos/ics23/v1/proofs'
 import { QueryModuleVersionsResponse } from 'cosmjs-types/cosmos/upgrade/v1beta1/query'
 import { z } from 'zod'
-import { type ExecutedBlock, type ExecutedRequest, MAX_STORES } from '../../api/executed-block.ts'
+import { type ExecutedBlock, type ExecutedRequest, MAX_STORES } from '../../api/observing/executed-block.ts'
 import { readExecuted } from '../cometbft/executed.ts'
 import { askCometbft, limits } from '../cometbft/rpc.ts'
 import type { ApiTarget } from '../observer/api-target.ts'

@@ -3,8 +3,8 @@
 
 import { QueryAccountInfoRequest, QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
 import { QueryBalanceRequest, QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query'
-import type { BlockRef } from '../../api/observation.ts'
-import type { SendRequest, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import type { SendRequest, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/workload/wallet.ts'
 import type { CometbftCalls } from '../cometbft/calls.ts'
 import { answerQueries, broadcast, cometbftExecution, readExecutedBlock } from '../cometbft/transactions.ts'
 import { changesBalances, cosmosEffects, type FollowedBalances, SEQUENCE } from './effects.ts'

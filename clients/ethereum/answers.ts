@@ -1,7 +1,7 @@
 // What users ask an Ethereum node about a block (github.com/ethereum/execution-apis).
 
 import { z } from 'zod'
-import type { BlockRef } from '../../api/observation.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
 import {
   type ApiSurvey,
   type BlockSurvey,

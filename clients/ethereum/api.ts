@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import type { ValidatorSet } from '../../api/observation.ts'
-import { builtInSettings } from '../../api/settings.ts'
+import type { ValidatorSet } from '../../api/observing/observation.ts'
+import { builtInSettings } from '../../api/testnet/settings.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { askDateHeader } from '../observer/json-request.ts'

@@ -2,7 +2,7 @@
 // the number of its ancestors, which the sidecar counts.
 import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from '../generic/counted-blocks.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'

@@ -1,8 +1,8 @@
 // What the validators of a beacon chain did: who missed a slot, who voted, and who was slashed. What a client does not say stays
 // absent, so that no verdict takes it for "nobody".
 import { z } from 'zod'
-import type { Genesis } from '../../api/node-config.ts'
-import type { MissedSlot, Participation } from '../../api/observation.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
+import type { MissedSlot, Participation } from '../../api/observing/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { CountedBlock, CountedBlocks } from '../generic/counted-blocks.ts'
 import type { ClientBlock } from '../observer/chain-api.ts'

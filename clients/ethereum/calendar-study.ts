@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import {
   type CalendarStudy,
   type CalendarTerms,
@@ -10,7 +10,7 @@ import {
   calendarTime,
   type FoundSetting,
   periodInTime,
-} from '../observer/calendar-study.ts'
+} from '../observer/study/calendar-study.ts'
 import { beaconRequests, decimal, withData } from './beacon-requests.ts'
 import { EthereumRpc, ethereumBlock, ethereumNumber, unlessRefused } from './rpc.ts'
 

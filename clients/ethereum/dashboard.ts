@@ -3,7 +3,7 @@
 import { byNode } from '../../dashboards/source/by-node.ts'
 import { type DashboardSource, lines } from '../../dashboards/source/panel.ts'
 import { max, perPoint, perSecond, selectClient } from '../../dashboards/source/series.ts'
-import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 export const gethMetrics = {
   // geth declares its counters as gauges.
   chain_head_block: { type: 'gauge', labels: [], help: 'Number of the head block' },

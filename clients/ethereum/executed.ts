@@ -1,7 +1,7 @@
 // Reads what an Ethereum client made of a block. A block that it has refused has no receipts, so the client traces that one.
 
 import { z } from 'zod'
-import { type ExecutedBlock, type ExecutedRequest, MAX_EXECUTED_BLOCKS } from '../../api/executed-block.ts'
+import { type ExecutedBlock, type ExecutedRequest, MAX_EXECUTED_BLOCKS } from '../../api/observing/executed-block.ts'
 import { executedFields, type NamedValue } from '../observer/executed-fields.ts'
 import { quantity } from './preset/ethereum.ts'
 import { type EthereumRpc, ethereumHash, ethereumNumber, unlessRefused } from './rpc.ts'

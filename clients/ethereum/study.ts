@@ -1,8 +1,8 @@
 // What `trellis init` finds out through the JSON-RPC API of Ethereum.
 
 import { z } from 'zod'
-import type { ApiStudy, ConsensusSigns, KnownSecret, Payer } from '../observer/api-study.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
+import type { ApiStudy, ConsensusSigns, KnownSecret, Payer } from '../observer/study/api-study.ts'
 import { keyFromSecret } from '../presets/private-keys.ts'
 import { ethereumAddress, ethereumKeyPath } from './preset/accounts.ts'
 import { quantity } from './preset/ethereum.ts'

@@ -1,7 +1,7 @@
 // Votes a validator into the set of Clique, IBFT or QBFT, or out of it. A node casts the vote in each block that it makes.
 
 import { z } from 'zod'
-import type { ChangeRequest } from '../../api/validator-changes.ts'
+import type { ChangeRequest } from '../../api/experiment/validator-changes.ts'
 import { validatorKeyOf } from '../observer/known-nodes.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { nodeKey } from '../presets/secp256k1.ts'

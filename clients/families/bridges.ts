@@ -1,5 +1,5 @@
-import type { BridgeRoute, BridgeSettings, TransferLimit } from '../../api/bridge.ts'
-import type { Exec } from '../../foundation/exec.ts'
+import type { BridgeRoute, BridgeSettings, TransferLimit } from '../../api/testnet/bridge.ts'
+import type { Exec } from '../../foundation/process/exec.ts'
 import { describedRoute } from '../checks/bridge.ts'
 
 type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & TransferLimit

@@ -1,4 +1,4 @@
-import type { ClientName, ReleasedProgram } from '../../api/protocols.ts'
+import type { ClientName, ReleasedProgram } from '../../api/testnet/protocols.ts'
 import { btcd } from '../bitcoin/preset/btcd.ts'
 import { cometbft, cometbftModule } from '../cometbft/preset/cometbft.ts'
 import { cosmos } from '../cosmos/preset/cosmos.ts'

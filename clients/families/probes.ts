@@ -1,6 +1,6 @@
 // How `trellis init` recognizes an API. No request changes anything.
-import type { StandardApi } from '../../api/client-api.ts'
-import type { ValueRequest } from '../../api/user-request.ts'
+import type { StandardApi } from '../../api/client/client-api.ts'
+import type { ValueRequest } from '../../api/client/user-request.ts'
 
 export interface ApiProbe {
   readonly title: string

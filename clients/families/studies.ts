@@ -1,7 +1,7 @@
 // Chooses what `trellis init` finds out about a chain, by its API.
-import type { StandardApi } from '../../api/client-api.ts'
-import type { ApiStudy } from '../observer/api-study.ts'
-import type { CalendarStudy } from '../observer/calendar-study.ts'
+import type { StandardApi } from '../../api/client/client-api.ts'
+import type { ApiStudy } from '../observer/study/api-study.ts'
+import type { CalendarStudy } from '../observer/study/calendar-study.ts'
 
 const loaders: Readonly<Partial<Record<StandardApi, () => Promise<ApiStudy>>>> = {
   ethereum: async () => (await import('../ethereum/study.ts')).ethereumStudy,

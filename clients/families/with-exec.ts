@@ -1,9 +1,9 @@
 // Applies the `exec` of a file to a client of any family.
 
-import { apiSettingsOf } from '../../api/client-api.ts'
-import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/exec.ts'
-import { milliseconds } from '../../api/units.ts'
-import { describedChanges } from '../../api/validator-changes.ts'
+import { apiSettingsOf } from '../../api/client/client-api.ts'
+import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/client/exec.ts'
+import { describedChanges } from '../../api/experiment/validator-changes.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { regtestCoins } from '../bitcoin/preset/btcd.ts'
 import type { Client } from '../presets/client.ts'
 import { portsIn, usualEndpoint } from '../presets/endpoints.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FillerReport, FillerRequest } from '../../api/generator.ts'
+import type { FillerReport, FillerRequest } from '../../api/workload/generator.ts'
 import { type Filler, FillerBacklog } from './filling.ts'
 
 /** Returns a chain that executes its mempool in order. A block has room for so many heavy transactions, and for all light ones between them. */

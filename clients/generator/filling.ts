@@ -3,8 +3,8 @@
 // Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
 // ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
 
-import type { FillerReport, FillerRequest } from '../../api/generator.ts'
-import type { SendResult } from '../../api/operations.ts'
+import type { FillerReport, FillerRequest } from '../../api/workload/generator.ts'
+import type { SendResult } from '../../api/workload/operations.ts'
 
 /** So many blocks of heavy transactions wait. That is also about how long the chain needs to drain. */
 const BACKLOG_BLOCKS = { blocks: 3, mempool: 15 }

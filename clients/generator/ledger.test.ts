@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Draft } from '../../api/generator.ts'
+import type { Draft } from '../../api/workload/generator.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft } from './ledger.ts'
 
 const moment = { lists: { account: ['alice', 'bob'] }, height: 10, nowMs: Date.UTC(2030, 0, 1) }

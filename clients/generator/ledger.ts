@@ -1,6 +1,6 @@
 // Follows the drafts of one run: which of them wait for a block, which sequences those hold, and what the others showed.
-import { type DraftPlaceholder, labelsNeededBy, replacePlaceholders } from '../../api/draft-placeholders.ts'
-import type { Draft, DraftOutcome, DraftStep, OutcomeRequest } from '../../api/generator.ts'
+import { type DraftPlaceholder, labelsNeededBy, replacePlaceholders } from '../../api/workload/draft-placeholders.ts'
+import type { Draft, DraftOutcome, DraftStep, OutcomeRequest } from '../../api/workload/generator.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 
 /** Further drafts wait until some of these have an outcome. */

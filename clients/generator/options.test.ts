@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { GeneratorOptions } from '../../api/generator.ts'
+import type { GeneratorOptions } from '../../api/workload/generator.ts'
 import { explainUnmatched, givenValues, selectTypes } from './options.ts'
 
 const known = [

@@ -1,7 +1,7 @@
 // Applies what a file says about the generated transactions.
-import { didYouMean, nearestNames } from '../../api/explain.ts'
-import type { DraftValue, GeneratorOptions, TransactionType } from '../../api/generator.ts'
-import { matchesWildcards } from '../../foundation/wildcard.ts'
+import { didYouMean, nearestNames } from '../../api/parsing/explain.ts'
+import type { DraftValue, GeneratorOptions, TransactionType } from '../../api/workload/generator.ts'
+import { matchesWildcards } from '../../foundation/text/wildcard.ts'
 
 const MAX_SUGGESTIONS = 3
 

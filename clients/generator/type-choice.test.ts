@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { TypeChoice } from './type-choice.ts'
 
 test('a type that has not succeeded is preferred, but less and less', () => {

@@ -1,5 +1,5 @@
-import type { TransactionType } from '../../api/generator.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { TransactionType } from '../../api/workload/generator.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 
 /** How much more often a new type is chosen than one that has succeeded. */
 const NEW_TYPE_WEIGHT = 8

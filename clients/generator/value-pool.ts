@@ -1,5 +1,5 @@
 import { dropOldest, RecentMap } from '../../foundation/bounded-map.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 
 const MAX_KEYS = 2_000
 /** Few enough that the newest values, which are the most likely to be still valid, are often chosen. */

@@ -1,6 +1,6 @@
 // Translates the answers of docs/guides/own-client.md into the values of a reader.
 import { isDeepStrictEqual } from 'node:util'
-import type { ConsensusRound, ValidatorSet } from '../../api/observation.ts'
+import type { ConsensusRound, ValidatorSet } from '../../api/observing/observation.ts'
 import type { ClientAnswer } from '../observer/answer.ts'
 import type { ChainApiParts, ClientBlock, ClientHead, ClientPeer } from '../observer/chain-api.ts'
 import { validatorName } from '../observer/consensus-watch.ts'

@@ -1,8 +1,8 @@
 // Sends the requests that a testnet's file describes (docs/guides/json-apis.md).
-import { type ApiRequest, isExpression, mappedUrl } from '../../api/client-api.ts'
-import { fill } from '../../api/placeholders.ts'
-import { parseExactJson } from '../../foundation/exact-json.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { type ApiRequest, isExpression, mappedUrl } from '../../api/client/client-api.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import { parseExactJson } from '../../foundation/json/exact-json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { exchangeText, shownJson } from '../observer/json-request.ts'

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { checkExpression } from '../../api/check/client-api.ts'
-import { parseExactJson } from '../../foundation/exact-json.ts'
-import { loadJsonata } from '../../foundation/load-jsonata.cjs'
+import { checkExpression } from '../../api/check/clients/client-api.ts'
+import { parseExactJson } from '../../foundation/json/exact-json.ts'
+import { loadJsonata } from '../../foundation/json/load-jsonata.cjs'
 import { evaluate, type RequestFunctions } from './expressions.ts'
 
 const answer = `{"i": 1, "half": 2.5, "word": "b", "list": [3, 1, 2], "lists": [[1, 2], [3]], "nil": null,

@@ -1,8 +1,8 @@
 // The functions with which a JSONata expression computes with whole numbers of any size (docs/guides/json-apis.md#large-numbers).
 // JSONata takes a large integer for an object, which suits `=`, `in`, `&` and `$string`. rounding-guard.ts refuses all other uses.
 import type { Expression } from 'jsonata'
-import { exactInteger, exactNumber, isLargeInteger, parseExactJson } from '../../foundation/exact-json.ts'
-import { loadJsonata } from '../../foundation/load-jsonata.cjs'
+import { exactInteger, exactNumber, isLargeInteger, parseExactJson } from '../../foundation/json/exact-json.ts'
+import { loadJsonata } from '../../foundation/json/load-jsonata.cjs'
 import { shownJson } from '../observer/json-request.ts'
 
 const builtIns = new Map<string, Expression>()

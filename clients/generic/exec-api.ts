@@ -1,12 +1,12 @@
 // Asks a program that Trellis does not know, through the commands or the mapping of the testnet's file (docs/guides/own-client.md).
 
-import { fill } from '../../api/placeholders.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { type ClientTime, stepOf } from '../observer/client-times.ts'
 import { ContractError } from '../observer/contract-error.ts'
-import { idleWallet } from '../observer/lasting-wallet.ts'
+import { idleWallet } from '../observer/workload/lasting-wallet.ts'
 import { AnswerFields } from './answer-fields.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
 import { ListedResults } from './listed-results.ts'

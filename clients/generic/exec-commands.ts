@@ -1,10 +1,10 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
 
 import pLimit from 'p-limit'
-import { endText } from '../../foundation/process-end.ts'
-import { REDACTED } from '../../foundation/redaction.ts'
-import { type CommandOutcome, RunningCommand } from '../../foundation/running-command.ts'
-import { replaceUrlSecrets } from '../../foundation/secret-fields.ts'
+import { endText } from '../../foundation/process/process-end.ts'
+import { type CommandOutcome, RunningCommand } from '../../foundation/process/running-command.ts'
+import { REDACTED } from '../../foundation/secrets/redaction.ts'
+import { replaceUrlSecrets } from '../../foundation/secrets/secret-fields.ts'
 import { asChainCommand } from '../../runtime/host/native.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'

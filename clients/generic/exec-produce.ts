@@ -1,7 +1,7 @@
 // Makes a block through `exec.produce`, a command or a request.
-import type { ProduceRequest } from '../../api/client-api.ts'
-import { fill } from '../../api/placeholders.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import type { ProduceRequest } from '../../api/client/client-api.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { hashSchema } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'

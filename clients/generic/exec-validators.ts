@@ -1,6 +1,6 @@
 // Changes the validator set through `exec.validators`, by a command or a request.
-import { fill } from '../../api/placeholders.ts'
-import { CHANGE_WITHIN_MS } from '../../api/validator-changes.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import { CHANGE_WITHIN_MS } from '../../api/experiment/validator-changes.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { ApiRequests } from './api-requests.ts'

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import type { ApiSettings } from '../../api/client-api.ts'
+import type { ApiSettings } from '../../api/client/client-api.ts'
 import { listedAnswers } from './listed-answers.ts'
 
 /** Asks a server about block 7, and returns the requests of the answers and the errors. */

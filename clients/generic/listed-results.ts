@@ -1,7 +1,7 @@
 // The results of blocks, for a client whose answers list the transactions (docs/guides/own-client.md).
 import pLimit from 'p-limit'
-import type { BlockRef } from '../../api/observation.ts'
-import type { BlockResults } from '../../api/operations.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import type { BlockResults } from '../../api/workload/operations.ts'
 import type { ClientAnswer } from '../observer/answer.ts'
 
 type ListedBlock = ClientAnswer['blocks'][number]

@@ -1,6 +1,6 @@
 // Makes the answer of docs/guides/own-client.md from the requests and expressions in `exec.api` (docs/guides/json-apis.md).
-import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/client-api.ts'
-import { withLargeAsText } from '../../foundation/exact-json.ts'
+import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/client/client-api.ts'
+import { withLargeAsText } from '../../foundation/json/exact-json.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'

@@ -3,14 +3,14 @@ import type { RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { remoteWallet } from '../../chaos/target/remote-wallet.ts'
-import { listen } from '../../foundation/http-listener.ts'
+import { listen } from '../../foundation/net/http-listener.ts'
 import { startAdminServer } from '../../runtime/http/admin.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { loadApi } from '../families/readers.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
-import { lastingWallet } from '../observer/lasting-wallet.ts'
 import type { ObservedClient } from '../observer/observed-node.ts'
-import { walletRoutes } from '../observer/wallet-routes.ts'
+import { lastingWallet } from '../observer/workload/lasting-wallet.ts'
+import { walletRoutes } from '../observer/workload/wallet-routes.ts'
 
 const place = { host: '127.0.0.1', port: 0 }
 const transactions = [{ id: 'a', key: 'k', value: 'v' }, { id: 'b', failure: 'no funds' }, 'c']

@@ -1,13 +1,13 @@
 // Replaces single fields of a standard API by the expressions in `api.head` and `api.block` (docs/guides/json-apis.md).
 
-import { type ApiRequest, blockFieldNames, hasRequest, headFieldNames } from '../../api/client-api.ts'
-import { hashKey } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
+import { type ApiRequest, blockFieldNames, hasRequest, headFieldNames } from '../../api/client/client-api.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey } from '../../api/values/hash.ts'
 import { describeApi } from '../families/specs.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { stepOf } from '../observer/client-times.ts'
-import { idleWallet, withParts } from '../observer/lasting-wallet.ts'
+import { idleWallet, withParts } from '../observer/workload/lasting-wallet.ts'
 import { AnswerFields } from './answer-fields.ts'
 import { ApiRequests } from './api-requests.ts'
 import { readMappedField } from './mapped-api.ts'

@@ -1,7 +1,7 @@
 // Refuses what JSONata would get wrong for a whole number above 2^53, and names the function of exact-arithmetic.ts to use (ADR 131).
 import type { Expression } from 'jsonata'
-import { isLargeInteger, isRounded } from '../../foundation/exact-json.ts'
-import { type SyntaxNode, syntaxNodesOf } from '../../foundation/jsonata-syntax.ts'
+import { isLargeInteger, isRounded } from '../../foundation/json/exact-json.ts'
+import { type SyntaxNode, syntaxNodesOf } from '../../foundation/json/jsonata-syntax.ts'
 
 /** JSONata calls the function of this name with the result of each part of an expression. */
 const AFTER_EACH_PART = Symbol.for('jsonata.__evaluate_exit')

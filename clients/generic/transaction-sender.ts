@@ -1,9 +1,9 @@
 // Sends one transaction through `exec.submit`, a command or a request, and says what the answer means.
 
-import type { SubmitRequest } from '../../api/client-api.ts'
-import { unknownAfter } from '../../api/operations.ts'
-import { fill } from '../../api/placeholders.ts'
-import type { SentTransaction, UnsentOrder } from '../../api/wallet.ts'
+import type { SubmitRequest } from '../../api/client/client-api.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import { unknownAfter } from '../../api/workload/operations.ts'
+import type { SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { hashSchema } from '../observer/answer.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'

@@ -10,9 +10,9 @@ import {
   type SurveyQuestion,
   type SurveyRequest,
   type SurveyResult,
-} from '../../api/answers.ts'
-import { hashKey } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
+} from '../../api/observing/answers.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey } from '../../api/values/hash.ts'
 import type { BlockSurvey, CallListener, ComparedPart, RpcCall } from './api-survey.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'

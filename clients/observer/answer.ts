@@ -1,10 +1,10 @@
 // The answer in which a program that Trellis does not know states its chain (docs/guides/own-client.md), whatever its source is.
 import { z } from 'zod'
-import { didYouMean, valueAt } from '../../api/explain.ts'
-import { MAX_HASH_CHARS } from '../../api/hash.ts'
-import { consensusRoundSchema } from '../../api/read-node.ts'
-import { fieldsAt } from '../../api/schema-walk.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { consensusRoundSchema } from '../../api/observing/read-node.ts'
+import { didYouMean, valueAt } from '../../api/parsing/explain.ts'
+import { fieldsAt } from '../../api/parsing/schema-walk.ts'
+import { MAX_HASH_CHARS } from '../../api/values/hash.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import { ContractError } from './contract-error.ts'
 
 const MAX_VALIDATORS = 4_096

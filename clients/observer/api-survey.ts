@@ -1,7 +1,7 @@
 // What a family of clients says about its API, so that whole answers can be compared (ADR 142).
 
-import type { SurveyQuestion } from '../../api/answers.ts'
-import type { BlockRef } from '../../api/observation.ts'
+import type { SurveyQuestion } from '../../api/observing/answers.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
 
 /** A call of JSON-RPC. */
 export interface RpcCall {

@@ -1,8 +1,8 @@
 // Where a client's API is, and the credentials that it demands.
 import { readFileSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
-import { pathPrefixOf } from '../../api/attached.ts'
-import { type ApiSettings, mappedUrl } from '../../api/client-api.ts'
+import { type ApiSettings, mappedUrl } from '../../api/client/client-api.ts'
+import { pathPrefixOf } from '../../api/testnet/attached.ts'
 import type { CallListener } from './api-survey.ts'
 import type { ObservedClient } from './observed-node.ts'
 
@@ -28,7 +28,7 @@ export function apiTargetOf({ host, api, speaks = {}, direct, inPod, isSelected,
   const target = { url, headers, tls, cookieFile, onCall, isOurs: isSelected ?? host !== undefined }
   const place = direct && !inPod ? new URL(url) : undefined
   if (!place || !LOOPBACK_HOSTS.includes(place.hostname)) return target
-  // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/loopback.ts).
+  // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/network/loopback.ts).
   const written = place.host
   place.hostname = host!
   return { ...target, url: place.href, headers: { host: written, ...headers } }

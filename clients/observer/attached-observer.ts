@@ -1,5 +1,5 @@
 // Observes a node that somebody else has started. No supervisor reports its ends, so they are read from its API.
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import { NodeObserver, type NodeObserverParts } from './node-observer.ts'
 

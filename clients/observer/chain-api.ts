@@ -2,13 +2,19 @@
 // the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
 
 import type { ChainParameters } from '../../api/access.ts'
-import type { ExecutedBlock, ExecutedRequest } from '../../api/executed-block.ts'
-import type { TransactionGenerator } from '../../api/generator.ts'
-import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/governance.ts'
-import type { BlockRef, ConsensusRound, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import type { ChangeRequest } from '../../api/validator-changes.ts'
-import type { Wallet } from '../../api/wallet.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import type { Ballot, ProposalState, SentProposal, UpgradeRequest } from '../../api/control/governance.ts'
+import type { ChangeRequest } from '../../api/experiment/validator-changes.ts'
+import type { ExecutedBlock, ExecutedRequest } from '../../api/observing/executed-block.ts'
+import type {
+  BlockRef,
+  ConsensusRound,
+  PeerStatus,
+  ValidatorReports,
+  ValidatorSet,
+} from '../../api/observing/observation.ts'
+import type { TransactionGenerator } from '../../api/workload/generator.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ApiSurvey } from './api-survey.ts'

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { UNSEEN } from '../../api/observation.ts'
+import { UNSEEN } from '../../api/observing/observation.ts'
 import { Events } from '../../runtime/observe/events.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 import { ContractError } from './contract-error.ts'

@@ -1,6 +1,7 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
 
+import { type TimeJumps, trueTimeOf } from '../../api/control/time-jumps.ts'
 import {
   type BlockRef,
   isRateLimit,
@@ -8,12 +9,11 @@ import {
   type PeerStatus,
   UNKNOWN_SENDER,
   UNSEEN,
-} from '../../api/observation.ts'
-import { unsignedField } from '../../api/signers.ts'
-import { type TimeJumps, trueTimeOf } from '../../api/time-jumps.ts'
+} from '../../api/observing/observation.ts'
+import { unsignedField } from '../../api/observing/signers.ts'
+import { firstWhere } from '../../foundation/async/first-where.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { firstWhere } from '../../foundation/first-where.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ConsensusWatch } from './consensus-watch.ts'

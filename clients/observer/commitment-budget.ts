@@ -1,6 +1,6 @@
 // Bounds the time that a process spends on computing what the headers of blocks commit to.
 
-import { RateLimiter } from '../../foundation/rate-limiter.ts'
+import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 
 /** In transactions. Those of Ethereum cost most, and at this rate take about 3 % of a core. */
 const limiter = new RateLimiter<'process'>({ perSecond: 500, burst: 5_000 }, 1)

@@ -1,7 +1,7 @@
 // Brings the fields of an executed block into a form of bounded size.
 
 import { hash } from 'node:crypto'
-import { type ExecutedFields, MAX_FIELD_CHARS } from '../../api/executed-block.ts'
+import { type ExecutedFields, MAX_FIELD_CHARS } from '../../api/observing/executed-block.ts'
 
 const DIGEST_CHARS = 8
 

@@ -1,9 +1,9 @@
 // Requests to a client's API.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { agentsByProtocol, requestText } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { agentsByProtocol, requestText } from '../../foundation/net/http-request.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import type { RpcCall } from './api-survey.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf, readCredentials } from './api-target.ts'
 import type { ClientTime } from './client-times.ts'

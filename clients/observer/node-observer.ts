@@ -1,8 +1,8 @@
 // Observes one node through its API, and sends its transactions. It starts no client, and outlives any number of them.
 
-import { validatorPositions } from '../../api/signers.ts'
-import { aheadMsAt, type TimeJumps } from '../../api/time-jumps.ts'
-import type { Wallet } from '../../api/wallet.ts'
+import { aheadMsAt, type TimeJumps } from '../../api/control/time-jumps.ts'
+import { validatorPositions } from '../../api/observing/signers.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import type { Events } from '../../runtime/observe/events.ts'
 import { createSharedMetrics, type Metrics } from '../../runtime/observe/metrics.ts'
@@ -11,12 +11,12 @@ import { AnswerCollector } from './answer-collector.ts'
 import type { ChainApi, ChainApiFactory, ChainApiParts, ClientLoad } from './chain-api.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 import { onWalletConnections } from './json-request.ts'
-import { lastingWallet } from './lasting-wallet.ts'
 import type { ObservedNode, ObservedProcess } from './observed-node.ts'
 import { ClientProblem } from './problem.ts'
 import { Production } from './production.ts'
-import { runGenerators } from './run-generator.ts'
 import { type ClientReading, ClientView } from './view.ts'
+import { lastingWallet } from './workload/lasting-wallet.ts'
+import { runGenerators } from './workload/run-generator.ts'
 
 export interface NodeObserverParts
   extends Pick<ChainApiParts, 'config' | 'log'>,

@@ -1,9 +1,9 @@
 // What the observer knows about a node: its address and the declared facts, and what only its starter can know.
 
-import type { Genesis } from '../../api/node-config.ts'
-import type { NodeStatus } from '../../api/observation.ts'
-import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
-import type { ChainTime } from '../../api/time-jumps.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
+import type { ClientConfig, SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import type { ChainTime } from '../../api/control/time-jumps.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
 import type { CallListener } from './api-survey.ts'
 
 /** How a client is asked. Its address is `speaks.url`, or else `host` and `api`. */

@@ -1,8 +1,8 @@
 // Asks a client that makes no blocks by itself for the blocks of its validator, and remembers which ones these are.
 
-import { hashKey } from '../../api/hash.ts'
+import { hashKey } from '../../api/values/hash.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'

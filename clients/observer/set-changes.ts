@@ -1,5 +1,5 @@
 // Finds the blocks with which the validator set changes, for a client that reports only its current set. Pure.
-import type { ValidatorSet } from '../../api/observation.ts'
+import type { ValidatorSet } from '../../api/observing/observation.ts'
 import type { ClientBlock } from './chain-api.ts'
 
 type Block = Pick<ClientBlock, 'height' | 'changesValidators'>

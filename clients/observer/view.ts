@@ -1,8 +1,8 @@
 // What the observer shows of a client, as a node shows itself.
 
-import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import { UNKNOWN_PID } from '../../api/observation.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
+import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
+import { UNKNOWN_PID } from '../../api/observing/observation.ts'
+import { BUILD_ID } from '../../foundation/programs/build-id.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader } from '../../runtime/http/view.ts'
 import { jumpFields } from '../../runtime/observe/jump-fields.ts'

@@ -2,10 +2,10 @@
 // runs the client.
 
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
-import type { ChainPromises } from '../../api/promises.ts'
-import type { ClientName, ClientSettings } from '../../api/protocols.ts'
-import type { ChangeSenders } from '../../api/validator-changes.ts'
-import type { Variations } from '../../api/variations.ts'
+import type { ChangeSenders } from '../../api/experiment/validator-changes.ts'
+import type { Variations } from '../../api/experiment/variations.ts'
+import type { ChainPromises } from '../../api/testnet/promises.ts'
+import type { ClientName, ClientSettings } from '../../api/testnet/protocols.ts'
 import type { apiSpecs, FamilySettings } from '../families/specs.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { clientNames } from '../../api/protocols.ts'
+import { clientNames } from '../../api/testnet/protocols.ts'
 import { cometbft } from '../cometbft/preset/cometbft.ts'
 import { clients, releaseOf } from '../families/presets.ts'
 import type { ClientNode } from './client.ts'

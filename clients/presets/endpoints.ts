@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ChainParameters, Endpoints } from '../../api/access.ts'
-import { placeholdersIn } from '../../api/placeholders.ts'
+import { placeholdersIn } from '../../api/client/placeholders.ts'
 import type { Client } from './client.ts'
 
 /** Returns `{password}` of the URLs of a client that demands one. All nodes have the same, because they may share a Service. */

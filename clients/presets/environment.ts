@@ -1,6 +1,6 @@
-import type { ClientConfig } from '../../api/sidecar-config.ts'
+import type { ClientConfig } from '../../api/configs/sidecar-config.ts'
 
-/** Settings for the sidecar (local/program.ts), and folders of the user in which a wipe would not find what the client stores. */
+/** Settings for the sidecar (local/start/program.ts), and folders of the user in which a wipe would not find what the client stores. */
 const NOT_INHERITED = [
   'MALLOC_ARENA_MAX',
   'MALLOC_MMAP_THRESHOLD_',

@@ -1,7 +1,7 @@
 // A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/guides/own-client.md).
-import { commandIn, type ExecSettings } from '../../api/exec.ts'
-import { placeholdersIn } from '../../api/placeholders.ts'
-import { knownClients } from '../../api/protocols.ts'
+import { commandIn, type ExecSettings } from '../../api/client/exec.ts'
+import { placeholdersIn } from '../../api/client/placeholders.ts'
+import { knownClients } from '../../api/testnet/protocols.ts'
 import type { Client, ClientNode } from './client.ts'
 
 /** The file behind `{genesis}`. */

@@ -1,7 +1,7 @@
 // Turns the documents of a preset, and the changes of `client.files`, into the texts of files. Pure.
 import { parse, stringify } from 'smol-toml'
-import { mergeLayers } from '../../api/config-layers.ts'
-import { rawJSON } from '../../foundation/exact-json.ts'
+import { mergeLayers } from '../../api/testnet/config-layers.ts'
+import { rawJSON } from '../../foundation/json/exact-json.ts'
 import type { Fields } from './client.ts'
 
 /** Returns the text of a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */

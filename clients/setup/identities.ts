@@ -1,9 +1,9 @@
 // Takes over the ids, validators and accounts that a team's own generator has made. Trellis keeps its own keys as the
 // names of nodes in a record, and readers translate to them (ADR 108). Pure.
-import { IDENTITIES_FILE, identitiesSchema, type SetupIdentities } from '../../api/identities.ts'
-import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { listed } from '../../foundation/listed.ts'
+import { IDENTITIES_FILE, identitiesSchema, type SetupIdentities } from '../../api/client/identities.ts'
+import type { ClientConfig, SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { findGeneratedIdentities } from '../families/recipes.ts'
 import type { SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'

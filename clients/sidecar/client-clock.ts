@@ -1,7 +1,7 @@
 // The evidence that a clock fault has reached the client: the times in the answers of its API, and the tracer's report.
 
-import type { TimestampCounts } from '../../api/observation.ts'
-import { aheadMsAt, type TimeJumps } from '../../api/time-jumps.ts'
+import { aheadMsAt, type TimeJumps } from '../../api/control/time-jumps.ts'
+import type { TimestampCounts } from '../../api/observing/observation.ts'
 import { type ClientTime, clockShown } from '../observer/client-times.ts'
 
 /** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, onTestFinished, test } from 'vitest'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import { exchangeText } from '../observer/json-request.ts'

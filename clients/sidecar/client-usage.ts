@@ -1,15 +1,15 @@
 // Measures a client, and finds out whether it is among the processes of its node at all. Under `docker run` it is not.
 
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { readDescriptors } from '../../foundation/descriptors.ts'
-import { processTree, readProcFile } from '../../foundation/process-usage.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import { readDescriptors } from '../../foundation/process/descriptors.ts'
+import { processTree, readProcFile } from '../../foundation/process/process-usage.ts'
 import { dataRoots } from '../../runtime/host/data-files.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { scrapeClient } from '../../runtime/observe/read-metrics.ts'
 import { createUsageMeter } from '../../runtime/observe/usage.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import { countConnections } from '../observer/json-request.ts'
-import { listenersOf } from './ports.ts'
+import { listenersOf } from './network/ports.ts'
 
 const ENGINE_COMMAND = /^(docker|podman|nerdctl)(-compose)?$/m
 

@@ -1,6 +1,7 @@
 // Turns the end of a client into the end of its node.
-import type { ClientReport } from '../../api/node-exit.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
+
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import type { ClientReport } from '../../api/observing/node-exit.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientEnd } from '../../runtime/supervisor/node-programs.ts'
 import { EXIT_UNUSABLE } from '../../runtime/supervisor/restart-policy.ts'

@@ -2,8 +2,8 @@
 // funds of the validators, so they belong behind the administration token.
 import { json, type Request, type RequestHandler, Router } from 'express'
 import { z } from 'zod'
-import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from '../../api/governance.ts'
-import { type ChangeRequest, changeRequestSchema } from '../../api/validator-changes.ts'
+import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from '../../api/control/governance.ts'
+import { type ChangeRequest, changeRequestSchema } from '../../api/experiment/validator-changes.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Governance } from '../observer/chain-api.ts'
 import { ReplacedMember } from './replaced-member.ts'

@@ -3,8 +3,8 @@
 //   FOLDER/loader --library-path FOLDER/lib FOLDER/node FOLDER/sidecar.js --config FILE...
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { copyNodeJs } from '../../foundation/copy-nodejs.ts'
-import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
+import { copyNodeJs } from '../../foundation/programs/copy-nodejs.ts'
+import { NATIVE_PROGRAM } from '../../foundation/programs/native-program.ts'
 
 /** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
 export function installBundle(folder: string, files: readonly string[]): void {

@@ -1,13 +1,13 @@
 // The process that supervises and observes clients. `main.ts --config FILE...` is the first process of a client's pod.
 // With `--shared` it serves all clients of a testnet on one machine (shared.ts), and with `--observe` it only reads a selected pod.
-import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
+import { IMAGE_ENV_VARIABLE } from '../../api/cluster/pod-layout.ts'
 import { configFiles } from '../../runtime/config.ts'
 import { podTracer } from '../../runtime/supervisor/containers/spawn.ts'
 import { daemonMark } from '../../runtime/supervisor/daemons.ts'
 import { supervisePod } from '../../runtime/supervisor/pod-supervisor.ts'
 import { installSidecar } from './install.ts'
 import { serveTestnet } from './shared.ts'
-import { containDefects, SupervisedClient } from './supervised-client.ts'
+import { containDefects, Sidecar } from './sidecar.ts'
 
 const [first, path] = process.argv.slice(2)
 containDefects()
@@ -18,7 +18,7 @@ else if (first === '--observe')
 else
   void supervisePod(dataDir => {
     const tracer = podTracer()
-    return new SupervisedClient({
+    return new Sidecar({
       files: configFiles(process.argv.slice(2)),
       tracer,
       // Daemons stay descendants of a tracer, so the programs of an image need no variable of ours.

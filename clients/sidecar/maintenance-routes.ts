@@ -1,6 +1,6 @@
 // The routes at which a runner orders maintenance. They run programs, so a node serves them only if it has an administration token.
 import { json, Router } from 'express'
-import { maintenanceOrderSchema } from '../../api/maintenance.ts'
+import { maintenanceOrderSchema } from '../../api/control/maintenance.ts'
 import { bodyOf } from '../../runtime/http/admin.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'

@@ -1,13 +1,14 @@
 // Carries out the order of a `restart` before the client starts. An order is begun at most once.
-import { MAX_OUTPUT_CHARS } from '../../api/commands.ts'
-import type { MaintenanceOrder, MaintenanceReport, maintenancePlaceholders } from '../../api/maintenance.ts'
-import type { ClientStart } from '../../api/observation.ts'
-import { fill, placeholdersIn } from '../../api/placeholders.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { span } from '../../foundation/format.ts'
-import { Redactor } from '../../foundation/redaction.ts'
-import { secretsIn } from '../../foundation/secret-fields.ts'
-import { truncated } from '../../foundation/truncated.ts'
+
+import { fill, placeholdersIn } from '../../api/client/placeholders.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import type { MaintenanceOrder, MaintenanceReport, maintenancePlaceholders } from '../../api/control/maintenance.ts'
+import { MAX_OUTPUT_CHARS } from '../../api/experiment/commands.ts'
+import type { ClientStart } from '../../api/observing/observation.ts'
+import { Redactor } from '../../foundation/secrets/redaction.ts'
+import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { span } from '../../foundation/text/format.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 import type { ClientProcess } from './client-process.ts'
 

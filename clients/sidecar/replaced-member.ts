@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 
 /** Has the time until which a wipe keeps nothing. */
 const ANNOUNCED = 'wipes-all-until'

@@ -1,24 +1,24 @@
-// The process that supervises and observes all clients of a testnet on one machine. local/sidecars.ts starts and calls
+// The process that supervises and observes all clients of a testnet on one machine. local/supervisor/sidecars.ts starts and calls
 // it. It runs in the testnet's namespaces, but the pids in its calls are the machine's.
 
 import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
-import { logStamp, printable } from '../../api/log-line.ts'
-import type { ActionOptions, NodeAction } from '../../api/node-action.ts'
-import { exitLine, type ProcessExit } from '../../api/node-exit.ts'
-import { MAX_CONNECTIONS } from '../../foundation/http-listener.ts'
+import type { ActionOptions, NodeAction } from '../../api/control/node-action.ts'
+import { logStamp, printable } from '../../api/observing/log-line.ts'
+import { exitLine, type ProcessExit } from '../../api/observing/node-exit.ts'
+import { MAX_CONNECTIONS } from '../../foundation/net/http-listener.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
-import { type ProcessStatus, SupervisedProcess } from '../../runtime/supervisor/supervised-process.ts'
-import { SupervisedClient, type SupervisedClientParts } from './supervised-client.ts'
+import { NodeSupervisor, type ProcessStatus } from '../../runtime/supervisor/node-supervisor.ts'
+import { Sidecar, type SidecarParts } from './sidecar.ts'
 
 /** In namespaces, this process inherits the machine's /proc as the descriptor after its channel. */
 const OUTER_PROC = '/proc/self/fd/4'
 
-export interface SharedNode extends Omit<SupervisedClientParts, 'write' | 'env' | 'outerPid' | 'sharesProcess'> {
+export interface SharedNode extends Omit<SidecarParts, 'write' | 'env' | 'outerPid' | 'sharesProcess'> {
   readonly name: string
   readonly folder: string
   readonly dataDir: string
@@ -37,7 +37,7 @@ export type SharedCalls = ReturnType<typeof serveTestnet>
 /** Serves the parent process, and ends all clients when that is gone. */
 export function serveTestnet() {
   const nodes = new Map<string, ReturnType<typeof superviseNode>>()
-  const supervised = (name: string): SupervisedProcess => nodes.get(name)!.supervised
+  const supervised = (name: string): NodeSupervisor => nodes.get(name)!.supervised
   let isStarting = true
   const calls = {
     add: (node: SharedNode): void =>
@@ -83,7 +83,7 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
     }
   }
   const place = { write, env: daemonMark(folder), outerPid: node.enter && outerPid }
-  const client = new SupervisedClient({ ...node, ...place, sharesProcess: true })
+  const client = new Sidecar({ ...node, ...place, sharesProcess: true })
   let logStart = 0
   let reportedPid: number | null = null
   const onStatus = (status: ProcessStatus): void => {
@@ -91,7 +91,7 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
     // Others may send signals to the pid of a node, so it must not be ours.
     parent.notify('status', name, { ...status, pid: status.pid === process.pid ? null : status.pid }, logStart)
   }
-  const supervised = new SupervisedProcess({
+  const supervised = new NodeSupervisor({
     ...node,
     begin: build => {
       logStart = fstatSync(log).size

@@ -1,6 +1,6 @@
 // Explains why a client gives no answer, by what Trellis asks and where the client listens. Pure.
-import type { ClientConfig } from '../../api/sidecar-config.ts'
-import { listed } from '../../foundation/listed.ts'
+import type { ClientConfig } from '../../api/configs/sidecar-config.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { SocketEntry } from '../../runtime/network/socket-table.ts'
 
 type Client = Pick<ClientConfig, 'name' | 'host' | 'api' | 'status' | 'watch' | 'entrypoint'>

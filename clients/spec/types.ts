@@ -92,5 +92,5 @@ export interface ApiSpec {
   weakens?(isMarked: boolean): { readonly survivesCrash?: 'unknown'; readonly blockTimes?: 'other' }
 }
 
-/** A declaration with the promises that differ from the usual ones. api/promises.ts checks their type. */
+/** A declaration with the promises that differ from the usual ones. api/testnet/promises.ts checks their type. */
 export type WithPromises<Spec> = Spec & { readonly promises: object }

@@ -1,4 +1,4 @@
-import { waitStages } from '../../api/traffic.ts'
+import { waitStages } from '../../api/results/traffic.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { activeFaults, partitionMap } from './overview.ts'
 import { type DashboardSource, heat, lines, number, onlyIf, states } from './panel.ts'

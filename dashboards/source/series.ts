@@ -5,7 +5,7 @@ import type { NodeMetrics } from '../../api/metrics/node.ts'
 import type { OperatorMetrics } from '../../api/metrics/operator.ts'
 import type { RunnerMetrics } from '../../api/metrics/runner.ts'
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
-import type { MetricDefinition, MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { MetricDefinition, MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 declare const of: unique symbol
 /** A selector of an instant vector, with the type of its metric. */

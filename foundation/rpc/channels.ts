@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import type { MessagePort, Worker } from 'node:worker_threads'
-import { tryParseJson } from '../json.ts'
+import { tryParseJson } from '../json/json.ts'
 import { ConnectionLost, type RpcChannel, type RpcMessage } from './connection.ts'
 
 /** A reader that falls behind by so many messages of the largest size loses its connection. */

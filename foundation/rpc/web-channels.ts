@@ -1,5 +1,5 @@
 // The transports of connection.ts that browsers have too.
-import { tryParseJson } from '../json.ts'
+import { tryParseJson } from '../json/json.ts'
 import type { RpcChannel, RpcMessage } from './connection.ts'
 
 /** A reader that falls behind by so many bytes loses its connection. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TestnetGroup } from '../../api/testnet.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { refuseAliases } from './aliases.ts'
 
 function groupsOf(urls: readonly string[], exec: object, hasIds = false): TestnetGroup[] {

@@ -3,7 +3,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv6 } from 'node:net'
 import { headRequestText } from '../../api/check/attached.ts'
-import type { TestnetGroup } from '../../api/testnet.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { LocalError } from '../errors.ts'
 
 /** A node that a command reads may have a host that does not resolve. */

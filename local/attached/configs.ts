@@ -2,18 +2,18 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { timeoutsOf } from '../../api/exec.ts'
-import { isPathWord } from '../../api/scripts.ts'
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import { timeoutsOf } from '../../api/client/exec.ts'
+import { isPathWord } from '../../api/testnet/scripts.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import { type ObserverPlaces, observerConfigs } from '../../clients/observer/listed/configs.ts'
 import { identifyNode, NotIdentified, refuseSameNode } from '../../clients/observer/listed/identify.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
 import { LocalError } from '../errors.ts'
-import type { TestnetRecord } from '../record.ts'
 import type { NodeSite } from '../site.ts'
-import { nodeConfigFile, nodeDataFolder, readJson } from '../state-folder.ts'
+import type { TestnetRecord } from '../state/record.ts'
+import { nodeConfigFile, nodeDataFolder, readJson } from '../state/state-folder.ts'
 import { refuseAliases } from './aliases.ts'
 
 /** The script that starts the nodes may have returned only a moment ago. */

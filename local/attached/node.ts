@@ -1,17 +1,17 @@
 // A node that already runs, in the place of a supervised one. Its observer runs in the supervisor's own process.
 
-import type { ActionOptions, NodeAction, ProcessAct } from '../../api/node-action.ts'
-import { UNKNOWN_PID } from '../../api/observation.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../../api/control/node-action.ts'
+import { UNKNOWN_PID } from '../../api/observing/observation.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
-import { pause } from '../../foundation/pause.ts'
-import type { NodeRecord } from '../record.ts'
-import { nodeConfigFile, readJson } from '../state-folder.ts'
-import type { SupervisedNodeOptions } from '../supervised-node.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import type { NodeRecord } from '../state/record.ts'
+import { nodeConfigFile, readJson } from '../state/state-folder.ts'
+import type { LocalNodeOptions } from '../supervisor/local-node.ts'
 
 const STATE_EVERY_MS = 250
 
-export type AttachedNodeOptions = Pick<SupervisedNodeOptions, 'folder' | 'record' | 'onChange'>
+export type AttachedNodeOptions = Pick<LocalNodeOptions, 'folder' | 'record' | 'onChange'>
 
 export class AttachedNode {
   readonly #options: AttachedNodeOptions

@@ -1,10 +1,10 @@
 // Runs a command of the user, and later the one that undoes it, even if this process is killed in between.
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync } from 'node:fs'
-import { span } from '../../foundation/format.ts'
-import { endText } from '../../foundation/process-end.ts'
-import { RunningCommand } from '../../foundation/running-command.ts'
-import { boundLog, tailLog } from '../log-file.ts'
+import { endText } from '../../foundation/process/process-end.ts'
+import { RunningCommand } from '../../foundation/process/running-command.ts'
+import { span } from '../../foundation/text/format.ts'
+import { boundLog, tailLog } from '../state/log-file.ts'
 
 /** `docker stop` and systemd wait for up to 90 s. */
 const COMMAND_WITHIN_MS = 120_000

@@ -3,7 +3,7 @@ import { createReadStream, createWriteStream, mkdtempSync, rmSync } from 'node:f
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
-import { readJson, writeFileWhole } from '../state-folder.ts'
+import { readJson, writeFileWhole } from '../state/state-folder.ts'
 import { type Engine, unlessMissing } from './engine.ts'
 import { CONTAINER_CONFIG } from './images/container.ts'
 

@@ -1,9 +1,9 @@
 // What all sites of containers share: the engine with its events, the testnet's agent, and the nodes' ports on this machine.
 import { EventEmitter, setMaxListeners } from 'node:events'
 import { mkdirSync } from 'node:fs'
-import type { NodeRecord } from '../record.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
-import { engineFolder } from '../state-folder.ts'
+import type { NodeRecord } from '../state/record.ts'
+import { engineFolder } from '../state/state-folder.ts'
 import type { GateTerms } from './agent/protocol.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'

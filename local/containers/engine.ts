@@ -5,7 +5,7 @@ import { Agent } from 'node:http'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import Dockerode from 'dockerode'
-import { duplexFrom } from '../../foundation/duplex-from.ts'
+import { duplexFrom } from '../../foundation/net/duplex-from.ts'
 import { LocalError } from '../errors.ts'
 import { DOCKER_SOCKET, type EngineAddress, engineAddresses } from './engine-address.ts'
 

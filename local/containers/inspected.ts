@@ -1,7 +1,7 @@
 // Reads what an engine reports about a container or an image. Pure.
 import { constants } from 'node:os'
 import type { ContainerInspectInfo } from 'dockerode'
-import { stopSignals } from '../../api/node-exit.ts'
+import { stopSignals } from '../../api/observing/node-exit.ts'
 
 /** The host is empty for a container without an address of its own. */
 export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) => ({

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { stripVTControlCharacters } from 'node:util'
 import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
-import { appendToLog } from '../log-file.ts'
+import { appendToLog } from '../state/log-file.ts'
 import { type Engine, engineMessage } from './engine.ts'
 
 interface LogOptions {

@@ -1,7 +1,7 @@
 // The engine of a testnet that has a record. A later command may have another DOCKER_HOST or context than its `up` had.
 
 import { LocalError } from '../errors.ts'
-import type { TestnetRecord } from '../record.ts'
+import type { TestnetRecord } from '../state/record.ts'
 import { awaitEarlierAgent } from './agent/launch.ts'
 import { connectEngine, type Engine, engineMessage } from './engine.ts'
 import { engineAddresses } from './engine-address.ts'

@@ -1,15 +1,15 @@
 // Decides whether the clients of a testnet get namespaces or relays.
 
-import { hasListedNodes } from '../../api/attached.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
-import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/direct.ts'
-import { namesImages } from '../../testnet/images.ts'
-import { seedNodesOf } from '../../testnet/seeds.ts'
+import { hasListedNodes } from '../../api/testnet/attached.ts'
+import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
+import { namesImages } from '../../testnet/containers/images.ts'
+import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/network/direct.ts'
+import { seedNodesOf } from '../../testnet/network/seeds.ts'
 import { processesIn } from '../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
-import { HOSTS_PER_RANGE } from '../addresses.ts'
 import { LocalError } from '../errors.ts'
-import type { TestnetRecord } from '../record.ts'
+import { HOSTS_PER_RANGE } from '../start/addresses.ts'
+import type { TestnetRecord } from '../state/record.ts'
 import { hostAt } from './plan.ts'
 import { findObstacle, type Obstacle, OPT_OUT } from './support.ts'
 

@@ -2,7 +2,7 @@
 // serve sockets that the supervisor has opened outside.
 import { createSocket, Socket as UdpSocket } from 'node:dgram'
 import type { Server } from 'node:net'
-import { forwardConnections } from '../../foundation/forward-connections.ts'
+import { forwardConnections } from '../../foundation/net/forward-connections.ts'
 
 /** Senders of datagrams to one port whose answers find their way back; the one that was silent longest is forgotten first. */
 const MAX_SENDERS = 64

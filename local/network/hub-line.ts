@@ -1,6 +1,6 @@
-// Connects the delay line (runtime/network/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
+// Connects the delay line (runtime/network/delay-line/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
 // Pods need a rule for outgoing packets instead, which would require Linux 5.16 here.
-import { DelayLine, LINE, lineDevice } from '../../runtime/network/delay-line.ts'
+import { DelayLine, LINE, lineDevice } from '../../runtime/network/delay-line/delay-line.ts'
 import { runIp, toolsIn } from '../../runtime/network/kernel.ts'
 import { HUB_NAMESPACE, portAt } from './plan.ts'
 

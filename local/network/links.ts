@@ -1,16 +1,16 @@
 // Applies link rows in the network process or in an engine's agent: those of a run, and the permanent links between regions. A net agent for each node
 // writes the kernel's rules, and the delay line does what netem would.
 
-import type { LinkRow } from '../../api/link.ts'
-import type { FaultStatus } from '../../api/observation.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import type { FaultStatus } from '../../api/observing/observation.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
 import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
-import { Agent, type AgentOptions } from '../../runtime/network/agent.ts'
-import { type DelayLine, overloadText } from '../../runtime/network/delay-line.ts'
+import { type DelayLine, overloadText } from '../../runtime/network/delay-line/delay-line.ts'
+import { LineDelays } from '../../runtime/network/delay-line/line-delays.ts'
 import { KernelRefused } from '../../runtime/network/kernel.ts'
-import { LineDelays } from '../../runtime/network/line-delays.ts'
+import { KernelLinks, type KernelLinksOptions } from '../../runtime/network/kernel-links.ts'
 import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
-import type { TestnetRecord } from '../record.ts'
+import type { TestnetRecord } from '../state/record.ts'
 import { startHubLine } from './hub-line.ts'
 import { namespaceOf } from './plan.ts'
 import type { LinkCalls, LinkSupport } from './protocol.ts'
@@ -23,12 +23,12 @@ const GRACE_MS = 2_000
 const REPORT_DROPS_MS = 10_000
 
 export type LinkedTestnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
-export type RowHolder = Pick<Agent, 'hold' | 'end'>
+export type RowHolder = Pick<KernelLinks, 'hold' | 'end'>
 
 /** The network namespaces of the nodes. */
 export interface NodeNetworks {
   startLine(): Promise<DelayLine>
-  startAgent(node: string, options: AgentOptions, line: DelayLine | undefined): Promise<RowHolder>
+  startAgent(node: string, options: KernelLinksOptions, line: DelayLine | undefined): Promise<RowHolder>
 }
 
 /** A row of the present run. */
@@ -142,7 +142,7 @@ export class Links implements LinkCalls {
   }
 
   #agentOf(node: string): Promise<RowHolder> {
-    const log: AgentOptions['log'] = (text, fields) => console.error(node, text, fields)
+    const log: KernelLinksOptions['log'] = (text, fields) => console.error(node, text, fields)
     const options = { primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs, graceMs: GRACE_MS, log }
     return this.#agents.getOrInsertComputed(node, () => this.#networks.startAgent(node, options, this.#line))
   }
@@ -152,7 +152,11 @@ const ownNamespaces = ({ nodes }: LinkedTestnet): NodeNetworks => ({
   startLine: () => startHubLine(nodes.length),
   startAgent(node, options, line) {
     const { inside } = nodes.find(({ name }) => name === node)!
-    return Agent.start({ ...options, namespace: namespaceOf(node), delays: line && new LineDelays(line, inside!.host) })
+    return KernelLinks.start({
+      ...options,
+      namespace: namespaceOf(node),
+      delays: line && new LineDelays(line, inside!.host),
+    })
   },
 })
 

@@ -2,10 +2,10 @@
 
 import { dirname } from 'node:path'
 import type { Lacks } from '../../api/abilities.ts'
-import { neededTestnets, sharingProject } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { neededTestnets, sharingProject } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
-import { testnetFolder } from '../state-folder.ts'
+import { testnetFolder } from '../state/state-folder.ts'
 import type { RunLinks } from './run-links.ts'
 
 /** Returns the names of its nodes and services, which are unique in the project. */

@@ -48,8 +48,8 @@ export const nodeCommands = (index: number, count: number, hasIpv6: boolean): st
 ]
 
 /**
- * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`
- * port (clients/sidecar/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
+ * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/network/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`
+ * port (clients/sidecar/network/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
  * passes, because it belongs to a node of Trellis.
  */
 export const gateRules = (p2p: number): string => `add table ip trellis_gate

@@ -1,9 +1,9 @@
 // What the supervisor asks of the network process, over the channel of `child_process`.
 
-import type { LinkRow } from '../../api/link.ts'
-import type { FaultStatus } from '../../api/observation.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import type { FaultStatus } from '../../api/observing/observation.ts'
 import type { Primitive } from '../../runtime/network/preflight.ts'
-import type { SocketAddress, TestnetRecord } from '../record.ts'
+import type { SocketAddress, TestnetRecord } from '../state/record.ts'
 
 export interface LinkSupport {
   /** What the delay line does in the place of netem counts as present. */

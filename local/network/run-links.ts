@@ -1,16 +1,16 @@
 // The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
 
 import { can } from '../../api/abilities.ts'
-import type { LinkRow } from '../../api/link.ts'
+import type { LinkRow } from '../../api/control/link.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
-import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import type { NodeStore } from '../../chaos/target/node.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
 import { primitivesFor } from '../../runtime/network/preflight.ts'
-import { askNetwork } from '../control-client.ts'
+import { askNetwork } from '../supervisor/control-client.ts'
 import { OPT_OUT } from './support.ts'
 
 const USE_RELAYS = `start the testnet with ${OPT_OUT} in its spec, so that relays inject the faults`

@@ -1,12 +1,12 @@
 // The relays to other testnets on this machine. They run in the supervisor, which is outside of every testnet's own network.
 
-import type { UsedProcess } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { behindRelays, relaysTo } from '../../testnet/used-relays.ts'
-import { whyUnknownVariable, withUsedTestnets } from '../../testnet/used-testnets.ts'
+import type { UsedProcess } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { behindRelays, relaysTo } from '../../testnet/network/used-relays.ts'
+import { whyUnknownVariable, withUsedTestnets } from '../../testnet/network/used-testnets.ts'
 import { LocalError } from '../errors.ts'
 import { GATEWAY } from '../network/plan.ts'
-import { hasNamespaces, type NodeAddress, type TestnetRecord } from '../record.ts'
+import { hasNamespaces, type NodeAddress, type TestnetRecord } from '../state/record.ts'
 
 /** The name under which the relays get their address. No node has it. */
 export const RELAYS = 'relays to other testnets'

@@ -1,11 +1,11 @@
 // What `trellis save` and a failed run share: they hold the nodes still, copy their data, and pack the copies into a file.
 
 import { join } from 'node:path'
-import { testnetsIn } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { pause } from '../../foundation/pause.ts'
-import { askRecord } from '../control-client.ts'
-import type { TestnetRecord } from '../record.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import type { TestnetRecord } from '../state/record.ts'
+import { askRecord } from '../supervisor/control-client.ts'
 import { measureFolder, packArchive, stagedData } from './archive.ts'
 import { type TestnetData, testnetData } from './data.ts'
 import type { SaveManifest } from './manifest.ts'

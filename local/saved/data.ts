@@ -3,11 +3,11 @@
 import { constants, existsSync } from 'node:fs'
 import { cp, lstat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { followsChain, isService } from '../../api/roles.ts'
-import { OUTPUTS_FILE } from '../../api/service.ts'
-import type { NodeRecord, TestnetRecord } from '../record.ts'
-import { nodeDataFolder } from '../state-folder.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import { followsChain, isService } from '../../api/testnet/roles.ts'
+import { OUTPUTS_FILE } from '../../api/testnet/service.ts'
+import type { NodeRecord, TestnetRecord } from '../state/record.ts'
+import { nodeDataFolder } from '../state/state-folder.ts'
 import { ENGINE_DATA } from './manifest.ts'
 
 interface CopyTerms {

@@ -3,11 +3,11 @@
 
 import { rm, statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import type { NodeAction } from '../../api/node-action.ts'
-import { byteText } from '../../foundation/format.ts'
-import { askRecord, controlNode } from '../control-client.ts'
+import type { NodeAction } from '../../api/control/node-action.ts'
+import { byteText } from '../../foundation/text/format.ts'
 import { LocalError } from '../errors.ts'
-import { removalOptions } from '../state-folder.ts'
+import { removalOptions } from '../state/state-folder.ts'
+import { askRecord, controlNode } from '../supervisor/control-client.ts'
 import { HOLD_LASTS_MS, openPart, packParts, type SavedPart, stagingOf, whileRenewing } from './copy.ts'
 
 /** The copy and its archive together take at most half of the free space, because a full disk would crash the nodes of other runs. */

@@ -1,13 +1,13 @@
 // What the file of a saved testnet says about itself, and which testnets it fits. Pure.
 
 import { z } from 'zod'
-import { MAX_TESTNETS } from '../../api/bridge.ts'
-import { joinTestnets } from '../../api/several-testnets.ts'
+import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
 import { siteTexts } from '../../api/sites.ts'
-import { seedOf, type Testnet, testnetSchema } from '../../api/testnet.ts'
-import { timeJumpsSchema } from '../../api/time-jumps.ts'
-import { siteOf } from '../../testnet/abilities.ts'
-import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/genesis.ts'
+import { MAX_TESTNETS } from '../../api/testnet/bridge.ts'
+import { joinTestnets } from '../../api/testnet/several-testnets.ts'
+import { seedOf, type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
+import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/configs/genesis.ts'
+import { siteOf } from '../../testnet/experiments/abilities.ts'
 import { chainDifference } from '../../testnet/same-chain.ts'
 import { LocalError } from '../errors.ts'
 

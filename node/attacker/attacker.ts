@@ -1,6 +1,6 @@
 // The process of `role: attacker`: a normal node for each identity, behind an interceptor. Only the first serves HTTP.
 import { join } from 'node:path'
-import type { NodeConfig, Roster } from '../../api/node-config.ts'
+import type { NodeConfig, Roster } from '../../api/configs/node-config.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { Node, type NodeWiring } from '../node.ts'

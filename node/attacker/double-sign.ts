@@ -1,5 +1,5 @@
 // A validator that signs a second block for each of its blocks, and a second vote for each of its votes.
-import { type SigningKey, signingKey } from '../../foundation/ed25519.ts'
+import { type SigningKey, signingKey } from '../../foundation/secrets/ed25519.ts'
 import {
   type Checkpoint,
   decodeBlock,

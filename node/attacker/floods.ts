@@ -1,6 +1,6 @@
 // The floods, each at the rate of its order.
 import type { Duplex } from 'node:stream'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import { Wire } from '../../runtime/wire/wire.ts'
 import { encodeBody, fromHex, toHex, transactionRoot } from '../chain/index.ts'
 import { MAX_BODIES_PER_REQUEST } from '../sync/bounds.ts'

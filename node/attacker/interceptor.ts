@@ -1,6 +1,6 @@
 // Stands between a normal node and its stack, and applies the strategy of the attack in force to what passes.
-import type { AttackOrder, AttackTally } from '../../api/attack.ts'
-import { seededRng } from '../../foundation/random.ts'
+import type { AttackOrder, AttackTally } from '../../api/control/attack.ts'
+import { seededRng } from '../../foundation/math/random.ts'
 import {
   type Method,
   type PeerId,

@@ -1,7 +1,7 @@
 // The attack that a process is ordered to run: one at a time, until its absolute end.
 import express, { type Router } from 'express'
-import { type AttackOrder, type AttackReport, type AttackTally, attackOrderSchema } from '../../api/attack.ts'
-import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
+import { type AttackOrder, type AttackReport, type AttackTally, attackOrderSchema } from '../../api/control/attack.ts'
+import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { bodyOf } from '../../runtime/http/admin.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { parameter } from '../../runtime/http/input.ts'

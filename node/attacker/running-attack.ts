@@ -1,7 +1,7 @@
 // One attack of one identity: keeps it connected to the victims, sends the strategy's requests, and counts.
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AttackTally } from '../../api/attack.ts'
+import type { AttackTally } from '../../api/control/attack.ts'
 import { type Method, type PeerId, RequestFailed, type Stack, type Topic } from '../port/stack.ts'
 import { SERVE_TIMEOUT_MS } from '../stacks/limits.ts'
 import { strategyByName, strategyByTactic } from './strategies.ts'

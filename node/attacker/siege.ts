@@ -1,6 +1,6 @@
 // The connections of an eclipse, after Heilman et al. 2015. A few identities are baits: they become recent entries of a
 // victim's address book, and wait to be dialled when it restarts. The others take every inbound slot that is free.
-import { sample } from '../../foundation/random.ts'
+import { sample } from '../../foundation/math/random.ts'
 import type { PeerId, Stack } from '../port/stack.ts'
 import type { RosterPeer } from './strategy.ts'
 

@@ -1,7 +1,7 @@
 // The attacks. docs/guides/byzantine.md says what each one tests.
 import { sha256 } from '@noble/hashes/sha2.js'
-import type { StrategyName, Tactic } from '../../api/attack.ts'
-import { seededRng } from '../../foundation/random.ts'
+import type { StrategyName, Tactic } from '../../api/control/attack.ts'
+import { seededRng } from '../../foundation/math/random.ts'
 import { headerOfBlock, toHex } from '../chain/index.ts'
 import type { Method } from '../port/stack.ts'
 import { decodeStatus, encodeStatus } from '../sync/messages.ts'

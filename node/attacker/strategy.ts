@@ -1,7 +1,8 @@
 // What a strategy can see and change. Without a hook the node behaves as usual.
-import type { AttackOrder } from '../../api/attack.ts'
-import type { NodeConfig } from '../../api/node-config.ts'
-import type { Rng } from '../../foundation/random.ts'
+
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { AttackOrder } from '../../api/control/attack.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import type { Method, Stack, StackView, Topic } from '../port/stack.ts'
 import type { AnyStackOptions } from '../stacks/create.ts'
 

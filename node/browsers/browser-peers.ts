@@ -1,7 +1,8 @@
 // The browsers that follow this node. They get the handshake, notifications and answers of every light peer. This class can only
 // read the chain and does not know the stack, so a browser can neither bridge a partition nor count as a peer in a verdict (ADR 28).
-import { type BrowserTransport, browserTransports } from '../../api/browser-transports.ts'
-import type { NodeConfig } from '../../api/node-config.ts'
+
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import { type BrowserTransport, browserTransports } from '../../api/testnet/browser-transports.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { type Method, type PeerId, RequestRefused } from '../port/stack.ts'

@@ -1,7 +1,7 @@
 // Accepts browsers in the gossipsub stack, with the identity of the node.
 
-import type { BrowserTransport } from '../../api/browser-transports.ts'
-import { guardedWebSockets, type WebSocketLimits } from '../stacks/gossipsub/web-sockets.ts'
+import type { BrowserTransport } from '../../api/testnet/browser-transports.ts'
+import { guardedWebSockets, type WebSocketLimits } from '../stacks/gossipsub/libp2p/web-sockets.ts'
 import { networkKeyOf } from '../stacks/network-key.ts'
 import {
   BROWSER_HOST,

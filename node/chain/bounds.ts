@@ -1,5 +1,5 @@
 // The limits of the chain: the sizes of messages, and what the node keeps in memory.
-import { MAX_VALIDATORS } from '../../api/genesis-limits.ts'
+import { MAX_VALIDATORS } from '../../api/testnet/genesis-limits.ts'
 
 /** Largest integer a uint64 field may carry: beyond it a JavaScript number is no longer exact. */
 export const MAX_UINT = Number.MAX_SAFE_INTEGER

@@ -1,12 +1,12 @@
 // Fills a block: of the candidates in their order, those that apply and fit.
-import type { Genesis } from '../../api/node-config.ts'
-import { type State, stateRoot } from './accounts.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { bytesInBody } from './body.ts'
 import { MAX_TRANSACTIONS_PER_BLOCK } from './bounds.ts'
-import { absorb, type Execution, type MergedBlock, Overlay } from './execute.ts'
 import { childDifficulty, type ParentFacts } from './header-rules.ts'
 import { fromHex } from './hex.ts'
 import { bodyRoot } from './roots.ts'
+import { type State, stateRoot } from './state/accounts.ts'
+import { absorb, type Execution, type MergedBlock, Overlay } from './state/execute.ts'
 import type { Hash, Header, Millis, SignedTransaction } from './types.ts'
 
 export interface BuildRequest {

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hashNetwork, makeBlock, signTransaction, signVote } from '../../test/fixtures/node/chain.ts'
-import { getAccount, stateRoot } from './accounts.ts'
 import type { CheckedBlock } from './body.ts'
 import { Chain } from './chain.ts'
 import { toHex } from './hex.ts'
+import { getAccount, stateRoot } from './state/accounts.ts'
 import type { Hash, SignedVote } from './types.ts'
 
 const { genesis, validators, accounts } = hashNetwork(4, 4, { checkpointInterval: 2 })

@@ -1,12 +1,10 @@
 // The chain as one state machine without I/O: takes headers, blocks and votes whose signatures the caller has verified,
 // and returns what they changed. The head is a function of the set of blocks and votes it was given, not of their order.
-import type { Genesis } from '../../api/node-config.ts'
-import { type Account, emptyState, getAccount, type State, stateRoot } from './accounts.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { type BodyVerdict, CheckedBlock } from './body.ts'
 import { type ChainBounds, defaultChainBounds } from './bounds.ts'
 import { type BuildRequest, buildBlock, type UnsignedBlock } from './build.ts'
 import { Dag } from './dag.ts'
-import { absorb, type Execution, execute, Overlay } from './execute.ts'
 import { Finality, finalizes, type VoteCheck } from './finality.ts'
 import { type GenesisBlock, genesisBlock } from './genesis.ts'
 import { HeaderChecks, type HeadersVerdict, type Placement } from './header-checks.ts'
@@ -15,8 +13,10 @@ import { equalBytes, fromHex, toHex } from './hex.ts'
 import { waitOf } from './lottery.ts'
 import { blockHash, ticketSigningRoot, voteSigningRoot } from './roots.ts'
 import { headersAfter, locator } from './serving.ts'
-import { decodeSnapshot, decodeState, encodeSnapshot, encodeState, SNAPSHOT_HEADERS } from './snapshot.ts'
-import { StateCache } from './states.ts'
+import { type Account, emptyState, getAccount, type State, stateRoot } from './state/accounts.ts'
+import { absorb, type Execution, execute, Overlay } from './state/execute.ts'
+import { decodeSnapshot, decodeState, encodeSnapshot, encodeState, SNAPSHOT_HEADERS } from './state/snapshot.ts'
+import { StateCache } from './state/states.ts'
 import { BlockTree, checkpointOf, type ForkChoice, forkChoiceOf, recordOf } from './tree.ts'
 import type {
   Address,

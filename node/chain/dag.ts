@@ -1,9 +1,9 @@
 // What a DAG has beyond a chain: the rules for merging, and the bodies of recent blocks.
 import { MAX_PARENTS } from './bounds.ts'
 import type { MergePlan } from './build.ts'
-import type { MergedBlock } from './execute.ts'
 import { MergeRules } from './merge.ts'
 import { RecentBodies } from './recent-bodies.ts'
+import type { MergedBlock } from './state/execute.ts'
 import type { BlockTree, ForkChoice } from './tree.ts'
 import type { BlockRecord, Bodies, Hash, MissingBodies, SignedTransaction } from './types.ts'
 

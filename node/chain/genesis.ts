@@ -1,12 +1,12 @@
 // From the genesis configuration to the first block, its state and its hash. The block's body root is the root of the
 // whole configuration, so every field is bound into the genesis hash: two testnets that differ in anything never mix.
-import type { Genesis } from '../../api/node-config.ts'
-import { emptyState, getAccount, type State, setAccount, stateRoot } from './accounts.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { MAX_UINT } from './bounds.ts'
 import { GenesisError } from './genesis-error.ts'
 import { fromHex } from './hex.ts'
 import { blockRoot } from './roots.ts'
 import { genesisType, variantGenesisType } from './ssz.ts'
+import { emptyState, getAccount, type State, setAccount, stateRoot } from './state/accounts.ts'
 import { recordOf } from './tree.ts'
 import type { Address, BlockRecord, Header } from './types.ts'
 

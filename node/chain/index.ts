@@ -1,8 +1,5 @@
 // The parts of the chain that the rest of the node uses.
 
-export { proveAccount, verifyAccountProof } from './account-proof.ts'
-export type { Account, State } from './accounts.ts'
-
 export type { CheckedBlock } from './body.ts'
 export { transactionJob } from './body.ts'
 export {
@@ -10,12 +7,10 @@ export {
   verifyTransactionProof,
 } from './body-proof.ts'
 export * from './bounds.ts'
-
 export * from './chain.ts'
 export { sameVote } from './finality.ts'
 export { genesisBlock } from './genesis.ts'
 export { GenesisError } from './genesis-error.ts'
-
 export { headerJobs } from './header-rules.ts'
 export { equalBytes, fromHex, toHex } from './hex.ts'
 export * from './orphans.ts'
@@ -47,4 +42,6 @@ export {
   headerOfBlock,
   joinBlock,
 } from './ssz.ts'
+export { proveAccount, verifyAccountProof } from './state/account-proof.ts'
+export type { Account, State } from './state/accounts.ts'
 export type * from './types.ts'

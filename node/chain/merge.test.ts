@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { type BlockOptions, checked, hashNetwork, makeBlock, signTransaction } from '../../test/fixtures/node/chain.ts'
-import { getAccount } from './accounts.ts'
 import type { CheckedBlock } from './body.ts'
 import { MAX_MERGE_SET } from './bounds.ts'
 import { Chain } from './chain.ts'
 import { fromHex } from './hex.ts'
 import { blockHash } from './roots.ts'
+import { getAccount } from './state/accounts.ts'
 import type { Block, Hash } from './types.ts'
 
 const { genesis, validators, accounts } = hashNetwork(4, 2, { checkpointInterval: 4, consensus: 'dag' })

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { hashKey, signTransaction } from '../../test/fixtures/node/chain.ts'
-import { type Account, emptyAccount, emptyState, getAccount, type State, setAccount } from './accounts.ts'
 import { transactionBytes } from './body.ts'
-import { execute } from './execute.ts'
 import { toHex } from './hex.ts'
 import { Pool, type PoolBounds } from './pool.ts'
 import { transactionId } from './roots.ts'
+import { type Account, emptyAccount, emptyState, getAccount, type State, setAccount } from './state/accounts.ts'
+import { execute } from './state/execute.ts'
 import type { Hash, SignedTransaction } from './types.ts'
 
 const domain = new Uint8Array(32).fill(1)

@@ -2,10 +2,10 @@
 // the pool never exclude each other. Signatures are verified before `add`.
 import TinyQueue from 'tinyqueue'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import type { Account } from './accounts.ts'
 import { transactionBytes } from './body.ts'
 import { toHex } from './hex.ts'
 import { transactionId } from './roots.ts'
+import type { Account } from './state/accounts.ts'
 import type { Address, Hash, SignedTransaction } from './types.ts'
 
 export interface PoolBounds {

@@ -10,7 +10,7 @@ import {
   UintNumberType,
   type ValueOf,
 } from '@chainsafe/ssz'
-import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../../api/genesis-limits.ts'
+import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../../api/testnet/genesis-limits.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import {
   MAX_BLOCK_BYTES,

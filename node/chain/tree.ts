@@ -1,5 +1,5 @@
 // The block records the chain holds, as a tree, with the main chain indexed by height.
-import type { Genesis } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { toHex } from './hex.ts'
 import { blockHash } from './roots.ts'
 import type { BlockRecord, Checkpoint, Hash, Header, SignedHeader } from './types.ts'

@@ -1,9 +1,17 @@
 // The wallet of the built-in chain: transfers between funded accounts. A cursor is a nonce, and a key is a balance.
-import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/batches.ts'
-import type { BlockRef } from '../../api/observation.ts'
-import { type BlockResults, type QueryResult, unknownAfter } from '../../api/operations.ts'
-import type { SendRequest, SentTransaction, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/wallet.ts'
-import type { SigningKey } from '../../foundation/ed25519.ts'
+
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/workload/batches.ts'
+import { type BlockResults, type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
+import type {
+  SendRequest,
+  SentTransaction,
+  UnsentOrder,
+  Wallet,
+  WalletQuery,
+  WalletTerms,
+} from '../../api/workload/wallet.ts'
+import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { toHex } from './hex.ts'
 import { transactionId, transactionRoot } from './roots.ts'
 import type { SignedTransaction } from './types.ts'

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import { MAX_PAYLOAD_BYTES } from '../chain/bounds.ts'
 import { decodeBody, encodeBody, toHex } from '../chain/index.ts'
 import { carriersOf, payloadIn, payloadRoom, payloadsIn } from './carriers.ts'

@@ -1,7 +1,7 @@
 // Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change meanwhile: call
 // them during an import or inside `Importer.exclusive`.
 
-import type { SigningKey } from '../../foundation/ed25519.ts'
+import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import {
   type Block,
   type Chain,

@@ -1,6 +1,6 @@
 // How long a node waits before it announces a block to the peers that its usual gossip left out. The wait lets that gossip
 // arrive first, so that an announcement causes a download only where peers hold blocks back (ADR 32).
-import type { Defences } from '../../api/attack.ts'
+import type { Defences } from '../../api/control/attack.ts'
 import type { PeerInfo } from '../port/stack.ts'
 
 /** On fast links a hop takes the time of validation, not that of the link. */

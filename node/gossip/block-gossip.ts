@@ -5,8 +5,8 @@
 // A node knows few far peers and many near ones, so this way distant nodes receive an item as early as near ones. The seed
 // goes through the groups one after the other. This code does so in parallel, which asks no more peers and takes one round
 // trip instead of `relayFactor`.
-import { wholeOf } from '../../api/shares.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { wholeOf } from '../../api/values/shares.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import type { PeerId } from '../port/stack.ts'
 
 export interface Relay {

@@ -3,9 +3,9 @@
 // Source: Casper's network documentation, "Gossiping".
 // Names, limits and the treatment of time-outs are those of casper-node's gossip table.
 
-import { wholeOf } from '../../api/shares.ts'
+import { wholeOf } from '../../api/values/shares.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rng, sample } from '../../foundation/random.ts'
+import { type Rng, sample } from '../../foundation/math/random.ts'
 import type { Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 

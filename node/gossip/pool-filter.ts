@@ -1,7 +1,7 @@
 // A Bloom filter of a node's pool, so that a new peer sends only what the node lacks.
 // Encoded as a key and the bits, the lowest of each byte first. Each request has its own key: what one filter hides by chance,
 // the next peer sends.
-import type { Rng } from '../../foundation/random.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import type { SignedTransaction } from '../chain/index.ts'
 import { HASH_KEY_BYTES, keyedHash, MAX_KEYED_HASH_BYTES } from './keyed-hash.ts'
 

@@ -1,9 +1,9 @@
 // What full and light nodes alike show of themselves over HTTP.
 
-import type { NodeConfig } from '../../api/node-config.ts'
-import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import { aheadMsAt, type ChainTime, trueTimeOf } from '../../api/time-jumps.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import { aheadMsAt, type ChainTime, trueTimeOf } from '../../api/control/time-jumps.ts'
+import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
+import { BUILD_ID } from '../../foundation/programs/build-id.ts'
 import type { EquivocationView, Submission } from '../../runtime/http/view.ts'
 import { jumpFields } from '../../runtime/observe/jump-fields.ts'
 import { DecodeError, decodeTransaction, type SignedTransaction } from '../chain/index.ts'

@@ -1,6 +1,7 @@
 // What a full node shows over HTTP, read from its parts at each request.
-import type { BlockTransfers } from '../../api/batches.ts'
-import type { NodeStatus } from '../../api/observation.ts'
+
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import type { BlockTransfers } from '../../api/workload/batches.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type {
   AccountView,

@@ -1,8 +1,8 @@
 // Sets the gauges that are measured at each scrape.
 
+import { trueTimeOf } from '../../api/control/time-jumps.ts'
 import { nodeMetrics } from '../../api/metrics/node.ts'
-import { trueTimeOf } from '../../api/time-jumps.ts'
-import { nearestRank } from '../../foundation/statistics.ts'
+import { nearestRank } from '../../foundation/math/statistics.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { LinkRows } from '../../runtime/links/link-rows.ts'
 import type { ClockOffset } from '../../runtime/observe/clock-offset.ts'

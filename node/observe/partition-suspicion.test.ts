@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { seededRng } from '../../foundation/random.ts'
-import { poissonAtMost } from '../../foundation/significance.ts'
+import { seededRng } from '../../foundation/math/random.ts'
+import { poissonAtMost } from '../../foundation/math/significance.ts'
 import { retarget } from '../chain/lottery.ts'
 import { type BlockTime, SUSPICION_BLOCKS, suspicion } from './partition-suspicion.ts'
 

@@ -5,7 +5,7 @@
 // Measured in that mean, block by block, time has rate 1 whatever the difficulty became, so the difficulty's slow
 // adaptation to a smaller network does not hide that it is smaller.
 
-import { poissonAtMost } from '../../foundation/significance.ts'
+import { poissonAtMost } from '../../foundation/math/significance.ts'
 
 export interface BlockTime {
   /** Producer's clock, milliseconds since the epoch. */

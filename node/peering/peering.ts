@@ -1,5 +1,5 @@
 // Carries out the decisions of node/peers over a stack: dials, disconnections, offences and bans.
-import { isBehindNat } from '../../api/nat-address.ts'
+import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { type KeeperInit, PeerKeeper } from '../peers/keeper.ts'
 import {

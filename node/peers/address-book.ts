@@ -1,9 +1,9 @@
 // Known peers and the results of dialling them. As in Bitcoin's address manager, addresses that worked (`tried`) are kept
 // apart from those that peers only reported (`new`), and no host, reporting peer or network group can fill the book.
 
-import type { Defences } from '../../api/attack.ts'
-import { hostOf, isShared } from '../../foundation/address-host.ts'
-import type { Rng } from '../../foundation/random.ts'
+import type { Defences } from '../../api/control/attack.ts'
+import type { Rng } from '../../foundation/math/random.ts'
+import { hostOf, isShared } from '../../foundation/net/address-host.ts'
 import type { PeerAddress, PeerId } from '../port/stack.ts'
 import { Buckets, fullestBucket } from './buckets.ts'
 import { MAX_ADDRESS_LENGTH, MAX_ADDRESSES } from './exchange.ts'

@@ -1,5 +1,5 @@
 // When a peer may be dialled again, and how long a dial may take.
-import { exponentialDelayMs } from '../../foundation/backoff.ts'
+import { exponentialDelayMs } from '../../foundation/async/backoff.ts'
 import { type BookEntry, FREE_EARLY_DISCONNECTS, hasTurnedAway } from './address-book.ts'
 
 const BACKOFF_BASE_MS = 250

@@ -1,7 +1,7 @@
 // How address book, relay table and policy treat peers behind NAT.
 import { expect, test } from 'vitest'
-import { withNatMark } from '../../api/nat-address.ts'
-import { seededRng } from '../../foundation/random.ts'
+import { withNatMark } from '../../api/configs/nat-address.ts'
+import { seededRng } from '../../foundation/math/random.ts'
 import type { PeerAddress, PeerInfo } from '../port/stack.ts'
 import { type KeeperInit, PeerKeeper } from './keeper.ts'
 import { MAX_PUNCHES } from './policy.ts'

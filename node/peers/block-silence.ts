@@ -1,5 +1,5 @@
 // Notices that peers have stopped delivering blocks. A node's own blocks prove nothing: an eclipsed miner still makes them.
-import type { Genesis } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 
 /** The time in which the other validators make so many blocks. By chance, one gap in 3,000 is longer. */
 const MISSED_BLOCKS = 8

@@ -1,8 +1,8 @@
 // The buckets of the address book, after Bitcoin's address manager. One network group reaches only a few of them, and
 // cannot tell which. They have no size of their own: a full table takes room from its fullest bucket (ADR 31).
 
-import { groupOfPeer } from '../../foundation/address-host.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { groupOfPeer } from '../../foundation/net/address-host.ts'
 import type { PeerAddress } from '../port/stack.ts'
 import { secretHash } from './secret-hash.ts'
 

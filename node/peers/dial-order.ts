@@ -1,7 +1,7 @@
 // In which order known peers are considered for free outbound slots.
 
-import { groupOfPeer, hostOf, isHostName } from '../../foundation/address-host.ts'
-import { type Rng, shuffled } from '../../foundation/random.ts'
+import { type Rng, shuffled } from '../../foundation/math/random.ts'
+import { groupOfPeer, hostOf, isHostName } from '../../foundation/net/address-host.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { BookEntry } from './address-book.ts'
 

@@ -1,8 +1,8 @@
 // Each defence against an eclipse, on and off, in seeded trials of the real policy.
 import { expect, test } from 'vitest'
-import type { Defences } from '../../api/attack.ts'
-import { hostOf } from '../../foundation/address-host.ts'
-import { type Rng, seededRng, shuffled } from '../../foundation/random.ts'
+import type { Defences } from '../../api/control/attack.ts'
+import { type Rng, seededRng, shuffled } from '../../foundation/math/random.ts'
+import { hostOf } from '../../foundation/net/address-host.ts'
 import type { PeerAddress, PeerInfo } from '../port/stack.ts'
 import { ExchangeServer } from './exchange.ts'
 import { type KeeperInit, PeerKeeper } from './keeper.ts'

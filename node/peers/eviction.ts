@@ -1,6 +1,6 @@
 // Chooses the peer to disconnect when there are too many.
 
-import { networkGroup } from '../../foundation/address-host.ts'
+import { networkGroup } from '../../foundation/net/address-host.ts'
 import type { PeerInfo } from '../port/stack.ts'
 import { type BlockDeliveries, byUsefulness } from './usefulness.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { hostOf, networkGroup } from '../../foundation/address-host.ts'
+import { hostOf, networkGroup } from '../../foundation/net/address-host.ts'
 import { RequestRefused } from '../port/stack.ts'
 import {
   acceptable,

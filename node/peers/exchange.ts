@@ -1,9 +1,9 @@
 // Peer exchange: which signed address records to send, and which received addresses to keep.
 // The answer to method `peers` is one frame per record. The stack verifies their signatures before an address arrives here.
 
-import { isShared } from '../../foundation/address-host.ts'
-import { type Rng, sample } from '../../foundation/random.ts'
-import { RateLimiter } from '../../foundation/rate-limiter.ts'
+import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
+import { type Rng, sample } from '../../foundation/math/random.ts'
+import { isShared } from '../../foundation/net/address-host.ts'
 import { type PeerAddress, type PeerId, type PeerInfo, RequestRefused } from '../port/stack.ts'
 import { secretHash } from './secret-hash.ts'
 

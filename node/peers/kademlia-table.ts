@@ -3,7 +3,7 @@
 // The order in a bucket: Maymounkov and Mazières, "Kademlia" (2002), section 2.2.
 //
 // Ids are lower-case hex digits, all of one length: prefixes and distances are read off the digits.
-import type { Rng } from '../../foundation/random.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 
 export type NodeId = string
 

@@ -1,9 +1,9 @@
 // Combines address book, scores and policy: events in, a plan out. node/peering carries out the plan over a stack.
 
-import type { Defences } from '../../api/attack.ts'
-import { isBehindNat } from '../../api/nat-address.ts'
-import { networkGroup } from '../../foundation/address-host.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { isBehindNat } from '../../api/configs/nat-address.ts'
+import type { Defences } from '../../api/control/attack.ts'
+import type { Rng } from '../../foundation/math/random.ts'
+import { networkGroup } from '../../foundation/net/address-host.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { AddressBook, type AddressSource, type BookOptions } from './address-book.ts'
 import { type PeerRecord, stableSample } from './exchange.ts'

@@ -1,8 +1,8 @@
 // A node that seems cut off although its slots are full dials scouts: extra peers in network groups where it has none.
 // After Bitcoin's extra outbound peer for a stale tip. Scouts take no slot, so they never delay the redial of a lost peer.
-import { isBehindNat } from '../../api/nat-address.ts'
-import { groupOfPeer, networkGroup } from '../../foundation/address-host.ts'
-import { type Rng, sample } from '../../foundation/random.ts'
+import { isBehindNat } from '../../api/configs/nat-address.ts'
+import { type Rng, sample } from '../../foundation/math/random.ts'
+import { groupOfPeer, networkGroup } from '../../foundation/net/address-host.ts'
 import type { PeerId } from '../port/stack.ts'
 import { type BookEntry, hasTurnedAway } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'

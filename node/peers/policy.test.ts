@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { Rng } from '../../foundation/random.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import type { PeerInfo } from '../port/stack.ts'
 import { BOOTSTRAP_GRACE_MS, FREE_BOOTSTRAP_DISCONNECTS, FREE_EARLY_DISCONNECTS } from './address-book.ts'
 import { BACKOFF_CAP_MS, backoffMs, isDue, URGENT_CAP_MS } from './backoff.ts'

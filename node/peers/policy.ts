@@ -1,9 +1,10 @@
 // Decides which peers to dial and which to disconnect: a pure function of the known peers.
-import type { Defences } from '../../api/attack.ts'
-import { isBehindNat } from '../../api/nat-address.ts'
-import type { NodeConfig } from '../../api/node-config.ts'
-import { groupOfPeer, hostOf, isShared, networkGroup } from '../../foundation/address-host.ts'
-import { type Rng, sample } from '../../foundation/random.ts'
+
+import { isBehindNat } from '../../api/configs/nat-address.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { Defences } from '../../api/control/attack.ts'
+import { type Rng, sample } from '../../foundation/math/random.ts'
+import { groupOfPeer, hostOf, isShared, networkGroup } from '../../foundation/net/address-host.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { BOOTSTRAP_GRACE_MS, type BookEntry, hasTurnedAway } from './address-book.ts'
 import { BACKOFF_CAP_MS, dialTimeoutMs, isDue, mayVisit } from './backoff.ts'

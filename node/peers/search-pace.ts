@@ -2,7 +2,7 @@
 // other nodes.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import type { Rng } from '../../foundation/random.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 
 export const EAGER_INTERVAL_MS = 2_000
 export const CALM_INTERVAL_MS = 30_000

@@ -1,7 +1,7 @@
 // The interface between a network stack and the rest of the node. A stack moves bytes between peers and does its own
 // discovery and routing; the node decides what the bytes mean, which peers it trusts and which it dials.
 
-import type { StackName } from '../../api/stacks.ts'
+import type { StackName } from '../../api/testnet/stacks.ts'
 import type { Checkpoint, Hash, SignedHeader, SignedTransaction } from '../chain/types.ts'
 
 export type PeerId = string

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { expectedPeers, MISSING_PEERS_MS } from '../../api/wipe.ts'
+import { expectedPeers, MISSING_PEERS_MS } from '../../api/control/wipe.ts'
 import { testConfig } from '../../test/fixtures/node/stacks.ts'
 import { maySign, PEER_PATIENCE_MS, type Situation, STANDSTILL_MS } from './first-signature.ts'
 

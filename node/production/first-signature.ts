@@ -1,6 +1,6 @@
 // Decides when a validator without a record of its signatures may sign. It is new, or it has lost its data and with them its
 // last vote and its blocks (ADR 2).
-import { MISSING_PEERS_MS } from '../../api/wipe.ts'
+import { MISSING_PEERS_MS } from '../../api/control/wipe.ts'
 import type { Millis } from '../chain/types.ts'
 
 /** Longest wait for one peer: its status may be false, or its chain one that we cannot follow. */

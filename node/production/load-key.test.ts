@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import { loadKey } from './load-key.ts'
 
 test('has the address that genesis funds, and signs as every other key does', () => {

@@ -1,6 +1,6 @@
-// Keys for signing load. libsodium gives the same signatures as OpenSSL (foundation/ed25519.ts) in less than half the time.
+// Keys for signing load. libsodium gives the same signatures as OpenSSL (foundation/secrets/ed25519.ts) in less than half the time.
 import sodium from 'sodium-native'
-import type { SigningKey } from '../../foundation/ed25519.ts'
+import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 
 /** The ed25519 key of a 32-byte seed (64 hex digits). */
 export function loadKey(seedHex: string): SigningKey {

@@ -1,6 +1,6 @@
 // The load role: the sender of the workload, with a wallet that reaches the node without HTTP.
 
-import type { SendRequest, Wallet } from '../../api/wallet.ts'
+import type { SendRequest, Wallet } from '../../api/workload/wallet.ts'
 import { StandingLoad } from '../../chaos/workload/standing-load.ts'
 import { fromHex } from '../chain/hex.ts'
 import { BuiltInWallet, type WalletNode } from '../chain/wallet.ts'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import { checked, ed25519Network, makeBlock } from '../../test/fixtures/node/chain.ts'
 import { type Block, Chain } from '../chain/index.ts'
 import { Producer } from './producer.ts'

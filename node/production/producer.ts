@@ -1,6 +1,6 @@
 // Block production: on every new head a validator draws its ticket, waits as long as the lottery demands, and builds.
 
-import type { SigningKey } from '../../foundation/ed25519.ts'
+import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import {
   type Block,
   type Chain,

@@ -1,6 +1,6 @@
 // Casts this validator's finality votes. A vote is synced to disk before it is sent: a restart must not vote against itself.
 
-import type { SigningKey } from '../../foundation/ed25519.ts'
+import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { type Chain, decodeVote, encodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
 

@@ -1,5 +1,5 @@
 // Creates the network stack that a configuration names. Only that one is loaded: all four take a quarter of the start of a node.
-import type { StackName } from '../../api/stacks.ts'
+import type { StackName } from '../../api/testnet/stacks.ts'
 import type { Stack } from '../port/stack.ts'
 import type { StackOptions } from './options.ts'
 

@@ -4,9 +4,9 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { TRANSACTION_OVERHEAD_BYTES } from '../../api/check/chain.ts'
-import { MAX_VALIDATORS } from '../../api/genesis-limits.ts'
-import { genesisSchema } from '../../api/node-config.ts'
-import { stacks } from '../../api/stacks.ts'
+import { genesisSchema } from '../../api/configs/node-config.ts'
+import { MAX_VALIDATORS } from '../../api/testnet/genesis-limits.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
 import { blockOn, TestChain } from '../../test/fixtures/node/stack-chain.ts'
 import { collect, GENESIS_HASH, startNode, type TestNode, until } from '../../test/fixtures/node/stacks.ts'
 import {

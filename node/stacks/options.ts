@@ -1,7 +1,7 @@
 // Options that every stack has.
 import type { MultiaddrConnection } from '@libp2p/interface'
-import type { NetworkOf, NodeConfig } from '../../api/node-config.ts'
-import type { StackName } from '../../api/stacks.ts'
+import type { NetworkOf, NodeConfig } from '../../api/configs/node-config.ts'
+import type { StackName } from '../../api/testnet/stacks.ts'
 import type { TransportFactory } from '../../runtime/wire/wire.ts'
 import type { PeerId } from '../port/stack.ts'
 

@@ -2,7 +2,7 @@
 // is special to one stack are in its folder.
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, describe, expect, test } from 'vitest'
-import { type StackName, stacks } from '../../api/stacks.ts'
+import { type StackName, stacks } from '../../api/testnet/stacks.ts'
 import { withoutPeer } from '../../runtime/wire/addresses.ts'
 import { TestChain, transaction } from '../../test/fixtures/node/stack-chain.ts'
 import { collect, type NodeOptions, startNode, type TestNode, until } from '../../test/fixtures/node/stacks.ts'

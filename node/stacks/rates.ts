@@ -1,6 +1,7 @@
 // Limits the rate of each peer's messages. Messages beyond the rate are dropped and lower the peer's score.
+
+import { type Rate, RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { type Rate, RateLimiter } from '../../foundation/rate-limiter.ts'
 import type { PeerId } from '../port/stack.ts'
 import { MAX_RATED_PEERS } from './limits.ts'
 

@@ -1,5 +1,5 @@
 // Restores the chain from the store at start, and saves the snapshots that make that fast.
-import type { Genesis } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import {
   type BlockRecord,
   blockHash,

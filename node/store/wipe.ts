@@ -1,8 +1,8 @@
-// Deletes a node's chain at start when that was requested (api/wipe.ts), or when it is damaged.
+// Deletes a node's chain at start when that was requested (api/control/wipe.ts), or when it is damaged.
 import { access, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
-import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
+import { MOVED_FILE, WIPE_FILE } from '../../api/control/wipe.ts'
 import type { Hash } from '../chain/types.ts'
 import { Seal } from './seal.ts'
 import { Store } from './store.ts'

@@ -10,7 +10,7 @@ export const MAX_CERTIFICATES_PER_ANSWER = 64
 export const MAX_POOL_REQUEST = 256
 export const MAX_POOL_ANSWER_BYTES = 1024 * 1024
 
-/** Peers the scheduler knows; as many as a node may have connections (api/node-config.ts: 125 + 1,000). */
+/** Peers the scheduler knows; as many as a node may have connections (api/configs/node-config.ts: 125 + 1,000). */
 export const MAX_SYNC_PEERS = 1_125
 /**
  * Validated headers whose blocks are not imported yet. The bodies of a longer fork are fetched before it has proved more

@@ -1,8 +1,8 @@
 // Rate limits of served requests, one per peer and method, costed by items.
 // Source: Lodestar's per-peer, per-method limiter is the precedent in this field.
 
+import { type Rate, RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rate, RateLimiter } from '../../foundation/rate-limiter.ts'
 import type { Millis } from '../chain/types.ts'
 import type { Method, PeerId } from '../port/stack.ts'
 

@@ -1,5 +1,5 @@
 // What the scheduler knows of each peer: its announced head, its speed, and its backoff.
-import { exponentialDelayMs } from '../../foundation/backoff.ts'
+import { exponentialDelayMs } from '../../foundation/async/backoff.ts'
 import type { Checkpoint, Hash, Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 import { FIRST_CHUNK, MAX_BODIES_PER_REQUEST, MIN_CHUNK, REQUEST_TARGET_MS, syncBackoff } from './bounds.ts'

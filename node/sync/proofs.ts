@@ -8,10 +8,10 @@ import {
   UnionType,
   VectorCompositeType,
 } from '@chainsafe/ssz'
-import { type AccountProof, MAX_PROOF_SIBLINGS } from '../chain/account-proof.ts'
 import { BODY_PROOF_SIBLINGS, type TransactionProof } from '../chain/body-proof.ts'
 import { fromHex, toHex } from '../chain/hex.ts'
 import { decode } from '../chain/ssz.ts'
+import { type AccountProof, MAX_PROOF_SIBLINGS } from '../chain/state/account-proof.ts'
 import type { Address, Hash } from '../chain/types.ts'
 import { exact } from './messages.ts'
 

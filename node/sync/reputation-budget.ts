@@ -1,7 +1,8 @@
 // Peers that have lost their reputation share one small budget, so that more identities get no more bytes. The budget of a single
 // peer (limits.ts) cannot stop a flood: it must let an honest peer synchronise at full speed.
+
+import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { RateLimiter } from '../../foundation/rate-limiter.ts'
 import type { Millis } from '../chain/types.ts'
 import { HALF_LIFE_MS, MAX_SCORED_PEERS, RETURN_ABOVE } from '../peers/score.ts'
 import type { PeerId } from '../port/stack.ts'

@@ -1,5 +1,5 @@
 // The status handshake with each connected peer, its renewal, and the disconnection of peers of another network.
-import { sample } from '../../foundation/random.ts'
+import { sample } from '../../foundation/math/random.ts'
 import type { PeerId, PeerInfo } from '../port/stack.ts'
 import { LIGHT, type Status } from '../sync/messages.ts'
 import { judgeStatus, type StatusVerdict } from '../sync/status.ts'

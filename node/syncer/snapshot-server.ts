@@ -2,7 +2,7 @@
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { finalizes } from '../chain/finality.ts'
 import { type Chain, decodeHeader, encodeCertificate, encodeHeaders, type Hash, type State } from '../chain/index.ts'
-import { stateChunkAt } from '../chain/state-chunks.ts'
+import { stateChunkAt } from '../chain/state/state-chunks.ts'
 import type { Store } from '../store/store.ts'
 import { MAX_HEADERS_PER_ANSWER } from '../sync/bounds.ts'
 import { encodeStateChunk, type SnapshotRequest } from '../sync/snapshot/messages.ts'

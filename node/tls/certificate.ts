@@ -2,7 +2,7 @@
 import 'reflect-metadata'
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto'
 import { BasicConstraintsExtension, X509CertificateGenerator } from '@peculiar/x509'
-import { privateKeyOf } from '../../foundation/ed25519.ts'
+import { privateKeyOf } from '../../foundation/secrets/ed25519.ts'
 
 /**
  * Each stack uses one algorithm for everything in a connection: the one of its specification, or one that its protocol's

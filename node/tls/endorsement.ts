@@ -1,7 +1,7 @@
 // A node's durable identity beside the key of its certificate: the identity's ed25519 key signs the certificate's.
 import { sign, verify } from 'node:crypto'
 import { peerIdFromString } from '@libp2p/peer-id'
-import { privateKeyOf, publicKeyOf } from '../../foundation/ed25519.ts'
+import { privateKeyOf, publicKeyOf } from '../../foundation/secrets/ed25519.ts'
 import type { PeerId } from '../port/stack.ts'
 
 export const ENDORSEMENT_BYTES = 64

@@ -1,7 +1,7 @@
 // Hole punching for stacks without their own. A node sends `relay` to a common peer, which sends `dial` to the node behind
 // NAT, which dials back. Both are JSON bodies of method `peers`, with empty answers.
 import { z } from 'zod'
-import { RateLimiter } from '../../foundation/rate-limiter.ts'
+import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'
 import { type PeerId, PUNCH_TIMEOUT_MS, RequestRefused, type Stack, type Traversal } from '../port/stack.ts'
 import { MAX_RATED_PEERS } from '../stacks/limits.ts'

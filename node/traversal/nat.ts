@@ -3,7 +3,7 @@
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
-import type { NatCounters } from '../../api/observation.ts'
+import type { NatCounters } from '../../api/observing/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { resetError } from '../../runtime/links/connection.ts'
 import { normalHost } from '../../runtime/links/table.ts'

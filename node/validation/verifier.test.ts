@@ -1,7 +1,7 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js'
 import { describe, expect, test } from 'vitest'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import type { SignatureJob } from '../chain/types.ts'
 import { SignatureThread } from './signature-thread.ts'
 import { Verifier } from './verifier.ts'

@@ -5,9 +5,9 @@
 //
 // A Testnet may instead select the pod by its labels, but only in a Namespace that has opted in (ADR 120).
 
-import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/pod-members.ts'
-import { endPhases } from '../../api/status.ts'
-import type { TestnetGroup } from '../../api/testnet.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
+import { endPhases } from '../../api/cluster/status.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { PodReference } from '../../runtime/network/protocol.ts'
 import { isOptedIn, isSelected, nodeContainerName } from '../attach/members.ts'

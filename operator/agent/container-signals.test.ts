@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { expect, onTestFinished, test } from 'vitest'
-import { readProcFile } from '../../foundation/process-usage.ts'
+import { readProcFile } from '../../foundation/process/process-usage.ts'
 import { discards } from './container-signals.ts'
 
 const UNSHARE = ['--map-root-user', '--pid', '--kill-child']

@@ -1,9 +1,9 @@
 // Freezes and signals the container of a pod that others have made (ADR 120).
 import { readdirSync } from 'node:fs'
 import { constants } from 'node:os'
-import { stopUntilStill } from '../../foundation/freeze.ts'
-import { readProcFile } from '../../foundation/process-usage.ts'
-import { sendSignal } from '../../foundation/signals.ts'
+import { stopUntilStill } from '../../foundation/process/freeze.ts'
+import { readProcFile } from '../../foundation/process/process-usage.ts'
+import { sendSignal } from '../../foundation/process/signals.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import type { ContainerOrder, ContainerReport } from '../../runtime/network/protocol.ts'

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { threadStates } from '../../foundation/freeze.ts'
-import { nativeBuild } from '../../foundation/native-program.ts'
-import { processTree, readProcFile } from '../../foundation/process-usage.ts'
+import { threadStates } from '../../foundation/process/freeze.ts'
+import { processTree, readProcFile } from '../../foundation/process/process-usage.ts'
+import { nativeBuild } from '../../foundation/programs/native-program.ts'
 import { Freezer } from './freezer.ts'
 
 const PROGRAM = join(import.meta.dirname, '../..', nativeBuild())

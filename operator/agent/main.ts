@@ -3,8 +3,8 @@
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { NATIVE_PROGRAM } from '../../foundation/native-program.ts'
-import { startMachineLine } from '../../runtime/network/pod-delays.ts'
+import { NATIVE_PROGRAM } from '../../foundation/programs/native-program.ts'
+import { startMachineLine } from '../../runtime/network/delay-line/pod-delays.ts'
 import { isNetem, tryPrimitives } from '../../runtime/network/preflight.ts'
 import { startServer } from '../../runtime/network/server.ts'
 import { Log } from '../../runtime/observe/log.ts'

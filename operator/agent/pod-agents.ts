@@ -1,16 +1,16 @@
-// Keeps one `Agent` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
+// Keeps one `KernelLinks` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
 
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
+import { pause } from '../../foundation/async/pause.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
-import { Agent } from '../../runtime/network/agent.ts'
-import { REMOVE_GATE } from '../../runtime/network/gate.ts'
+import { type MachineLine, PodDelays } from '../../runtime/network/delay-line/pod-delays.ts'
 import { toolsIn } from '../../runtime/network/kernel.ts'
+import { KernelLinks } from '../../runtime/network/kernel-links.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
-import { type MachineLine, PodDelays } from '../../runtime/network/pod-delays.ts'
+import { REMOVE_GATE } from '../../runtime/network/nftables/gate.ts'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import type { ContainerOrder, PodReference } from '../../runtime/network/protocol.ts'
 import type { AgentAdmitted, AgentRequest } from '../../runtime/network/server.ts'
@@ -43,7 +43,7 @@ interface PodPlace extends PodReference, Pick<ServedPod, 'testnet' | 'until'> {
 }
 
 interface ServedPod {
-  readonly agent: Agent
+  readonly agent: KernelLinks
   readonly network: PodNetwork
   readonly delays: PodDelays | undefined
   /** The uid of its Testnet. */
@@ -88,7 +88,7 @@ export class PodAgents {
     setInterval(sweep, SWEEP_EVERY_MS).unref()
   }
 
-  get agents(): Agent[] {
+  get agents(): KernelLinks[] {
     return [...this.#served.values()].map(({ agent }) => agent)
   }
 
@@ -240,7 +240,7 @@ export class PodAgents {
       if (isLeftOver) await delays?.close(true)
       const own = log.child({ namespace: labels.namespace, pod: name })
       try {
-        const agent = await Agent.start({
+        const agent = await KernelLinks.start({
           namespace: network.file,
           stateFile: join(stateFolder, uid),
           maxLeaseMs: DEFAULT_MAX_LEASE_MS,

@@ -4,7 +4,7 @@
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { readDeviceAddresses } from '../../runtime/network/kernel.ts'
-import type { Device } from '../../runtime/network/tc-commands.ts'
+import type { Device } from '../../runtime/network/traffic-control/tc-commands.ts'
 
 /** The requests for all pods of a machine come together, and share one walk through /proc. */
 const WALK_LASTS_MS = 1_000

@@ -1,5 +1,5 @@
 // Finds how long the container of a selected pod can be frozen before its liveness probe has it restarted. Pure.
-import type { FreezeLimit } from '../../api/pod-members.ts'
+import type { FreezeLimit } from '../../api/cluster/pod-members.ts'
 import type { Pod } from '../runtime/resource.ts'
 
 /** Freezing and thawing take some time too. */

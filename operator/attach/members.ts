@@ -1,7 +1,7 @@
 // Decides which pods of a namespace are the nodes of a Testnet that selects them. Pure.
 
-import { ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../api/pod-members.ts'
-import type { TestnetGroup } from '../../api/testnet.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../api/cluster/pod-members.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { compareNaturally } from '../../testnet/selected.ts'
 import { ownerLabels, TESTNET_LABEL } from '../build/names.ts'
 import type { Namespace, Pod } from '../runtime/resource.ts'

@@ -1,6 +1,11 @@
 // The calls of the operator and of runners to the observer of a selected pod. All throw when it does not answer.
-import { type ObserverAim, type ObserverReport, observerReportSchema, observerRoutes } from '../../api/pod-members.ts'
-import { requestText } from '../../foundation/http-request.ts'
+import {
+  type ObserverAim,
+  type ObserverReport,
+  observerReportSchema,
+  observerRoutes,
+} from '../../api/cluster/pod-members.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 import { ports } from '../build/names.ts'
 
 const ANSWER_WITHIN_MS = 3_000

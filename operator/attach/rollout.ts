@@ -1,6 +1,6 @@
 // Asks the controllers of selected pods whether they have updated them. A release may change only those controllers, and the
 // status of the Testnet is then still about the old pods. So a gate reads them itself before it starts.
-import type { PodMember } from '../../api/pod-members.ts'
+import type { PodMember } from '../../api/cluster/pod-members.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
 import { type ApiResource, type KubeObject, type Pod, resource, resources } from '../runtime/resource.ts'

@@ -1,10 +1,10 @@
 // Resolves the selections of a Testnet into its members, or says why it cannot. The operator and the command share it. Pure.
 
-import { formatPath } from '../../api/errors.ts'
-import { ATTACH_ALLOWED, ATTACH_LABEL, MAX_POD_MEMBERS, type PodMember } from '../../api/pod-members.ts'
-import type { TestnetGroup } from '../../api/testnet.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL, MAX_POD_MEMBERS, type PodMember } from '../../api/cluster/pod-members.ts'
+import { formatPath } from '../../api/parsing/errors.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { resolveMembers } from '../testnet/stored-testnet.ts'

@@ -1,11 +1,11 @@
 // ConfigMaps and Secrets: one of each for every revision of a group, and one of each for the testnet. Keys of the data are file names.
 
 import { z } from 'zod'
-import { type NodeLayers, splitLayers } from '../../api/config-layers.ts'
-import { type Genesis, genesisSchema } from '../../api/node-config.ts'
-import { usedProcessSchema } from '../../api/several-testnets.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { scriptsOf } from '../../testnet/container-layout.ts'
+import { type Genesis, genesisSchema } from '../../api/configs/node-config.ts'
+import { type NodeLayers, splitLayers } from '../../api/testnet/config-layers.ts'
+import { usedProcessSchema } from '../../api/testnet/several-testnets.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { scriptsOf } from '../../testnet/containers/container-layout.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
 import { DIRECT_ENTRY } from './connections.ts'
 import { type BuildInput, groupsOf } from './input.ts'

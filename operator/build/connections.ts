@@ -1,13 +1,13 @@
 // Decides whether the clients of a testnet connect to each other directly, or through the relays of their sidecars. Pure.
 
-import { apiSettingsOf } from '../../api/client-api.ts'
-import type { RuleViolation } from '../../api/errors.ts'
-import { runsClients } from '../../api/testnet.ts'
+import { apiSettingsOf } from '../../api/client/client-api.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
+import { runsClients } from '../../api/testnet/testnet.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import { hasTlsRpc } from '../../clients/presets/endpoints.ts'
-import { keepsApiOnLoopback, whyDirect } from '../../testnet/direct.ts'
 import { clientOf } from '../../testnet/expand.ts'
+import { keepsApiOnLoopback, whyDirect } from '../../testnet/network/direct.ts'
 import type { ConfigMap } from '../runtime/resource.ts'
 import type { BuildInput } from './input.ts'
 

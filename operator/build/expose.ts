@@ -6,9 +6,9 @@ import {
   type Endpoints,
   nodeVariables,
 } from '../../api/access.ts'
-import type { Expose } from '../../api/expose.ts'
-import { fill } from '../../api/placeholders.ts'
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import { fill } from '../../api/client/placeholders.ts'
+import type { Expose } from '../../api/cluster/expose.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'

@@ -1,7 +1,7 @@
 // What the objects of a testnet are built from.
-import { SERVICE_ROLE } from '../../api/roles.ts'
-import type { UsedProcess } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { SERVICE_ROLE } from '../../api/testnet/roles.ts'
+import type { UsedProcess } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { type ProcessGroup, processesIn, processGroupsOf } from '../../testnet/services.ts'
 import type { ExpandedTestnet, ProcessSpec } from '../../testnet/spec.ts'
 import type { OperatorConfig } from '../config.ts'

@@ -1,7 +1,7 @@
 // Names, labels and addresses of a testnet's objects. All follow from the names of the testnet and its groups.
 
-import { isService, type Role, type SERVICE_ROLE } from '../../api/roles.ts'
-import { isNodeName } from '../../api/service.ts'
+import { isService, type Role, type SERVICE_ROLE } from '../../api/testnet/roles.ts'
+import { isNodeName } from '../../api/testnet/service.ts'
 import type { ProcessSpec } from '../../testnet/spec.ts'
 import type { ObjectMeta } from '../runtime/resource.ts'
 
@@ -12,7 +12,7 @@ export const ROLE_LABEL = 'trellis.dev/role'
 /** Annotation of a pod whose image a fault has replaced: the image with which it was made. */
 export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'
 
-export { POD_PORTS as ports } from '../../api/pod-layout.ts'
+export { POD_PORTS as ports } from '../../api/cluster/pod-layout.ts'
 
 /** Annotations by which Prometheus finds pods without its operator: a convention of its example configurations and charts. */
 export const scrapeAnnotations = (port: number): Record<string, string> => ({

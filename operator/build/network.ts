@@ -1,8 +1,8 @@
 // Services, disruption budget and network policy.
-import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
-import { SERVICE_ROLE } from '../../api/roles.ts'
+import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
+import { SERVICE_ROLE } from '../../api/testnet/roles.ts'
+import { FROM_RELAYS_PORT } from '../../testnet/configs/sidecar-config.ts'
 import { processGroupsOf, usedPorts } from '../../testnet/services.ts'
-import { FROM_RELAYS_PORT } from '../../testnet/sidecar-config.ts'
 import { COMMAND_APP, RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
 import { clientPortsOf } from './client-ports.ts'

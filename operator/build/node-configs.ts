@@ -1,10 +1,10 @@
 // The configuration of every node of a testnet as it runs in pods.
-import { containerConfigs } from '../../testnet/pod-configs.ts'
+import { containerConfigs } from '../../testnet/configs/pod-configs.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost } from './names.ts'
 import { relaysOfGroup } from './other-testnets.ts'
 
-export { DATA_DIR } from '../../api/pod-layout.ts'
+export { DATA_DIR } from '../../api/cluster/pod-layout.ts'
 
 export const podConfigs = (input: BuildInput) =>
   containerConfigs(input, node => nodeHost(input.expanded.name, node, input.namespace)).map(config => {

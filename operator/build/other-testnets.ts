@@ -1,11 +1,11 @@
 // What the objects of a testnet have for the other testnets that it names. Pure.
 
-import { selectsPods } from '../../api/pod-members.ts'
-import { foreignUses, neededTestnets, type TestnetRelay } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
+import { foreignUses, neededTestnets, type TestnetRelay } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { behindRelays, relaysTo } from '../../testnet/network/used-relays.ts'
+import { withUsedTestnets } from '../../testnet/network/used-testnets.ts'
 import { processGroupsOf, withBridgeServices } from '../../testnet/services.ts'
-import { behindRelays, relaysTo } from '../../testnet/used-relays.ts'
-import { withUsedTestnets } from '../../testnet/used-testnets.ts'
 import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'
 import { clientPortsOf } from './client-ports.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LAYOUT_VARIABLE } from '../../api/pod-layout.ts'
+import { LAYOUT_VARIABLE } from '../../api/cluster/pod-layout.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'

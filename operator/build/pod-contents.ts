@@ -1,8 +1,8 @@
-// What the pod of a node needs for an ordinary image (api/pod-contents.ts), and a container for each process with an image of its own.
+// What the pod of a node needs for an ordinary image (api/cluster/pod-contents.ts), and a container for each process with an image of its own.
 
-import { processContainer } from '../../api/pod-layout.ts'
-import type { PodOptions } from '../../api/pod-options.ts'
-import { layoutVariables } from '../../testnet/container-layout.ts'
+import { processContainer } from '../../api/cluster/pod-layout.ts'
+import type { PodOptions } from '../../api/cluster/pod-options.ts'
+import { layoutVariables } from '../../testnet/containers/container-layout.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { NetworkPolicy, Pod } from '../runtime/resource.ts'

@@ -1,6 +1,6 @@
-// The `pod` settings of the chart and the Testnet as fields of a pod (api/pod-options.ts).
-import { mergePodOptions, type PodOptions } from '../../api/pod-options.ts'
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+// The `pod` settings of the chart and the Testnet as fields of a pod (api/cluster/pod-options.ts).
+import { mergePodOptions, type PodOptions } from '../../api/cluster/pod-options.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Pod } from '../runtime/resource.ts'
 

@@ -1,9 +1,9 @@
 // The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
 // genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
 
-import { startingClient } from '../../api/releases.ts'
-import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
-import { scriptsOf } from '../../testnet/container-layout.ts'
+import { startingClient } from '../../api/testnet/releases.ts'
+import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet/testnet.ts'
+import { scriptsOf } from '../../testnet/containers/container-layout.ts'
 import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
 import { groupObject } from './names.ts'

@@ -1,7 +1,7 @@
 // `spec.scripts` in a pod: keys of the group's ConfigMap, which the kubelet writes into a folder that cannot be changed.
-import { SCRIPTS_FOLDER } from '../../api/pod-layout.ts'
-import type { ShippedScript } from '../../api/scripts.ts'
-import { scriptPlace } from '../../testnet/container-layout.ts'
+import { SCRIPTS_FOLDER } from '../../api/cluster/pod-layout.ts'
+import type { ShippedScript } from '../../api/testnet/scripts.ts'
+import { scriptPlace } from '../../testnet/containers/container-layout.ts'
 
 const VOLUME = 'scripts'
 /** Only this folder of the volume is mounted, because its top has links, and some scripts compare their path with their real one. */

@@ -1,5 +1,5 @@
 // The Secret with the files of a testnet's setup. It is created when the setup has run (testnet/setup-keeper.ts).
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { storedSetup } from '../../clients/setup/stored.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { Secret } from '../runtime/resource.ts'

@@ -1,6 +1,6 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
-import { keeperSocket, TOOLS_FOLDER } from '../../api/pod-layout.ts'
+import { keeperSocket, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'

@@ -1,7 +1,7 @@
 // What a valid Testnet may ask for and this operator still refuses, because it depends on the chart's values or on the client.
-import { checkShipped } from '../../api/check/scripts.ts'
-import type { RuleViolation } from '../../api/errors.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { checkShipped } from '../../api/check/clients/scripts.ts'
+import type { RuleViolation } from '../../api/parsing/errors.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { OperatorConfig } from '../config.ts'
 import { checkChartLimits } from '../limits.ts'
 import { exposedEndpoints } from './expose.ts'

@@ -6,9 +6,9 @@ import {
   mergeStorage,
   type Resources,
   type Storage,
-} from '../../api/pod-settings.ts'
-import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
-import { groupImage } from '../../testnet/images.ts'
+} from '../../api/cluster/pod-settings.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
+import { groupImage } from '../../testnet/containers/images.ts'
 import type { OperatorConfig } from '../config.ts'
 
 export interface PodWorkload {

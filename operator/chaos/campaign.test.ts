@@ -2,7 +2,7 @@
 // @module-tag gate
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentPhase, ExperimentStatus } from '../../api/cluster/status.ts'
 import {
   cut,
   endedJob,

@@ -1,5 +1,5 @@
 // The network policy of the pods of steps and checks. Pure.
-import type { TestnetGroup } from '../../api/testnet.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { testnetSelector } from '../build/names.ts'
 import { dnsEgress } from '../build/network.ts'
 import type { NetworkPolicy } from '../runtime/resource.ts'

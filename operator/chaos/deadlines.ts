@@ -1,9 +1,9 @@
 // The longest time a run may take. Pure.
 
-import { readTimetable } from '../../api/status-texts.ts'
-import { milliseconds } from '../../api/units.ts'
+import { readTimetable } from '../../api/cluster/status-texts.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
-import type { CompiledFault } from '../../chaos/model/link-rules.ts'
+import type { CompiledFault } from '../../chaos/model/network/link-rules.ts'
 import { checksMs, runLength, settleMs } from '../../chaos/model/run-length.ts'
 import { withSoakMs } from '../../chaos/model/soak.ts'
 import type { Pace } from '../../chaos/model/testnet-facts.ts'

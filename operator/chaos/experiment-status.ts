@@ -1,8 +1,8 @@
 // The operator's part of an experiment's status: its decision and the conditions that follow from it. Pure.
 
-import { type Condition, conditionMessage } from '../../api/conditions.ts'
-import { type ExperimentStatus, experimentConditions } from '../../api/status.ts'
-import { formatTargetCount, readTimetable } from '../../api/status-texts.ts'
+import { type Condition, conditionMessage } from '../../api/cluster/conditions.ts'
+import { type ExperimentStatus, experimentConditions } from '../../api/cluster/status.ts'
+import { formatTargetCount, readTimetable } from '../../api/cluster/status-texts.ts'
 import { type ConditionContent, withConditions } from '../runtime/conditions.ts'
 import { digest } from '../runtime/drift.ts'
 import { type ObjectProgress, progressCondition, progressConditions } from '../runtime/progress.ts'

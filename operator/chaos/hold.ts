@@ -1,5 +1,5 @@
 // Which testnet a running experiment keeps unchanged.
-import { experimentStatusSchema } from '../../api/status.ts'
+import { experimentStatusSchema } from '../../api/cluster/status.ts'
 import { withReadableStatus } from '../stored-document.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'

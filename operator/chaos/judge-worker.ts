@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { createGunzip } from 'node:zlib'
 import { JournalReader } from '../../chaos/journal/lines.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { statusAfter } from '../runner/outcome.ts'
+import { statusAfter } from '../runner/reporting/outcome.ts'
 
 // The judge needs about three times as much memory for them, and this thread has 192 MiB.
 const reader = new JournalReader({ maxWorkloadChars: 32 * 1_024 ** 2 })

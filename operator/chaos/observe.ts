@@ -1,11 +1,11 @@
 // Makes a world from the stores and from the recent writes of this process. Reads caches only; sends no requests.
 
-import { experimentStatusSchema } from '../../api/status.ts'
-import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
+import { experimentStatusSchema } from '../../api/cluster/status.ts'
+import { BY_TESTNET, type InformerSet } from '../runtime/informers/informer-set.ts'
+import type { ReadStore } from '../runtime/informers/store.ts'
 import { type ApiResource, type Event, type Job, type KubeObject, resources } from '../runtime/resource.ts'
-import type { ReadStore } from '../runtime/store.ts'
 import { withReadableStatus } from '../stored-document.ts'
-import { eventTime } from '../testnet/event-time.ts'
+import { eventTime } from '../testnet/observing/event-time.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 import type { WriteMemory } from '../testnet/write-memory.ts'
 import { TARGET_LABEL } from './names.ts'

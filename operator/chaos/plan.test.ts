@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import {
   cut,
   endedJob,

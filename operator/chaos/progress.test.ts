@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { Condition } from '../../api/conditions.ts'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { Condition } from '../../api/cluster/conditions.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { experiment, iso, planOfOne, T0, testnet, written } from '../../test/fixtures/operator/chaos-worlds.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 import { experimentProgress } from './progress.ts'

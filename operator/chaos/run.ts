@@ -1,7 +1,7 @@
 // Decides about a single run, from waiting for its turn to its end. Pure. The runner reports its own progress; the operator
 // reports what a runner cannot: that it has not started, or has died.
-import { type EndPhase, type ExperimentStatus, endPhases } from '../../api/status.ts'
-import { milliseconds } from '../../api/units.ts'
+import { type EndPhase, type ExperimentStatus, endPhases } from '../../api/cluster/status.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { runnerPodOptions } from '../build/pod-options.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { type ChartLimits, checkChartLimits } from '../limits.ts'

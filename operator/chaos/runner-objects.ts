@@ -1,8 +1,8 @@
 // The objects of a run, in the order in which they are created: the rights before the runner. Pure.
 
-import type { PodOptions } from '../../api/pod-options.ts'
-import type { ExperimentStatus } from '../../api/status.ts'
-import type { TestnetGroup } from '../../api/testnet.ts'
+import type { PodOptions } from '../../api/cluster/pod-options.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
+import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
 import { onArchitecture, placement } from '../build/pod-options.ts'

@@ -1,5 +1,5 @@
 // Finds out from a runner's pods why it does not run yet, or why it died. Pure.
-import { lastWords } from '../../api/json-log.ts'
+import { lastWords } from '../../api/observing/json-log.ts'
 import type { Event, Job, Pod } from '../runtime/resource.ts'
 
 const MAX_WORDS_CHARS = 512

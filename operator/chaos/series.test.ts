@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { EndPhase } from '../../api/status.ts'
+import type { EndPhase } from '../../api/cluster/status.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { experiment, iso, planAt, T0, written } from '../../test/fixtures/operator/chaos-worlds.ts'
 import { isOver } from './run.ts'

@@ -1,11 +1,11 @@
 // A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
 
-import { lastTime, nextTime } from '../../api/cron.ts'
-import type { ExperimentStatus } from '../../api/status.ts'
-import { assignmentsText, countCombinations } from '../../api/vary.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
+import { lastTime, nextTime } from '../../api/experiment/cron.ts'
+import { assignmentsText, countCombinations } from '../../api/experiment/vary.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { runName, runNumber } from '../../chaos/experiment/schema.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { digest } from '../runtime/drift.ts'
 import { controlledBy } from '../runtime/owner.ts'

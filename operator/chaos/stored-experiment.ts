@@ -1,7 +1,7 @@
 // The ChaosExperiment as the API server returns it, and whether this operator understands it.
 
-import { API_VERSION } from '../../api/metadata.ts'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { resource } from '../runtime/resource.ts'

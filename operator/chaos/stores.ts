@@ -1,6 +1,6 @@
 // The informers of experiments and their runners: one set for all namespaces, or one for each served namespace. The Testnet
 // controller works without them.
-import { InformerSet, type InformerSetOptions } from '../runtime/informer-set.ts'
+import { InformerSet, type InformerSetOptions } from '../runtime/informers/informer-set.ts'
 import { type Job, type KubeObject, type Pod, resources } from '../runtime/resource.ts'
 import { EXPERIMENT_LABEL, TARGET_LABEL } from './names.ts'
 import { experiments, type StoredExperiment, testnetOf } from './stored-experiment.ts'

@@ -1,6 +1,6 @@
 // The input and the output of a reconciliation of a testnet's experiments. They are reconciled together, because only one
 // may run at a time: each is judged by all nodes of the testnet.
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { ApiResource, Event, Job, Pod } from '../runtime/resource.ts'
 import type { Notice, StoredTestnet } from '../testnet/world.ts'

@@ -1,5 +1,5 @@
 // Server-sent events with a testnet's views: the full state for a new client, then only changes. Pure.
-import type { NodeView, TestnetView } from '../../api/read-api.ts'
+import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
 
 /** One server-sent event. All clients share the bytes. */
 export const eventFrame = (event: string, json: string): Buffer => Buffer.from(`event: ${event}\ndata: ${json}\n\n`)

@@ -1,12 +1,12 @@
-// The operator's read API (api/read-api.ts): JSON and server-sent events, no writes, no secrets. Clients reach it through
+// The operator's read API (api/cluster/read-api.ts): JSON and server-sent events, no writes, no secrets. Clients reach it through
 // the API server's service proxy, which checks their rights. Paths are relative, because the proxy adds a prefix.
 
 import type { Express, Request } from 'express'
-import type { NodeView } from '../../api/read-api.ts'
+import type { NodeView } from '../../api/cluster/read-api.ts'
 import { fetchPeers } from '../../chaos/target/node-client.ts'
 import { NodeWatcher } from '../../chaos/target/node-watcher.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
-import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { listen, type RunningServer } from '../../foundation/net/http-listener.ts'
+import { BUILD_ID } from '../../foundation/programs/build-id.ts'
 import { answerErrors, createApp, type HttpFailure } from '../../runtime/http/app.ts'
 import { HttpError, onlyMethods } from '../../runtime/http/errors.ts'
 import { onlyQuery } from '../../runtime/http/input.ts'

@@ -1,6 +1,7 @@
 // The port through which the read API gets its data. The operator implements it with its informer stores and its node poller.
-import type { Branch } from '../../api/branch.ts'
-import type { NodeView, TestnetView } from '../../api/read-api.ts'
+
+import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
+import type { Branch } from '../../api/observing/branch.ts'
 
 export interface TestnetName {
   readonly namespace: string

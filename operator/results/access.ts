@@ -1,7 +1,7 @@
 // Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 84).
 
 import { randomBytes } from 'node:crypto'
-import { isSameSecret } from '../../foundation/same-secret.ts'
+import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 import { ownerLabels } from '../build/names.ts'
 import type { Api } from '../runtime/api.ts'
 import { resources } from '../runtime/resource.ts'

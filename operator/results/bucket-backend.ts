@@ -1,7 +1,7 @@
 // Keeps blobs in a bucket, with four requests of the S3 API: ListObjectsV2, PutObject, GetObject and DeleteObject.
 
 import { AwsV4Signer } from 'aws4fetch'
-import { boundedText } from '../../foundation/bounded-text.ts'
+import { boundedText } from '../../foundation/net/bounded-text.ts'
 import type { ResultBackend } from './backend.ts'
 
 /** A page lists 1,000 keys of at most 1,024 bytes. */

@@ -1,6 +1,6 @@
 // The configuration of the store of results, which the chart writes.
 import { z } from 'zod'
-import { memory } from '../../api/quantity.ts'
+import { memory } from '../../api/values/quantity.ts'
 import { storeFactsSchema } from './protocol.ts'
 
 export const resultStoreConfigSchema = storeFactsSchema.extend({

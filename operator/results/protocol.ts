@@ -1,7 +1,7 @@
 // What the store of results and its clients agree on (README.md). Pure.
 
 import { z } from 'zod'
-import { experimentStatusSchema } from '../../api/status.ts'
+import { experimentStatusSchema } from '../../api/cluster/status.ts'
 
 /** Name of the ConfigMap that the store writes into each namespace with results. Anyone who may read it may read them. */
 export const RESULTS_ACCESS_OBJECT = 'trellis--results'

@@ -1,6 +1,6 @@
 // Decides which results the store deletes. Pure.
 
-import type { ExperimentPhase } from '../../api/status.ts'
+import type { ExperimentPhase } from '../../api/cluster/status.ts'
 
 /** A result that was written this recently is still being written, or has yet to be fetched. */
 const FRESH_MS = 600_000

@@ -2,9 +2,9 @@
 
 import { Readable } from 'node:stream'
 import pLimit from 'p-limit'
-import { boundedText } from '../../foundation/bounded-text.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { unlessAborted } from '../../foundation/unless-aborted.ts'
+import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { boundedText } from '../../foundation/net/bounded-text.ts'
 import type { ResultBackend } from './backend.ts'
 import {
   type KeptResult,

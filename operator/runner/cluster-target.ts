@@ -1,10 +1,10 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
 
 import type { Lack, Lacks } from '../../api/abilities.ts'
-import type { LinkRow } from '../../api/link.ts'
-import { asWritten } from '../../api/log-line.ts'
-import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
-import { isNodeName } from '../../api/service.ts'
+import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
+import type { LinkRow } from '../../api/control/link.ts'
+import { asWritten } from '../../api/observing/log-line.ts'
+import { isNodeName } from '../../api/testnet/service.ts'
 import { commandsOf } from '../../chaos/experiment/resolve.ts'
 import type { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
@@ -17,20 +17,20 @@ import {
   rowsNeeded,
   whyUnsupported,
 } from '../../chaos/injector/injector.ts'
-import { rowId } from '../../chaos/model/link-rules.ts'
+import { rowId } from '../../chaos/model/network/link-rules.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import { CompactReaders, compactLinks } from '../../chaos/runner/compact-nodes.ts'
+import { CompactReaders, compactLinks } from '../../chaos/runner/observing/compact-nodes.ts'
 import { buildTarget } from '../../chaos/target/build.ts'
 import { LOG_TAIL_LINES, type NodeStore, type TargetNode } from '../../chaos/target/node.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'
 import { reasonOf } from '../../chaos/target/reason.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
-import { lacksOf } from '../../testnet/abilities.ts'
-import { testnetFacts } from '../../testnet/facts.ts'
-import { groupImage } from '../../testnet/images.ts'
+import { groupImage } from '../../testnet/containers/images.ts'
+import { lacksOf } from '../../testnet/experiments/abilities.ts'
+import { testnetFacts } from '../../testnet/experiments/facts.ts'
+import { walletsOf } from '../../testnet/experiments/wallets.ts'
 import { processesIn } from '../../testnet/services.ts'
-import { longestStartMs, longestStopMs } from '../../testnet/start-timeout.ts'
-import { walletsOf } from '../../testnet/wallets.ts'
+import { longestStartMs, longestStopMs } from '../../testnet/state/start-timeout.ts'
 import { INSTALL_AGENTS } from '../build/connections.ts'
 import { OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -38,18 +38,18 @@ import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
-import { agentClients, installGates } from './agent-access.ts'
-import { readContainerLog } from './container-log.ts'
-import { otherCommands } from './other-commands.ts'
-import { inUrl, type NodePods, type PodAddress } from './pod-addresses.ts'
-import { podLinks } from './pod-links.ts'
-import { type PodNodeOptions, podNode } from './pod-node.ts'
-import { podRelayRows } from './relay-rows.ts'
+import { agentClients, installGates } from './pods/agent-access.ts'
+import { readContainerLog } from './pods/container-log.ts'
+import { otherCommands } from './pods/other-commands.ts'
+import { inUrl, type NodePods, type PodAddress } from './pods/pod-addresses.ts'
+import { PodControl } from './pods/pod-control.ts'
+import { podLinks } from './pods/pod-links.ts'
+import { type PodNodeOptions, podNode } from './pods/pod-node.ts'
+import { podRelayRows } from './pods/relay-rows.ts'
 import { selectedNode } from './selected/lifecycle.ts'
 import { lacksOfPod } from './selected/pod-facts.ts'
 import { SelectedPods } from './selected/pods.ts'
 import type { RunInput, Secrets } from './stored.ts'
-import { Supervisors } from './supervisors.ts'
 import { changesSince, followChanges } from './testnet-changes.ts'
 
 /** Address for nodes without a pod: connections are refused at once and reach no other pod. */
@@ -171,7 +171,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       startOf: row => start.of(row),
     })
   const { history } = pods
-  const supervisors = new Supervisors({
+  const supervisors = new PodControl({
     podOf: node => pods.of(node) && { uid: pods.of(node)!.uid, url: url(node, SUPERVISOR_PORT) },
     adminToken: secrets.adminToken,
     stopsWithinMs: longestStopMs(expanded),

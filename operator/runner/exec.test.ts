@@ -1,7 +1,7 @@
-// Both ends of api/exec-route.ts, with real processes.
+// Both ends of api/control/exec-route.ts, with real processes.
 import { expect, onTestFinished, test } from 'vitest'
 import { remoteExec } from '../../chaos/target/remote-exec.ts'
-import { isProcessRunning } from '../../foundation/process-usage.ts'
+import { isProcessRunning } from '../../foundation/process/process-usage.ts'
 import { startAdminServer } from '../../runtime/http/admin.ts'
 import { execRoute } from '../../runtime/http/exec-route.ts'
 import { spawnChild } from '../../runtime/node-child.ts'

@@ -1,28 +1,28 @@
 // One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
 // this one only lifts what that has left, and judges its journal.
 
-import { selectsPods } from '../../api/pod-members.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import { endPhases } from '../../api/status.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
+import { endPhases } from '../../api/cluster/status.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { usesEndpoints } from '../../chaos/experiment/schema.ts'
 import { parseJournal } from '../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { rowId } from '../../chaos/model/link-rules.ts'
+import { rowId } from '../../chaos/model/network/link-rules.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
-import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
-import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { withAnyCut } from '../../chaos/runner/script.ts'
-import { takeThreadDumps } from '../../chaos/runner/thread-dumps.ts'
+import { liftLeftovers } from '../../chaos/runner/injecting/leftovers.ts'
+import { takeThreadDumps } from '../../chaos/runner/observing/thread-dumps.ts'
+import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
+import { withAnyCut } from '../../chaos/runner/phases/script.ts'
 import type { ChaosTarget, Commands } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
-import { listed } from '../../foundation/listed.ts'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import { bridgesIn, resolveRun } from '../../testnet/experiment-parts.ts'
+import { bridgesIn, resolveRun } from '../../testnet/experiments/experiment-parts.ts'
 import { limitsOf, processesIn } from '../../testnet/services.ts'
 import { otherSecretDir } from '../chaos/names.ts'
 import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
@@ -32,16 +32,24 @@ import { isNotFound } from '../runtime/api-error.ts'
 import { EventRecorder } from '../runtime/events.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
-import { bridgeCommandsInPod, withBridgePods } from './bridges.ts'
-import { findOtherBuilds } from './builds.ts'
 import { SupersededError } from './claim.ts'
-import { clusterCommands } from './cluster-commands.ts'
 import { clusterTarget, whyNoInjector } from './cluster-target.ts'
-import { CommandPods, deleteCommandPods } from './command-pods.ts'
-import { type JobEvidence, type OpenRun, type RecordedEnd, type RunToRecord, statusWithReceipt } from './evidence.ts'
-import { FaultEvents, MAX_FAULT_EVENTS } from './fault-events.ts'
-import { type EarlierJournal, HELD_MS, JournalStorage } from './journal-storage.ts'
-import type { RunnerMeters } from './metrics.ts'
+import { bridgeCommandsInPod, withBridgePods } from './commands/bridges.ts'
+import { clusterCommands } from './commands/cluster-commands.ts'
+import { CommandPods, deleteCommandPods } from './commands/command-pods.ts'
+import { readCommandViews } from './commands/run-variables.ts'
+import { findOtherBuilds } from './pods/builds.ts'
+import { type OnPodLeaving, PodAddresses } from './pods/pod-addresses.ts'
+import {
+  type JobEvidence,
+  type OpenRun,
+  type RecordedEnd,
+  type RunToRecord,
+  statusWithReceipt,
+} from './reporting/evidence.ts'
+import { FaultEvents, MAX_FAULT_EVENTS } from './reporting/fault-events.ts'
+import { type EarlierJournal, HELD_MS, JournalStorage } from './reporting/journal-storage.ts'
+import type { RunnerMeters } from './reporting/metrics.ts'
 import {
   progressAtEnd,
   type RunnerStatus,
@@ -49,15 +57,13 @@ import {
   statusRefused,
   statusWhile,
   statusWhileStoring,
-} from './outcome.ts'
-import { persistently } from './persistently.ts'
-import { type OnPodLeaving, PodAddresses } from './pod-addresses.ts'
-import { readCommandViews } from './run-variables.ts'
+} from './reporting/outcome.ts'
+import { isBegunSoak, statusAfterSoak, statusOfLostSoak, statusWhileSoaking } from './reporting/soak-status.ts'
+import { StatusWriter } from './reporting/status-writer.ts'
 import { SelectedPods } from './selected/pods.ts'
-import { isBegunSoak, statusAfterSoak, statusOfLostSoak, statusWhileSoaking } from './soak-status.ts'
-import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secrets } from './stored.ts'
 import { storedScript } from './stored-script.ts'
+import { withRetry } from './with-retry.ts'
 
 /** Field manager of the fields that runners apply. */
 export const RUNNER_FIELD_MANAGER = 'trellis-runner'
@@ -112,7 +118,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
   const { signal } = closed
   const writer = new Writer(api, { check: () => signal }, RUNNER_FIELD_MANAGER)
   try {
-    const stored = await persistently(READ_WITHIN_MS, signal, () => api.get(experiments, name, signal))
+    const stored = await withRetry(READ_WITHIN_MS, signal, () => api.get(experiments, name, signal))
     if (uid !== undefined && stored.metadata.uid !== uid)
       return log.info('the experiment was deleted, and another one has its name', { uid })
     if (endPhases.some(phase => phase === stored.status?.phase))
@@ -242,7 +248,7 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
     else if (record && !mayBeginAgain(record)) last = await finishLostRun(stored, record, earlier, parts)
     else {
       if (record)
-        await persistently(READ_WITHIN_MS, signal, () => deleteCommandPods(parts.api, parts.writer, parts.name, signal))
+        await withRetry(READ_WITHIN_MS, signal, () => deleteCommandPods(parts.api, parts.writer, parts.name, signal))
       const opened = await openRun(parts, AbortSignal.any([signal, stop]))
       last = await carryOut(stored, opened, parts)
     }
@@ -267,7 +273,7 @@ const mayBeginAgain = (record: RunRecord): boolean =>
 
 /** Reads the input of the run, and begins its evidence. */
 async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: AbortSignal) {
-  const inputs = await persistently(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
+  const inputs = await withRetry(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
   const given = inputs[0]!
   const chains = await Array.fromAsync(inputs, async (own, index) => ({
     given: own,

@@ -1,7 +1,7 @@
 // The script of an experiment in a cluster, which its program publishes in an annotation.
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
-import type { ScriptSource } from '../../chaos/runner/script.ts'
+import type { ScriptSource } from '../../chaos/runner/phases/script.ts'
 import { hasPrivilegedScript } from '../chaos/command-policy.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { experiment, testnet } from '../../test/fixtures/operator/chaos-worlds.ts'
 import { expand } from '../../testnet/expand.ts'
 import { TESTNET_FILE } from '../build/configuration.ts'

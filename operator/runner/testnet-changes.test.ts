@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TestnetStatus } from '../../api/status.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 import { changesSince } from './testnet-changes.ts'
 

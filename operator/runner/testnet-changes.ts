@@ -1,12 +1,12 @@
 // Detects changes to the Testnet during an experiment.
 
-import type { TestnetStatus } from '../../api/status.ts'
-import { testnetDocument } from '../../api/testnet.ts'
-import { changeAt } from '../../chaos/history/interruptions.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import { testnetDocument } from '../../api/testnet/testnet.ts'
+import { changeAt } from '../../chaos/history/nodes/interruptions.ts'
 import { type Interruption, MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { placements } from '../../testnet/expand.ts'
-import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
+import { EXPERIMENT_RUNNING } from '../testnet/planning/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 

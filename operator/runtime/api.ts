@@ -2,8 +2,8 @@
 
 import { StringDecoder } from 'node:string_decoder'
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js'
-import { boundedText } from '../../foundation/bounded-text.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { boundedText } from '../../foundation/net/bounded-text.ts'
 import { apiError, ConnectionError } from './api-error.ts'
 import { retryAfterMs } from './backoff.ts'
 import { type ApiResource, collectionPath, type KubeObject, type ObjectName, objectPath } from './resource.ts'

@@ -1,5 +1,5 @@
 // How long the operator waits before it retries a request to the API server.
-import type { Backoff } from '../../foundation/backoff.ts'
+import type { Backoff } from '../../foundation/async/backoff.ts'
 
 /** Like that of client-go's reflector, it is short after the first failure, and has jitter so that many clients do not retry together. */
 export const informerBackoff: Backoff = { baseMs: 500, maxMs: 30_000 }

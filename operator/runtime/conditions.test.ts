@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
+import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/cluster/conditions.ts'
 import { withConditions } from './conditions.ts'
 
 const noon = Date.parse('2026-11-20T12:00:00.123Z')

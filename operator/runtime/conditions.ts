@@ -1,5 +1,5 @@
 // metav1 conditions. Pure: the time is an argument.
-import { type Condition, conditionMessage } from '../../api/conditions.ts'
+import { type Condition, conditionMessage } from '../../api/cluster/conditions.ts'
 
 export type ConditionContent = Pick<Condition, 'status' | 'reason' | 'message'>
 

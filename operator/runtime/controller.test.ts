@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { operatorMetrics } from '../../api/metrics/operator.ts'
-import { registerMetrics } from '../../foundation/metrics-registry.ts'
+import { registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
 import { Controller } from './controller.ts'
 import { runtimeMetrics } from './metrics.ts'
 

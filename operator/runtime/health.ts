@@ -1,6 +1,6 @@
 // /healthz, /readyz and /metrics of the operator.
-import type { RunningServer } from '../../foundation/http-listener.ts'
-import { metricsAnswer, type PageAnswer, servePlain } from '../../foundation/plain-server.ts'
+import type { RunningServer } from '../../foundation/net/http-listener.ts'
+import { metricsAnswer, type PageAnswer, servePlain } from '../../foundation/net/plain-server.ts'
 
 /** Returns what is wrong; undefined when nothing is. */
 export type HealthCheck = () => string | undefined

@@ -1,9 +1,9 @@
 // Feeds the operator's own metrics (api/metrics/operator.ts).
 import type { OperatorMetrics } from '../../api/metrics/operator.ts'
-import type { MetricsRegistry } from '../../foundation/metrics-registry.ts'
+import type { MetricsRegistry } from '../../foundation/metrics/metrics-registry.ts'
 import type { OnAnswer } from './api.ts'
-import type { Informer, InformerNote } from './informer.ts'
-import type { LeaderNote } from './leader.ts'
+import type { LeaderNote } from './election/leader.ts'
+import type { Informer, InformerNote } from './informers/informer.ts'
 import type { ApiResource, KubeObject } from './resource.ts'
 
 export type RuntimeMetrics = ReturnType<typeof runtimeMetrics>

@@ -1,12 +1,12 @@
 // The lifecycle of an operator process: start the informers, wait for the lease, reconcile, and shut down in an order in
 // which nothing is written after the lease is released.
 import { setTimeout as delay } from 'node:timers/promises'
-import { unlessAborted } from '../../foundation/unless-aborted.ts'
+import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
 import type { Controller } from './controller.ts'
+import type { Leadership } from './election/leader.ts'
 import type { EventRecorder } from './events.ts'
 import type { HealthCheck } from './health.ts'
-import { DEAF_AFTER_MS, type Informer } from './informer.ts'
-import type { Leadership } from './leader.ts'
+import { DEAF_AFTER_MS, type Informer } from './informers/informer.ts'
 import type { KubeObject } from './resource.ts'
 
 /** Shutdown waits so long for reconciliations. Later writes of theirs are refused. */

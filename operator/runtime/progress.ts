@@ -1,6 +1,6 @@
 // Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read (docs/guides/kubernetes/gitops.md). Pure.
 
-import { type Condition, conditionMessage, isProgressCondition } from '../../api/conditions.ts'
+import { type Condition, conditionMessage, isProgressCondition } from '../../api/cluster/conditions.ts'
 import { transitionTime } from './conditions.ts'
 
 export interface ObjectProgress {

@@ -5,7 +5,7 @@ import { type ApiError, isConflict, isNotFound, isRefusal, NotLeaderError } from
 import { matchesIntent } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import type { OwnSecrets } from './own-secrets.ts'
+import type { OwnSecrets } from './observing/own-secrets.ts'
 import type { TestnetPlan, TestnetWorld } from './world.ts'
 import type { WriteMemory } from './write-memory.ts'
 

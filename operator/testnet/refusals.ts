@@ -1,7 +1,7 @@
 // Objects of a testnet that the API server refused. They are shown in the status and retried with backoff, because a quota
 // or a policy may change. Objects that a webhook changes are also applied again only with backoff.
-import { type Backoff, retryDelayMs } from '../../foundation/backoff.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { type Backoff, retryDelayMs } from '../../foundation/async/backoff.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { INTENT_ANNOTATION } from '../runtime/drift.ts'
 import type { ApplyOutcome, LastResult } from './apply.ts'

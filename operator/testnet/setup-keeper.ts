@@ -1,17 +1,17 @@
 // Keeps the result of a testnet's setup, so that it has one genesis whatever happens to its pods. It stores the first offer of a node
 // in a Secret, and brings that to the pods that already run, because a kubelet may need a minute to update a mounted Secret.
 import pLimit from 'p-limit'
-import { isService } from '../../api/roles.ts'
+import { isService } from '../../api/testnet/roles.ts'
 import { MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../../clients/setup/stored.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { requestText } from '../../foundation/http-request.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 import { ports, ROLE_LABEL } from '../build/names.ts'
 import { hasSetup, setupObject, setupSecret } from '../build/setup.ts'
 import { typed } from '../build/testnet-objects.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type KubeObject, type ObjectName, type Pod, resources, type Secret } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { isReady, isUp, ordinalOf } from './pods.ts'
+import { isReady, isUp, ordinalOf } from './observing/pods.ts'
 import { testnets } from './stored-testnet.ts'
 import type { TestnetWorld } from './world.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { FakeCluster } from '../../test/fixtures/operator/cluster.ts'
-import { invalidPlan } from './plan.ts'
+import { invalidPlan } from './planning/plan.ts'
 import { checkStored, StoredTestnets, withReadableTestnetStatus } from './stored-testnet.ts'
 import type { StoredTestnet } from './world.ts'
 

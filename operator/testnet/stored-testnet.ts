@@ -1,16 +1,16 @@
 // The Testnet as the API server returns it, and whether this operator understands it.
 
 import { testnetKind } from '../../api/check/testnet.ts'
-import { API_VERSION } from '../../api/metadata.ts'
-import { type PodMember, selectsPods } from '../../api/pod-members.ts'
-import { linkedTestnets } from '../../api/several-testnets.ts'
-import { testnetStatusSchema } from '../../api/status.ts'
-import { testnetDocument } from '../../api/testnet.ts'
+import { type PodMember, selectsPods } from '../../api/cluster/pod-members.ts'
+import { testnetStatusSchema } from '../../api/cluster/status.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { linkedTestnets } from '../../api/testnet/several-testnets.ts'
+import { testnetDocument } from '../../api/testnet/testnet.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { withSelected } from '../../testnet/selected.ts'
 import { digest } from '../runtime/drift.ts'
+import type { ReadStore } from '../runtime/informers/store.ts'
 import { type ObjectName, resource } from '../runtime/resource.ts'
-import type { ReadStore } from '../runtime/store.ts'
 import { type CheckedObject, checkStoredObject, withReadableStatus as readable } from '../stored-document.ts'
 import type { StoredTestnet, ValidTestnet } from './world.ts'
 

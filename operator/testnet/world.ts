@@ -2,10 +2,10 @@
 // poller, the pure `Planner` makes a `Plan` of it, and `applyPlan` writes that.
 
 import type { ChainAccess } from '../../api/access.ts'
-import type { PodMember } from '../../api/pod-members.ts'
-import type { PodTrouble } from '../../api/pod-supervisor.ts'
-import type { TestnetStatus } from '../../api/status.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import type { PodMember } from '../../api/cluster/pod-members.ts'
+import type { PodTrouble } from '../../api/cluster/pod-supervisor.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { StatusAnswer } from '../../chaos/target/node-watcher.ts'
 import type { OtherTestnets } from '../build/input.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'

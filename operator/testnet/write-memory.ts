@@ -1,8 +1,8 @@
 // Remembers the recent writes of this process. Informer stores lag behind the server, and a reconciliation that does not
 // see its own writes would repeat them.
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { isOlderVersion } from '../runtime/informers/resource-version.ts'
 import { type ApiResource, type KubeObject, keyOf } from '../runtime/resource.ts'
-import { isOlderVersion } from '../runtime/resource-version.ts'
 
 /** An object that is not in the store after this time was deleted before the store saw it. */
 const KEEP_MS = 20_000

@@ -1,5 +1,5 @@
 // What is known about the code of a program. All addresses are those in its file, before it is loaded.
-import type { CodeUnit } from '../../api/coverage.ts'
+import type { CodeUnit } from '../../api/observing/coverage.ts'
 
 export interface CodeFunction {
   /** As its language prints it, such as `github.com/team/chain/store.(*DB).Commit`. */

@@ -1,6 +1,6 @@
 // The names by which users find a function: any end of its name, without the types and parameters that its language adds. Pure.
 import { distance } from 'fastest-levenshtein'
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { CodeFunction, ProgramCode } from './code.ts'
 
 const SUGGESTIONS = 3

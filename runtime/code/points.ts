@@ -3,9 +3,9 @@
 import { existsSync, globSync, mkdirSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type FileCoverage, NEVER_RAN, type ProgramCoverage, sooner } from '../../api/coverage.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { lifePhases } from '../../api/life-phases.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import { type FileCoverage, NEVER_RAN, type ProgramCoverage, sooner } from '../../api/observing/coverage.ts'
+import { lifePhases } from '../../api/observing/life-phases.ts'
 import type { ProgramCode } from './code.ts'
 import { plainName } from './names.ts'
 

@@ -1,5 +1,5 @@
 // Decides when processes under a CPU limit run: a token bucket of CPU time. Pure.
-import { CPU_TICK_MS } from '../../foundation/process-usage.ts'
+import { CPU_TICK_MS } from '../../foundation/process/process-usage.ts'
 
 /** Unused time is saved for so long: the default period of Linux's own limits (cpu.max in cgroup-v2.rst). */
 const PERIOD_MS = 100

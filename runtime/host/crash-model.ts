@@ -1,6 +1,6 @@
 // Decides what a disk has after a power loss. Pure. docs/how-it-works/power-loss.md states the models.
-import type { FolderModel } from '../../api/host-faults.ts'
-import type { Rng } from '../../foundation/random.ts'
+import type { FolderModel } from '../../api/control/host-faults.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 
 /** A disk writes this many bytes completely or not at all. */
 const SECTOR_BYTES = 512

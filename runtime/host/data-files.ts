@@ -15,9 +15,9 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import type { SidecarConfig } from '../../api/sidecar-config.ts'
-import { WIPE_FILE } from '../../api/wipe.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import { WIPE_FILE } from '../../api/control/wipe.ts'
 
 export type DataPaths = Pick<SidecarConfig, 'dataPaths' | 'sharedPaths'>
 

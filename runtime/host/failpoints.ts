@@ -1,10 +1,10 @@
 // Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 121).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CountedCall, diskCalls, failpointText, MAX_HOLD_MS } from '../../api/failpoints.ts'
-import type { FailpointFault, HostFault } from '../../api/host-faults.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { lifePhases } from '../../api/life-phases.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { FailpointFault, HostFault } from '../../api/control/host-faults.ts'
+import { type CountedCall, diskCalls, failpointText, MAX_HOLD_MS } from '../../api/experiment/failpoints.ts'
+import { lifePhases } from '../../api/observing/life-phases.ts'
 import type { CodeWatch } from './code-watch.ts'
 import type { NativeTracer } from './native.ts'
 

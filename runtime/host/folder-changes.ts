@@ -15,8 +15,8 @@ import {
   unlinkSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import type { FolderModel } from '../../api/host-faults.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { FolderModel } from '../../api/control/host-faults.ts'
 import type { FolderChange, FormerEntry } from './crash-model.ts'
 import { copyEntry, fileStatsOf, liesIn } from './data-files.ts'
 import { watchFolderOf } from './shadows.ts'

@@ -3,9 +3,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { type HostFault, hostCountersSchema, hostFaultSchema } from '../../api/host-faults.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import { type HostFault, hostCountersSchema, hostFaultSchema } from '../../api/control/host-faults.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { type HostLease, noCounters } from './host.ts'
 

@@ -1,8 +1,8 @@
 // The host under a node or a client, as faults see it. process-host.ts is that of real processes, and the simulator has another.
 
-import type { CountedCall } from '../../api/failpoints.ts'
-import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/host-faults.ts'
-import type { ChainTime } from '../../api/time-jumps.ts'
+import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/control/host-faults.ts'
+import type { ChainTime } from '../../api/control/time-jumps.ts'
+import type { CountedCall } from '../../api/experiment/failpoints.ts'
 
 export interface HostLease {
   readonly fault: HostFault

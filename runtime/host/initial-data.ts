@@ -13,8 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
-import { processTree } from '../../foundation/process-usage.ts'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
+import { processTree } from '../../foundation/process/process-usage.ts'
 import {
   allowsAccess,
   copyEntry,

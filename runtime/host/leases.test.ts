@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { HostFault } from '../../api/host-faults.ts'
+import type { HostFault } from '../../api/control/host-faults.ts'
 import { chainTime } from '../clock.ts'
 import { combineFaults, type HostLease, noCounters } from './host.ts'
 import { HostLeases, MAX_HOST_FAULTS, MAX_LEASE_MS } from './leases.ts'

@@ -1,7 +1,7 @@
 // Holds the faults of a node's machine until they end, and tells what each has done.
-import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/host-faults.ts'
+import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/control/host-faults.ts'
+import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
 import { HttpError } from '../http/errors.ts'
 import type { FaultHost, HostLease } from './host.ts'
 

@@ -19,8 +19,8 @@ import {
   type LostData,
   MAX_NAMED_FILES,
   MAX_UNSYNCED_FILES,
-} from '../../api/host-faults.ts'
-import { type Rng, seededRng } from '../../foundation/random.ts'
+} from '../../api/control/host-faults.ts'
+import { type Rng, seededRng } from '../../foundation/math/random.ts'
 import { chooseLostChanges, entriesBefore, type FormerEntry } from './crash-model.ts'
 import { allowsAccess, type DataPaths, dataRoots, filesAt, liesIn, ownDataFiles } from './data-files.ts'
 import { readFolderChanges, restoreEntries } from './folder-changes.ts'

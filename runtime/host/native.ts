@@ -4,16 +4,16 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import type { HostCounters } from '../../api/host-faults.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { type LifePhase, lifePhases } from '../../api/life-phases.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { HostCounters } from '../../api/control/host-faults.ts'
+import { type LifePhase, lifePhases } from '../../api/observing/life-phases.ts'
 import {
   type FoundTracer,
   NATIVE_PROBLEM_VARIABLE,
   NATIVE_PROGRAM,
   whyNoTracer,
-} from '../../foundation/native-program.ts'
-import { ownNode } from '../../foundation/own-node.ts'
+} from '../../foundation/programs/native-program.ts'
+import { ownNode } from '../../foundation/programs/own-node.ts'
 import { noCounters } from './host.ts'
 
 /** Reads a variable that is meant for this process only. */

@@ -1,6 +1,6 @@
 // The host of a real process: Trellis' own node, or a client beside its sidecar.
 
-import type { HostFault } from '../../api/host-faults.ts'
+import type { HostFault } from '../../api/control/host-faults.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { type CodeReader, CodeWatch, type CodeWatchOptions } from './code-watch.ts'
 import { type DataPaths, dataRoots } from './data-files.ts'

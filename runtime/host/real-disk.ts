@@ -1,5 +1,5 @@
 // The disk of a real process, as the native tracer makes it: full, slow or failing, and with a watch on the writes without a sync.
-import type { HostFault } from '../../api/host-faults.ts'
+import type { HostFault } from '../../api/control/host-faults.ts'
 import { combineFaults } from './host.ts'
 import type { NativeTracer } from './native.ts'
 

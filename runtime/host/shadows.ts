@@ -14,9 +14,9 @@ import {
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import type { LostData } from '../../api/host-faults.ts'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { LostData } from '../../api/control/host-faults.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import { chooseTornSize, tearPage } from './crash-model.ts'
 
 const PAGE_BYTES = 4_096

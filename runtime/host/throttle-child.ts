@@ -2,8 +2,8 @@
 // stops it too, so it cannot undo the pause. It ends with the node.
 import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
-import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process-usage.ts'
-import { sendSignal } from '../../foundation/signals.ts'
+import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process/process-usage.ts'
+import { sendSignal } from '../../foundation/process/signals.ts'
 import { nextBudgetMs, nextPollMs } from './cpu-budget.ts'
 import type { ThrottleCounters, ThrottleOrder } from './throttle.ts'
 

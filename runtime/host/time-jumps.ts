@@ -3,7 +3,7 @@
 
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
 import {
   aheadMsAt,
   type ChainTime,
@@ -11,8 +11,8 @@ import {
   type TimeJump,
   type TimeJumps,
   timeJumpsSchema,
-} from '../../api/time-jumps.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+} from '../../api/control/time-jumps.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 
 /** The runner announces a jump three times as long before its moment. */
 const READ_EVERY_MS = 500

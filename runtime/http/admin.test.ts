@@ -1,7 +1,7 @@
 import { get } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
-import type { RunningServer } from '../../foundation/http-listener.ts'
+import type { RunningServer } from '../../foundation/net/http-listener.ts'
 import { idleHost } from '../../test/fixtures/idle-host.ts'
 import { LinkRows } from '../links/link-rows.ts'
 import { isLoopbackAddress, startAdminServer } from './admin.ts'

@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
-import { isSameSecret } from '../../foundation/same-secret.ts'
+import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 import { HttpError } from './errors.ts'
 
 /** The check of a request; it throws HttpError for one that is not allowed. */

@@ -1,7 +1,7 @@
 // POST /v1/batch/:kind answers many requests of one kind, because HTTP costs several times as much as each of them.
 import type { RequestHandler } from 'express'
 import { z } from 'zod'
-import { type BatchKind, MAX_BATCH_ITEMS } from '../../api/batches.ts'
+import { type BatchKind, MAX_BATCH_ITEMS } from '../../api/workload/batches.ts'
 import { HttpError } from './errors.ts'
 import type { NodeReader } from './view.ts'
 

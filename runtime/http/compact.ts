@@ -1,11 +1,17 @@
-// The node's side of api/compact.ts.
+// The node's side of api/observing/compact.ts.
 
 import type { Request } from 'express'
-import { COMPACT_HEADER, MAX_SHORT_LIST, namedClassesSchema, packedRowSchema, peerIdsText } from '../../api/compact.ts'
-import type { FaultStatus, NodeStatus } from '../../api/observation.ts'
-import type { StreamedStatus } from '../../api/status-change.ts'
+import {
+  COMPACT_HEADER,
+  MAX_SHORT_LIST,
+  namedClassesSchema,
+  packedRowSchema,
+  peerIdsText,
+} from '../../api/observing/compact.ts'
+import type { FaultStatus, NodeStatus } from '../../api/observing/observation.ts'
+import type { StreamedStatus } from '../../api/observing/status-change.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { textDigest, unpackText } from '../../foundation/packed-text.ts'
+import { textDigest, unpackText } from '../../foundation/text/packed-text.ts'
 import { HttpError } from './errors.ts'
 
 const MAX_KEPT_LISTS = 8

@@ -3,9 +3,9 @@
 
 import type { Writable } from 'node:stream'
 import type { Request, RequestHandler, Response } from 'express'
-import type { NodeEventKind } from '../../api/observation.ts'
-import { type StreamedStatus, statusEncoder, WATCH_PROTOCOL } from '../../api/status-change.ts'
-import { streamPacker } from '../../foundation/packed-text.ts'
+import type { NodeEventKind } from '../../api/observing/observation.ts'
+import { type StreamedStatus, statusEncoder, WATCH_PROTOCOL } from '../../api/observing/status-change.ts'
+import { streamPacker } from '../../foundation/text/packed-text.ts'
 import type { Events } from '../observe/events.ts'
 import { wantsCompact } from './compact.ts'
 import { asHttpError, HttpError } from './errors.ts'
@@ -51,7 +51,7 @@ export interface EventStreamOptions {
   readonly onClients?: (count: number) => void
 }
 
-/** Where an upgraded stream gets its statuses (api/status-change.ts). */
+/** Where an upgraded stream gets its statuses (api/observing/status-change.ts). */
 export interface StatusSource {
   /** Holds a status back until it calls `send`, because a paused node must not answer. */
   readonly whenRunning?: (send: () => void) => unknown

@@ -1,4 +1,4 @@
-// Runs commands for a runner: in a node, in the pod of a bridge, or in that of steps and checks (api/exec-route.ts).
+// Runs commands for a runner: in a node, in the pod of a bridge, or in that of steps and checks (api/control/exec-route.ts).
 import { randomUUID } from 'node:crypto'
 import { json, type Response, Router } from 'express'
 import { z } from 'zod'
@@ -8,8 +8,8 @@ import {
   type ExecReport,
   execOrderSchema,
   MAX_EXEC_CHARS,
-} from '../../api/exec-route.ts'
-import { RunningCommand } from '../../foundation/running-command.ts'
+} from '../../api/control/exec-route.ts'
+import { RunningCommand } from '../../foundation/process/running-command.ts'
 import type { NodeChild } from '../node-child.ts'
 import { killMarked } from '../supervisor/daemons.ts'
 import { HttpError } from './errors.ts'

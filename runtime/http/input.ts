@@ -1,7 +1,7 @@
 // Parses paths and query strings. Every error names the field at fault.
 
 import type { Request } from 'express'
-import { MAX_HASH_CHARS } from '../../api/hash.ts'
+import { MAX_HASH_CHARS } from '../../api/values/hash.ts'
 import { HttpError } from './errors.ts'
 
 const hex32 = /^[0-9a-f]{64}$/

@@ -1,7 +1,7 @@
-// Lets the routes of a server take over a connection, as the stream of a node does (api/status-change.ts).
+// Lets the routes of a server take over a connection, as the stream of a node does (api/observing/status-change.ts).
 import { type IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import type { RunningServer } from '../../foundation/http-listener.ts'
+import type { RunningServer } from '../../foundation/net/http-listener.ts'
 
 /** Passes the requests for this protocol to the server's usual handler. Others that offer an upgrade stay with HTTP. */
 export function routeUpgrades(server: RunningServer, protocol: string): RunningServer {

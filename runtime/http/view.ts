@@ -1,7 +1,8 @@
 // What the HTTP servers use of the node. They know nothing else of the chain.
-import type { BlockTransfers } from '../../api/batches.ts'
-import type { LinkRow } from '../../api/link.ts'
-import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
+
+import type { LinkRow } from '../../api/control/link.ts'
+import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
+import type { BlockTransfers } from '../../api/workload/batches.ts'
 import type { HostLeases } from '../host/leases.ts'
 
 /** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */

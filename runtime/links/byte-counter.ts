@@ -1,6 +1,6 @@
 // Counts the bytes that wait in one direction of a connection, for each link row that holds or delays them. Rows begin,
 // change and end while bytes wait: a row counts each byte once, and none that only another row acts on.
-import { dropsEverything, isOpen, type Link } from '../../api/link.ts'
+import { dropsEverything, isOpen, type Link } from '../../api/control/link.ts'
 
 /** What was done to the bytes of one link, over all its connections. */
 export interface ByteCounts {

@@ -1,7 +1,7 @@
 // The link rows in force on this node. They end by the node's own clock, without another request.
-import type { LinkClass, LinkRow } from '../../api/link.ts'
-import type { FaultStatus } from '../../api/observation.ts'
-import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
+import type { LinkClass, LinkRow } from '../../api/control/link.ts'
+import type { FaultStatus } from '../../api/observing/observation.ts'
+import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { type ByteCounts, noBytes } from './byte-counter.ts'
 import { type LinkDirection, type LinkEffect, LinkTable, type Remote, type RowEntry } from './table.ts'
 

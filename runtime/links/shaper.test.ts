@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { dropsEverything, type Link } from '../../api/link.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { dropsEverything, type Link } from '../../api/control/link.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 import { freeLine, MAX_HELD_BYTES, RESUME_HELD_BYTES, RETRANSMISSION_TIMEOUT_MS, Shaper, wireBytes } from './shaper.ts'
 
 interface Piece {

@@ -2,8 +2,8 @@
 // link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic clock) and `rng` are
 // arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for its retransmission.
 // Likewise a packet that overtakes others waits at the receiver until they have arrived.
-import { dropsEverything, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/link.ts'
-import type { Rng } from '../../foundation/random.ts'
+import { dropsEverything, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/control/link.ts'
+import type { Rng } from '../../foundation/math/random.ts'
 
 /** Queued bytes of one direction from which on the caller must stop reading or accepting. Nothing is ever discarded. */
 export const MAX_HELD_BYTES = 1024 * 1024

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Roster } from '../../api/node-config.ts'
+import type { Roster } from '../../api/configs/node-config.ts'
 import { standingLinks } from './standing.ts'
 
 const lossy = { drop: false, delayMs: 40, jitterMs: 2, loss: 0.01, rate: 1e6 }

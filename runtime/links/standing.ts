@@ -1,6 +1,7 @@
 // The standing links of a testnet's regions, which each node applies to what it sends. Pure.
-import { type LinkClass, type LinkPeer, linkKey } from '../../api/link.ts'
-import type { Roster } from '../../api/node-config.ts'
+
+import type { Roster } from '../../api/configs/node-config.ts'
+import { type LinkClass, type LinkPeer, linkKey } from '../../api/control/link.ts'
 
 export interface Self {
   readonly name: string

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest'
-import type { Link, LinkRow } from '../../api/link.ts'
+import type { Link, LinkRow } from '../../api/control/link.ts'
 import { LinkRows } from './link-rows.ts'
 import {
   type LinkDirection,

@@ -8,8 +8,8 @@ import {
   openLink,
   sameLink,
   whyKernelOnly,
-} from '../../api/link.ts'
-import type { FaultStatus } from '../../api/observation.ts'
+} from '../../api/control/link.ts'
+import type { FaultStatus } from '../../api/observing/observation.ts'
 import { actionOf, type Influence, noBytes } from './byte-counter.ts'
 import { freeLine, type SharedLine } from './shaper.ts'
 

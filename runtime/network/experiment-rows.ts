@@ -3,7 +3,7 @@
 // Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall clock back
 // would otherwise lengthen every lease.
 
-import type { LinkRow } from '../../api/link.ts'
+import type { LinkRow } from '../../api/control/link.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { MAX_ENDED, MAX_EXPERIMENTS, MAX_MEMBERS } from './limits.ts'
 import type { ActiveRow } from './parts.ts'

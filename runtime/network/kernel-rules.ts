@@ -1,11 +1,18 @@
 // The agent's rules and schedulers in the kernel: applies plans and reads counters.
 import { KernelRefused, type RunTool } from './kernel.ts'
-import { compileNft, emptyTable, parseCounterName, REMOVE_TABLE, TABLE, type TableContent } from './nft-script.ts'
+import {
+  compileNft,
+  emptyTable,
+  parseCounterName,
+  REMOVE_TABLE,
+  TABLE,
+  type TableContent,
+} from './nftables/nft-script.ts'
+import { add, type Count, noCount, parseContent, parseCounters } from './nftables/table-content.ts'
+import type { PacketCounter } from './nftables/tally.ts'
 import type { Part } from './parts.ts'
 import { type KernelPlan, noNumbers, planKernel } from './plan.ts'
-import { devices, prepareSchedulers, qdiscsOf } from './schedulers.ts'
-import { add, type Count, noCount, parseContent, parseCounters } from './table-content.ts'
-import type { PacketCounter } from './tally.ts'
+import { devices, prepareSchedulers, qdiscsOf } from './traffic-control/schedulers.ts'
 
 /** What a part did to the traffic with one peer. */
 export interface LinkCount {
@@ -34,7 +41,7 @@ export class KernelRules {
   /** Whether devices may have schedulers of the agent. */
   #scheduled = false
 
-  /** `graceMs`: as in `AgentOptions`. */
+  /** `graceMs`: as in `KernelLinksOptions`. */
   constructor(run: RunTool, graceMs = 0) {
     this.#graceMs = graceMs
     this.#run = run

@@ -1,8 +1,8 @@
 // The agent's metrics (api/metrics/agent.ts). /metrics needs no token, so they contain only numbers and the names of nodes.
 import { AggregatorRegistry } from 'prom-client'
 import { agentMetrics } from '../../api/metrics/agent.ts'
-import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
-import { type PacketCounter, PacketTotals } from './tally.ts'
+import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
+import { type PacketCounter, PacketTotals } from './nftables/tally.ts'
 
 /** Reading the kernel's counters starts processes: scrapes trigger it at most this often. */
 const READ_EVERY_MS = 1_000

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
-import type { Agent } from './agent.ts'
+import type { KernelLinks } from './kernel-links.ts'
 import { startServer } from './server.ts'
 
 test('an agent gets the peers of a long row once, and again after its restart', async () => {
@@ -15,7 +15,7 @@ test('an agent gets the peers of a long row once, and again after its restart', 
   const start = async (port: number) => {
     const server = await startServer({
       port,
-      admit: async () => ({ agent: agent as unknown as Agent, run: 'run', notAfter: Number.MAX_SAFE_INTEGER }),
+      admit: async () => ({ agent: agent as unknown as KernelLinks, run: 'run', notAfter: Number.MAX_SAFE_INTEGER }),
       agents: () => [],
       retry: async () => {},
       onRefused: () => {},

@@ -1,9 +1,9 @@
-// A row with many peers names its classes by a digest, in the place of the list. `packed` has them as api/compact.ts packs them, and
+// A row with many peers names its classes by a digest, in the place of the list. `packed` has them as api/observing/compact.ts packs them, and
 // is left out once the agent has it, so that a renewal has no content.
 import { z } from 'zod'
-import { namedClassesSchema } from '../../api/compact.ts'
+import { namedClassesSchema } from '../../api/observing/compact.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { textDigest, unpackText } from '../../foundation/packed-text.ts'
+import { textDigest, unpackText } from '../../foundation/text/packed-text.ts'
 import { LeaseRefused } from './experiment-rows.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 

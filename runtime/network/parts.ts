@@ -1,6 +1,6 @@
 // Splits rows into parts: one link in one direction of one row, with its addresses. Each part has its own sets and counters in
 // the kernel, so that overlapping rows are counted and end separately.
-import { type Link, type LinkRow, linkKey } from '../../api/link.ts'
+import { type Link, type LinkRow, linkKey } from '../../api/control/link.ts'
 import { type IpAddress, parseAddress } from './address.ts'
 
 /** A row that is in force until `end`, milliseconds of the monotonic clock. */

@@ -1,7 +1,8 @@
 // The desired state of the kernel, with numbers for all parts. nft-script.ts and tc-commands.ts turn it into commands.
+
+import { type Steering, steer } from './nftables/steering.ts'
 import { assignNumbers, type Numbers } from './numbers.ts'
 import { type ActiveRow, type Part, partsOf } from './parts.ts'
-import { type Steering, steer } from './steering.ts'
 
 export interface Numbering {
   readonly parts: Numbers

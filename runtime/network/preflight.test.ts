@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Link } from '../../api/link.ts'
+import type { Link } from '../../api/control/link.ts'
 import { missingFor, type PrimitiveName, primitivesFor } from './preflight.ts'
 
 test.each<[Partial<Link>, 'in' | 'out', PrimitiveName[]]>([

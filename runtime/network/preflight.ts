@@ -1,8 +1,8 @@
 // Finds out which primitives of faults this kernel offers by trying each: nft scripts in check mode, schedulers on a separate
 // pair of devices that are never up. A list of modules would show neither permissions nor built-in features.
-import { givenProperties, type Link } from '../../api/link.ts'
+import { givenProperties, type Link } from '../../api/control/link.ts'
 import { KernelRefused, type RunTool, toolsIn } from './kernel.ts'
-import { needsShaping } from './steering.ts'
+import { needsShaping } from './nftables/steering.ts'
 
 export const primitiveNames = [
   'timed-sets',

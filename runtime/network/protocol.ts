@@ -15,15 +15,15 @@
 // /healthz and /metrics need no token.
 
 import { z } from 'zod'
-import type { Link } from '../../api/link.ts'
-import { linkRowSchema } from '../../api/node-config.ts'
-import { stopSignals } from '../../api/node-exit.ts'
+import { linkRowSchema } from '../../api/configs/node-config.ts'
+import type { Link } from '../../api/control/link.ts'
+import { stopSignals } from '../../api/observing/node-exit.ts'
 import { parseAddress } from './address.ts'
 import type { LinkCount } from './kernel-rules.ts'
 import { MAX_AGENT_ROWS } from './limits.ts'
+import { needsShaping } from './nftables/steering.ts'
+import type { Count } from './nftables/table-content.ts'
 import type { Primitive } from './preflight.ts'
-import { needsShaping } from './steering.ts'
-import type { Count } from './table-content.ts'
 
 /** Milliseconds since the epoch. */
 const moment = z.int().positive()

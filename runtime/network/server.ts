@@ -3,15 +3,15 @@
 import { type Express, json, type RequestHandler, type Response, Router } from 'express'
 import type { z } from 'zod'
 import { agentMetrics } from '../../api/metrics/agent.ts'
-import { BUILD_ID } from '../../foundation/build-id.ts'
-import { listen, type RunningServer } from '../../foundation/http-listener.ts'
-import { registerMetrics } from '../../foundation/metrics-registry.ts'
-import { metricsAnswer } from '../../foundation/plain-server.ts'
+import { registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
+import { listen, type RunningServer } from '../../foundation/net/http-listener.ts'
+import { metricsAnswer } from '../../foundation/net/plain-server.ts'
+import { BUILD_ID } from '../../foundation/programs/build-id.ts'
 import { answerErrors, createApp, type HttpFailure } from '../http/app.ts'
 import { asHttpError, HttpError, onlyMethods } from '../http/errors.ts'
-import { type Agent, Busy, Unsupported } from './agent.ts'
 import { LeaseRefused, type RunClaim } from './experiment-rows.ts'
 import { KernelRefused } from './kernel.ts'
+import { Busy, type KernelLinks, Unsupported } from './kernel-links.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { PackedClasses } from './packed-classes.ts'
@@ -25,7 +25,7 @@ import {
   type PodReference,
   rowsSchema,
 } from './protocol.ts'
-import { ForeignScheduler } from './schedulers.ts'
+import { ForeignScheduler } from './traffic-control/schedulers.ts'
 
 /** A runner may have a request under way for each fault in each pod of the machine. */
 const MAX_CONNECTIONS = 4_096
@@ -41,7 +41,7 @@ export interface AgentRequest {
 }
 
 export interface AgentAdmitted {
-  readonly agent: Agent
+  readonly agent: KernelLinks
   /** Present for a pod without a supervisor. */
   readonly container?: {
     send(order: ContainerOrder): Promise<ContainerReport>
@@ -59,7 +59,7 @@ export interface ServerOptions {
   /** Returns the agent of the pod. @throws HttpError */
   readonly admit: (request: AgentRequest) => Promise<AgentAdmitted>
   /** Returns all agents, for the metrics. */
-  readonly agents: () => readonly Agent[]
+  readonly agents: () => readonly KernelLinks[]
   /** Runs the preflight again. */
   readonly retry: () => Promise<void>
   readonly onRefused: (code: string, message: string) => void
@@ -138,7 +138,7 @@ function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
 }
 
 /** Returns a handler that answers with the result of `act`. */
-function answering(act: (agent: Agent, claim: RunClaim, body: unknown) => unknown): RequestHandler {
+function answering(act: (agent: KernelLinks, claim: RunClaim, body: unknown) => unknown): RequestHandler {
   return async ({ body }, response) =>
     response.json((await act(response.locals.agent, response.locals.claim, body)) ?? {})
 }

@@ -2,7 +2,7 @@
 // the machine restarted, like the kernel's rules.
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { z } from 'zod'
-import { linkRowSchema } from '../../api/node-config.ts'
+import { linkRowSchema } from '../../api/configs/node-config.ts'
 import { type LeasesState, noLeases } from './experiment-rows.ts'
 import { isRecord } from './json.ts'
 import { type Numbering, noNumbers } from './plan.ts'

@@ -1,6 +1,6 @@
 // Estimates how far this node's clock is off from the only other clocks it sees: the timestamps of the producers' blocks.
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { median } from '../../foundation/statistics.ts'
+import { median } from '../../foundation/math/statistics.ts'
 
 /** Producers whose latest block is remembered. */
 export const MAX_CLOCKS = 256

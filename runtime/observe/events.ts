@@ -1,5 +1,5 @@
 // The node's recent events, numbered. GET /v1/events and the log read them; the node never waits for a reader.
-import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
+import type { NodeEvent, NodeEventKind } from '../../api/observing/observation.ts'
 
 /** Events kept for readers that come back. At ten a second this is about seven minutes. */
 const MAX_KEPT_EVENTS = 4_096

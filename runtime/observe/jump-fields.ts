@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../api/observation.ts'
-import type { ChainTime } from '../../api/time-jumps.ts'
+import type { ChainTime } from '../../api/control/time-jumps.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
 
 /** Returns the fields of a status that show the jumps. `headTime`: the chain's time that the head states, if it does. */
 export function jumpFields(

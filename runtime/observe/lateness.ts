@@ -1,6 +1,6 @@
 // Measures how late timers fire, which shows that the event loop or the machine was busy.
 
-import { lateness } from '../../api/observation.ts'
+import { lateness } from '../../api/observing/observation.ts'
 
 export class Lateness {
   #ticks: readonly { readonly at: number; readonly lateMs: number }[] = []

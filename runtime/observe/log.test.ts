@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { lastWords, readJsonLogLine } from '../../api/json-log.ts'
+import { lastWords, readJsonLogLine } from '../../api/observing/json-log.ts'
 import { Log, MAX_LINE } from './log.ts'
 
 function recorded(): { lines: string[]; log: Log } {

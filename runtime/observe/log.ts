@@ -1,7 +1,7 @@
-// Structured logs: one JSON line an event, of the form in api/json-log.ts. Values of fields that look like
+// Structured logs: one JSON line an event, of the form in api/observing/json-log.ts. Values of fields that look like
 // secrets are never written.
-import { isHeadField, type LogHead, type LogLevel, logLevels } from '../../api/json-log.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { isHeadField, type LogHead, type LogLevel, logLevels } from '../../api/observing/json-log.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 
 export type LogFields = Readonly<Record<string, unknown>>
 

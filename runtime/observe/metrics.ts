@@ -2,7 +2,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { Gauge } from 'prom-client'
 import { type NodeMetrics, nodeMetrics } from '../../api/metrics/node.ts'
-import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
+import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
 
 export type Metrics = MetricsRegistry<NodeMetrics>
 

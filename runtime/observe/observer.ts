@@ -1,5 +1,5 @@
 // Turns what happens in the node into events (for people and the chaos runner), log lines and metrics.
-import { type PeerPenalty, UNSEEN, type ValidatorReports } from '../../api/observation.ts'
+import { type PeerPenalty, UNSEEN, type ValidatorReports } from '../../api/observing/observation.ts'
 import { ClockOffset } from './clock-offset.ts'
 import { Events } from './events.ts'
 import type { Log } from './log.ts'

@@ -1,6 +1,6 @@
 // Reads metrics in the text format of Prometheus.
-import { MAX_METRICS, MAX_SELECTOR_CHARS, type MetricsQuery } from '../../api/usage.ts'
-import { requestText } from '../../foundation/http-request.ts'
+import { MAX_METRICS, MAX_SELECTOR_CHARS, type MetricsQuery } from '../../api/observing/usage.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 
 const scrapeLimits = { withinMs: 1_500, maxBytes: 8 * 1_024 * 1_024 }
 const LABEL = /\b\w+="(?:[^"\\]|\\.)*"/g

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import { createUsageMeter } from './usage.ts'
 
 test.runIf(process.platform === 'linux')("the size of a node's data leaves out the files of faults", async () => {

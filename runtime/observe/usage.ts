@@ -2,10 +2,10 @@
 
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import type { MetricsQuery, NodeUsage } from '../../api/usage.ts'
-import { readDescriptors } from '../../foundation/descriptors.ts'
-import { CpuWaits, countedProcesses, readProcessUsage } from '../../foundation/process-usage.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import type { MetricsQuery, NodeUsage } from '../../api/observing/usage.ts'
+import { readDescriptors } from '../../foundation/process/descriptors.ts'
+import { CpuWaits, countedProcesses, readProcessUsage } from '../../foundation/process/process-usage.ts'
 import { selectMetrics } from './read-metrics.ts'
 
 /** A database has some hundred files. Those beyond this number are not counted. */

@@ -1,6 +1,6 @@
 // Puts a supervisor above the node of a pod. The program of the node does that itself, so that an image can keep its entry point.
 import { extname, join } from 'node:path'
-import { ownNode } from '../../foundation/own-node.ts'
+import { ownNode } from '../../foundation/programs/own-node.ts'
 
 export const SUPERVISOR_VARIABLE = 'TRELLIS_SUPERVISOR'
 

@@ -2,9 +2,9 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { OtherBuild } from '../../api/node-action.ts'
-import { SCRIPTS_FOLDER } from '../../api/pod-layout.ts'
-import { isPathWord } from '../../api/scripts.ts'
+import { SCRIPTS_FOLDER } from '../../api/cluster/pod-layout.ts'
+import type { OtherBuild } from '../../api/control/node-action.ts'
+import { isPathWord } from '../../api/testnet/scripts.ts'
 
 /** Where the programs of a node run. */
 export interface ProgramPlacement {

@@ -2,7 +2,7 @@
 // a variable that names the folder of the node. Linux only.
 import { readdirSync, readFileSync } from 'node:fs'
 import { sep } from 'node:path'
-import { sendSignal } from '../../foundation/signals.ts'
+import { sendSignal } from '../../foundation/process/signals.ts'
 
 const VARIABLE = 'TRELLIS_NODE_FOLDER'
 

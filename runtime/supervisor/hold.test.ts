@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { type NodeAction, noProcess } from '../../api/node-action.ts'
+import { type NodeAction, noProcess } from '../../api/control/node-action.ts'
 import { type HoldMoves, NodeHold } from './hold.ts'
 
 beforeEach(() => void vi.useFakeTimers({ now: 0 }))

@@ -1,8 +1,8 @@
 // Holds a node down or frozen until a time. This is the one state machine behind every kill, pause and restart (ADR 134).
 // A site supplies only the four moves: signals, calls to a container engine, the user's commands, or simulated events.
 
-import { type ActionOptions, type NodeAction, noProcess, type ProcessAct } from '../../api/node-action.ts'
-import { LeaseKeeper } from '../../foundation/lease-keeper.ts'
+import { type ActionOptions, type NodeAction, noProcess, type ProcessAct } from '../../api/control/node-action.ts'
+import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 
 const RETRY_MS = 1_000
 /** A node has only this lease. */

@@ -2,9 +2,13 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { type MaintenanceReport, maintenanceOrderSchema, maintenanceReportSchema } from '../../api/maintenance.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import {
+  type MaintenanceReport,
+  maintenanceOrderSchema,
+  maintenanceReportSchema,
+} from '../../api/control/maintenance.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 
 const contentSchema = z.object({ order: maintenanceOrderSchema, report: maintenanceReportSchema.optional() })
 type Content = z.infer<typeof contentSchema>

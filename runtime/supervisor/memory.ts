@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { readAnonymousBytes } from '../../foundation/process-usage.ts'
+import { readAnonymousBytes } from '../../foundation/process/process-usage.ts'
 
 /** Returns the memory of a node's processes that counts for its limit. Without /proc that is all resident memory of its process group. */
 export async function limitedMemoryBytes(pid: number, platform: NodeJS.Platform = process.platform): Promise<number> {

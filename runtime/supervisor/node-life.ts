@@ -1,9 +1,9 @@
 // One life of a node or of one of its programs, from a start to its end, as its supervisor sees it.
 import type { ChildProcess } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
-import type { ClientReport, EndRequest, ProcessExit, stopSignals } from '../../api/node-exit.ts'
-import { freeze, thaw } from '../../foundation/freeze.ts'
-import { sendSignal, sendToGroup } from '../../foundation/signals.ts'
+import type { ClientReport, EndRequest, ProcessExit, stopSignals } from '../../api/observing/node-exit.ts'
+import { freeze, thaw } from '../../foundation/process/freeze.ts'
+import { sendSignal, sendToGroup } from '../../foundation/process/signals.ts'
 import { clientReportFile } from './container.ts'
 
 export interface LifeEnd {

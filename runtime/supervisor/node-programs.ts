@@ -1,11 +1,11 @@
-// The programs of a client, each under a `SupervisedProcess`. This file decides only what depends on several of them:
+// The programs of a client, each under a `NodeSupervisor`. This file decides only what depends on several of them:
 // their order, and whether one has ended because a fault took another from it.
-import type { HostFault, ProcessFault } from '../../api/host-faults.ts'
-import type { ProcessExit } from '../../api/node-exit.ts'
+import type { HostFault, ProcessFault } from '../../api/control/host-faults.ts'
+import type { ProcessExit } from '../../api/observing/node-exit.ts'
 import type { NodeProcess } from '../node-process.ts'
 import type { NewEvent } from '../observe/events.ts'
+import { NodeSupervisor } from './node-supervisor.ts'
 import type { ProgramLife } from './program-life.ts'
-import { SupervisedProcess } from './supervised-process.ts'
 
 /** A process may take so long after the end of a fault to give up. */
 const NOTICED_WITHIN_MS = 3_000
@@ -34,7 +34,7 @@ interface NodeProgramsParts {
   readonly onEnd: (end: ClientEnd) => void
 }
 
-type Program = SupervisedProcess<ProgramLife>
+type Program = NodeSupervisor<ProgramLife>
 
 export class NodePrograms {
   readonly #parts: NodeProgramsParts
@@ -51,7 +51,7 @@ export class NodePrograms {
   constructor(parts: NodeProgramsParts) {
     this.#parts = parts
     for (const name of parts.names) {
-      const program: Program = new SupervisedProcess({
+      const program: Program = new NodeSupervisor({
         begin: () => parts.begin(name),
         onCrash: (exit, life, wasRunning) => this.#takeCrash(name, exit, life, wasRunning),
       })

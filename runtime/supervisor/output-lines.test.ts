@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { MAX_LOG_LINE_CHARS, parseLog } from '../../api/log-line.ts'
+import { MAX_LOG_LINE_CHARS, parseLog } from '../../api/observing/log-line.ts'
 import { OutputLines } from './output-lines.ts'
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000 }))

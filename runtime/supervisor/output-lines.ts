@@ -1,5 +1,5 @@
 // Splits one output of a client's process into lines, and writes each to the node's log with the time of its arrival.
-import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/log-line.ts'
+import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/observing/log-line.ts'
 
 /** An unfinished line is logged after this time, because its end may never come. The rest follows as another line. */
 const UNFINISHED_MS = 250

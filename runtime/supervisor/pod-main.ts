@@ -2,8 +2,8 @@
 
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { HOST_FOLDER } from '../../api/host-folder.ts'
-import { ownNode } from '../../foundation/own-node.ts'
+import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import { ownNode } from '../../foundation/programs/own-node.ts'
 import { withOtherBuild, writeClientCommand } from './command-line.ts'
 import { passOutputOn } from './container.ts'
 import { daemonMark } from './daemons.ts'

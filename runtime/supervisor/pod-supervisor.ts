@@ -1,14 +1,10 @@
 // The supervisor in the first process of a node's container (pod-main.ts, or clients/sidecar/main.ts). It runs
-// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/pod-supervisor.ts.
-// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, and those of api/out-of-memory.ts.
+// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/cluster/pod-supervisor.ts.
+// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, and those of api/control/out-of-memory.ts.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import { fileLossSchema } from '../../api/host-faults.ts'
-import { PORTABLE_HOST_FILES } from '../../api/host-folder.ts'
-import type { NodeAction, ProcessAct } from '../../api/node-action.ts'
-import { hasEndedByItself, hasFinishedTask, type ProcessExit } from '../../api/node-exit.ts'
 import {
   entrypointSchema,
   MAX_POD_EXITS,
@@ -19,9 +15,13 @@ import {
   SUPERVISOR_STOPPING,
   type SupervisorReport,
   TROUBLE_PATH,
-} from '../../api/pod-supervisor.ts'
-import { timeJumpsSchema } from '../../api/time-jumps.ts'
-import { listen } from '../../foundation/http-listener.ts'
+} from '../../api/cluster/pod-supervisor.ts'
+import { PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
+import { fileLossSchema } from '../../api/control/host-faults.ts'
+import type { NodeAction, ProcessAct } from '../../api/control/node-action.ts'
+import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
+import { hasEndedByItself, hasFinishedTask, type ProcessExit } from '../../api/observing/node-exit.ts'
+import { listen } from '../../foundation/net/http-listener.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
@@ -43,8 +43,8 @@ import {
   watchMemory,
 } from './container.ts'
 import { killDaemons } from './daemons.ts'
+import { NodeSupervisor, type ProcessSite, type ProcessStatus } from './node-supervisor.ts'
 import { EXIT_UNUSABLE } from './restart-policy.ts'
-import { type ProcessSite, type ProcessStatus, SupervisedProcess } from './supervised-process.ts'
 import { explainTrouble } from './trouble.ts'
 
 /**
@@ -128,7 +128,7 @@ async function supervise(
   const { restarts = false, allowsExits, mayFinish, tmpfs = [] } = client?.entrypoint ?? {}
   let isFinished = mayFinish === true && hasFinishedTask(exits)
 
-  const node = new SupervisedProcess({
+  const node = new NodeSupervisor({
     dataDir,
     dataPaths,
     sharedPaths,

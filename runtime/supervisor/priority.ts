@@ -1,7 +1,7 @@
 // Lowers the priority of the nodes of a large testnet in namespaces. One process observes them all and one injects all their faults, and on a saturated
 // machine each would otherwise get the CPU time of a single node.
 import { writeFileSync } from 'node:fs'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 
 /** A smaller testnet keeps the usual priority. */
 const NODES_PER_CORE = 4

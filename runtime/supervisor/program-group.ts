@@ -3,13 +3,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
-import { IMAGE_ENV_VARIABLE } from '../../api/pod-layout.ts'
-import { freeze, thaw } from '../../foundation/freeze.ts'
-import type { FoundTracer } from '../../foundation/native-program.ts'
-import { withNode } from '../../foundation/node-command.ts'
-import { pause } from '../../foundation/pause.ts'
-import { isProcessRunning, processTree } from '../../foundation/process-usage.ts'
-import { sendToGroup } from '../../foundation/signals.ts'
+import { IMAGE_ENV_VARIABLE } from '../../api/cluster/pod-layout.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { freeze, thaw } from '../../foundation/process/freeze.ts'
+import { isProcessRunning, processTree } from '../../foundation/process/process-usage.ts'
+import { sendToGroup } from '../../foundation/process/signals.ts'
+import type { FoundTracer } from '../../foundation/programs/native-program.ts'
+import { withNode } from '../../foundation/programs/node-command.ts'
 import { type AskTracer, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -26,7 +26,7 @@ const DRAIN_MS = 1_000
 const GONE_WITHIN_MS = 3_000
 const GONE_POLL_MS = 5
 
-/** These changes give the programs of an image its variables back (testnet/container-start.ts). */
+/** These changes give the programs of an image its variables back (testnet/containers/container-start.ts). */
 const imageEnv: NodeJS.ProcessEnv = Object.fromEntries(
   Object.entries<string | null>(JSON.parse(process.env[IMAGE_ENV_VARIABLE] ?? '{}')).map(([name, value]) => [
     name,

@@ -1,5 +1,5 @@
 // Decides whether and when a crashed node is restarted. Pure: time and randomness are arguments.
-import { retryDelayMs } from '../../foundation/backoff.ts'
+import { retryDelayMs } from '../../foundation/async/backoff.ts'
 
 /** The first delay, which doubles with every crash in the window. */
 export const RESTART_BASE_MS = 250

@@ -4,7 +4,7 @@ import { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { sendSignal } from '../../foundation/signals.ts'
+import { sendSignal } from '../../foundation/process/signals.ts'
 import type { ChildOptions } from '../node-child.ts'
 import { IndirectChild } from './indirect-child.ts'
 

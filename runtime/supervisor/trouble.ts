@@ -1,8 +1,9 @@
 // Why the node of a pod is not ready. A kubelet reports only the status code of a probe, so the operator asks the supervisor.
-import { crashesOf, type ProcessExit } from '../../api/node-exit.ts'
-import { type PodTrouble, podTroubleSchema, TROUBLE_PATH } from '../../api/pod-supervisor.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+
+import { type PodTrouble, podTroubleSchema, TROUBLE_PATH } from '../../api/cluster/pod-supervisor.ts'
+import { crashesOf, type ProcessExit } from '../../api/observing/node-exit.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 import type { Readiness } from '../readiness.ts'
 import { CRASH_WINDOW_MS } from './restart-policy.ts'
 

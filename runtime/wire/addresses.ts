@@ -1,6 +1,6 @@
 // Addresses as every stack writes them: multiaddrs, such as `/ip4/10.0.0.1/tcp/4001`.
-import { withNatMark } from '../../api/nat-address.ts'
-import type { NodeConfig } from '../../api/node-config.ts'
+import { withNatMark } from '../../api/configs/nat-address.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
 
 /** `/ip4/..`, `/ip6/..` or `/dns/..` of a host. */
 export function hostComponent(host: string): string {

@@ -1,6 +1,6 @@
 // Shares the places for inbound connections whose peer has not proved its identity yet between their hosts.
-import type { Defences } from '../../api/attack.ts'
-import { isShared } from '../../foundation/address-host.ts'
+import type { Defences } from '../../api/control/attack.ts'
+import { isShared } from '../../foundation/net/address-host.ts'
 
 /** Inbound connections whose peer has not proved its identity yet. */
 export const MAX_PENDING_INBOUND = 64

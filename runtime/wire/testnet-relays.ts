@@ -1,7 +1,7 @@
 // Carries the connections of a testnet's programs to other testnets, under the link rows of a run.
 
 import { type Duplex, pipeline } from 'node:stream'
-import type { TestnetRelay } from '../../api/several-testnets.ts'
+import type { TestnetRelay } from '../../api/testnet/several-testnets.ts'
 import { LinkRows } from '../links/link-rows.ts'
 import { linkTransport } from '../links/transport.ts'
 import { hostComponent } from './addresses.ts'

@@ -1,10 +1,10 @@
 // Checks that the nodes and net agents of a cluster are of the operator's build.
 import pLimit from 'p-limit'
-import { SAME_BUILD } from '../../api/conditions.ts'
+import { SAME_BUILD } from '../../api/cluster/conditions.ts'
 import { agentsOfOtherBuilds, buildIn } from '../../operator/other-builds.ts'
 import { isRefusal } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
-import { isReady } from '../../operator/testnet/pods.ts'
+import { isReady } from '../../operator/testnet/observing/pods.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listClusterTestnets } from '../cluster/testnet-objects.ts'

@@ -1,10 +1,10 @@
 // The advice of `trellis check FILE` that depends on how the file describes its clients. It asks to correct a field of `client.exec`
 // only where the file, or a preset of the user, has written that field.
 
-import { type ExecSettings, hasOwnQuery } from '../../api/exec.ts'
-import { clientNameOf } from '../../api/protocols.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { listed } from '../../foundation/listed.ts'
+import { type ExecSettings, hasOwnQuery } from '../../api/client/exec.ts'
+import { clientNameOf } from '../../api/testnet/protocols.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { withoutOurPreset } from '../presets.ts'
 
 type Spec = Testnet['spec']

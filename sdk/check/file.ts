@@ -1,8 +1,8 @@
 // `trellis check FILE`: checks each Testnet of the file by itself, and then their bridges. Each trial starts new chains, so that what
 // one does to a chain cannot fail another.
 
-import { bridgesOf } from '../../api/several-testnets.ts'
-import { worst } from '../../api/verdict.ts'
+import { worst } from '../../api/results/verdict.ts'
+import { bridgesOf } from '../../api/testnet/several-testnets.ts'
 import type { RunDriver, StepListener } from '../driver.ts'
 import { numbered } from '../recorded-run.ts'
 import { type CheckRequest, type TestnetCheck, tryBridges, tryTestnet } from './testnet.ts'

@@ -1,13 +1,13 @@
 // Follows a new testnet up to its first blocks and its first transaction. A run would show a mistake in these only at its end.
 // The same holds for what the nodes report while the run waits for its steady state.
 
-import type { NodeStatus } from '../../api/observation.ts'
-import type { Wallet } from '../../api/wallet.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import { MAX_RECENT } from '../../chaos/journal/record.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { askNode, type PollTarget } from '../../chaos/target/node-watcher.ts'
-import { pause } from '../../foundation/pause.ts'
-import { cannotRun, requiredNodes, type TestnetRecord } from '../../local/record.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { cannotRun, requiredNodes, type TestnetRecord } from '../../local/state/record.ts'
 import { readinessOf } from '../../runtime/readiness.ts'
 import type { StepListener } from '../driver.ts'
 import type { ClientFixes } from './client-fixes.ts'

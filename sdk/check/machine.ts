@@ -2,10 +2,10 @@
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname } from 'node:path'
-import { planAddresses } from '../../local/addresses.ts'
-import { nodeProgram } from '../../local/program.ts'
-import { usedHosts } from '../../local/provision.ts'
-import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { planAddresses } from '../../local/start/addresses.ts'
+import { nodeProgram } from '../../local/start/program.ts'
+import { usedHosts } from '../../local/start/provision.ts'
+import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 const GIB = 1024 ** 3

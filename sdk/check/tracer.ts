@@ -1,6 +1,6 @@
 // Checks whether this machine can inject the faults that need the native tracer (native/README.md).
 import { spawnSync } from 'node:child_process'
-import { findNativeTracer } from '../../foundation/native-program.ts'
+import { findNativeTracer } from '../../foundation/programs/native-program.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
 const uses = {

@@ -1,17 +1,23 @@
 // What `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it. Pure.
 
 import { testnetKind } from '../../api/check/testnet.ts'
-import { API_VERSION } from '../../api/metadata.ts'
-import { checkPlain } from '../../api/parse.ts'
-import { mayForgetBlocks } from '../../api/promises.ts'
-import { isProducer } from '../../api/roles.ts'
-import { joinTestnets, neededTestnets, orderTestnets, sharingProject, testnetsIn } from '../../api/several-testnets.ts'
-import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { checkPlain } from '../../api/parsing/parse.ts'
+import { mayForgetBlocks } from '../../api/testnet/promises.ts'
+import { isProducer } from '../../api/testnet/roles.ts'
+import {
+  joinTestnets,
+  neededTestnets,
+  orderTestnets,
+  sharingProject,
+  testnetsIn,
+} from '../../api/testnet/several-testnets.ts'
+import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet/testnet.ts'
 import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
-import { canAt } from '../../testnet/abilities.ts'
-import { experimentOn } from '../../testnet/heal-time.ts'
-import { whyUnfit } from '../../testnet/portable.ts'
-import { chainPromises } from '../../testnet/promises.ts'
+import { canAt } from '../../testnet/experiments/abilities.ts'
+import { experimentOn } from '../../testnet/experiments/heal-time.ts'
+import { whyUnfit } from '../../testnet/experiments/portable.ts'
+import { chainPromises } from '../../testnet/experiments/promises.ts'
 
 /** With four validators every quorum can spare one. */
 const SIZES = [2, 3, 4]

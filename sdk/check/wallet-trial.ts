@@ -1,8 +1,9 @@
 // Tries the wallet that a file maps: sends one transaction, finds it in a block, looks it up and reads what it wrote.
-import { hashKey, shortHash } from '../../api/hash.ts'
-import type { BlockRef } from '../../api/observation.ts'
-import type { QueryResult } from '../../api/operations.ts'
-import type { SentTransaction, Wallet, WalletQuery } from '../../api/wallet.ts'
+
+import type { BlockRef } from '../../api/observing/observation.ts'
+import { hashKey, shortHash } from '../../api/values/hash.ts'
+import type { QueryResult } from '../../api/workload/operations.ts'
+import type { SentTransaction, Wallet, WalletQuery } from '../../api/workload/wallet.ts'
 import type { FirstTransaction } from './testnet-rows.ts'
 
 export class WalletTrial {

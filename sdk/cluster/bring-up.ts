@@ -1,11 +1,11 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
 
-import { timeoutsOf } from '../../api/exec.ts'
-import { ONLY_PODS, selectsPods } from '../../api/pod-members.ts'
-import type { TestnetStatus } from '../../api/status.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { pause } from '../../foundation/pause.ts'
-import { readyTimeoutMs } from '../../local/ready-timeout.ts'
+import { timeoutsOf } from '../../api/client/exec.ts'
+import { ONLY_PODS, selectsPods } from '../../api/cluster/pod-members.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
 import { ApiError, isPassing } from '../../operator/runtime/api-error.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'

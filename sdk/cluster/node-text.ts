@@ -1,5 +1,5 @@
 // Reads a path of a node's public port from outside the cluster.
-import { requestText } from '../../foundation/http-request.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 import { ports } from '../../operator/build/names.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'

@@ -1,5 +1,5 @@
 // The pods of a testnet, in the order of its groups.
-import { selectsPods } from '../../api/pod-members.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { followPods, nodeContainerName } from '../../operator/attach/members.ts'
 import { sharedSelector } from '../../operator/attach/selection.ts'
 import { nodeOfPod, TESTNET_LABEL } from '../../operator/build/names.ts'

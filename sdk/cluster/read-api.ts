@@ -1,11 +1,11 @@
-// Reads the operator's API (api/read-api.ts) through the API server's service proxy, with the caller's permissions.
+// Reads the operator's API (api/cluster/read-api.ts) through the API server's service proxy, with the caller's permissions.
 
 import { StringDecoder } from 'node:string_decoder'
 import { createParser } from 'eventsource-parser'
-import type { Branch } from '../../api/branch.ts'
-import type { PeerStatus } from '../../api/observation.ts'
-import type { NodeView, TestnetView } from '../../api/read-api.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { PeerStatus } from '../../api/observing/observation.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { answerText } from '../../operator/runtime/api.ts'
 import type { ObjectName } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'

@@ -1,8 +1,8 @@
 // Resolves `groups[].pods` as the operator would, without writing anything.
 
-import { selectsPods } from '../../api/pod-members.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { listed } from '../../foundation/listed.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { isOptedIn } from '../../operator/attach/members.ts'
 import { nextMembers, notOptedIn, selectionProblem, sharedSelector } from '../../operator/attach/selection.ts'
 import { isRefusal } from '../../operator/runtime/api-error.ts'

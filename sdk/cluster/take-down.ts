@@ -1,9 +1,9 @@
 // Deletes a testnet from a cluster and waits until its pods are gone. Kubernetes deletes the objects that it owns.
 
-import { listed } from '../../foundation/listed.ts'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { ConnectionError } from '../../operator/runtime/api-error.ts'
-import { isTerminating } from '../../operator/testnet/pods.ts'
+import { isTerminating } from '../../operator/testnet/observing/pods.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { InterruptedError, UsageError } from '../errors.ts'

@@ -1,10 +1,10 @@
 // Finds, lists, applies and deletes the Testnets of a cluster, and its experiments as far as that works alike.
 
-import { nearestOf } from '../../api/explain.ts'
-import { API_VERSION } from '../../api/metadata.ts'
-import { joinTestnets, linkedTestnets } from '../../api/several-testnets.ts'
-import { testnetDocument } from '../../api/testnet.ts'
-import { milliseconds } from '../../api/units.ts'
+import { nearestOf } from '../../api/parsing/explain.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { joinTestnets, linkedTestnets } from '../../api/testnet/several-testnets.ts'
+import { testnetDocument } from '../../api/testnet/testnet.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { ApiError, ifFound, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
 import type { ApiResource, KubeObject } from '../../operator/runtime/resource.ts'
 import { objectPath } from '../../operator/runtime/resource.ts'

@@ -1,6 +1,6 @@
 // Reads text from the API server: a whole answer, or line by line.
 import { StringDecoder } from 'node:string_decoder'
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { answerText } from '../../operator/runtime/api.ts'
 import { apiError } from '../../operator/runtime/api-error.ts'
 import type { Cluster } from './connect.ts'

@@ -1,6 +1,6 @@
 // Applies the Testnets of a file to a cluster. The operator starts them in their order.
 
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'

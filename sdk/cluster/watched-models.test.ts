@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeEvent } from '../../api/observation.ts'
-import type { NodeView, TestnetView } from '../../api/read-api.ts'
+import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
 import { names, picture } from '../../test/fixtures/watched-testnet.ts'
-import { HeardBlocks, MAX_HEARD_BLOCKS } from './heard-blocks.ts'
-import { frameOf, nothingStreamed, type StreamedTestnet, withFrame } from './streamed-testnet.ts'
-import { clusterExperiment } from './watched-experiment.ts'
+import { clusterExperiment } from './experiments/watched-experiment.ts'
+import { HeardBlocks, MAX_HEARD_BLOCKS } from './feeds/heard-blocks.ts'
+import { frameOf, nothingStreamed, type StreamedTestnet, withFrame } from './feeds/streamed-testnet.ts'
 
 describe('the stream of a testnet', () => {
   const view = (name: string, height: number) => ({ name, height }) as NodeView

@@ -1,7 +1,7 @@
 // What a dump has only in a cluster: objects, events, and the logs of the operator and of other containers than nodes.
 
-import { type Testnet, testnetDocument } from '../../api/testnet.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { type Testnet, testnetDocument } from '../../api/testnet/testnet.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { TESTNET_LABEL } from '../../operator/build/names.ts'
 import { experiments, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'

@@ -1,11 +1,11 @@
 // What a dump has only on this machine. It works without a supervisor and with dead nodes.
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { NodeStream } from '../../chaos/target/node-stream.ts'
-import { OutputTail } from '../../foundation/output-tail.ts'
-import { tailLog } from '../../local/log-file.ts'
-import type { NodeRecord } from '../../local/record.ts'
-import { ListedRuns } from '../../local/runs.ts'
-import { readSetupAccounts } from '../../local/setup.ts'
+import { OutputTail } from '../../foundation/text/output-tail.ts'
+import { readSetupAccounts } from '../../local/start/setup.ts'
+import { tailLog } from '../../local/state/log-file.ts'
+import type { NodeRecord } from '../../local/state/record.ts'
+import { ListedRuns } from '../../local/state/runs.ts'
 import {
   controlFile,
   experimentFile,
@@ -13,8 +13,8 @@ import {
   projectSecretsFile,
   readJson,
   supervisorLog,
-} from '../../local/state-folder.ts'
-import type { LocalTestnet } from '../../local/testnets.ts'
+} from '../../local/state/state-folder.ts'
+import type { LocalTestnet } from '../../local/state/testnets.ts'
 import type { DumpSource } from '../driver.ts'
 import { localExperiments } from '../local/watched-experiments.ts'
 

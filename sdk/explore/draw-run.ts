@@ -1,20 +1,20 @@
 // Turns a theme into one experiment: draws its stages, checks each, and keeps as many as the time allows.
 
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { ThemeName } from '../../api/search.ts'
-import { MAX_FAULTS } from '../../api/status.ts'
+import { MAX_FAULTS } from '../../api/cluster/status.ts'
+import type { ThemeName } from '../../api/results/search.ts'
+import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import { testnetAfter } from '../../chaos/experiment/planned-testnet.ts'
 import { type CheckedCandidate, inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
 import type { StageDraw } from '../../chaos/explore/draw.ts'
 import type { Theme } from '../../chaos/explore/themes.ts'
 import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
-import { type CompiledFault, disturbsForGood, endOf } from '../../chaos/model/link-rules.ts'
-import { longestNearMs } from '../../chaos/model/near-entries.ts'
+import { longestNearMs } from '../../chaos/model/calendar/near-entries.ts'
+import { type CompiledFault, disturbsForGood, endOf } from '../../chaos/model/network/link-rules.ts'
 import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 
 /** Draws of one stage, and of one kind of fault, before it is given up. */
 export const MAX_DRAW_ATTEMPTS = 30

@@ -1,8 +1,8 @@
 // Searches for experiments that break a testnet (docs/guides/search.md).
 
 import { randomBytes } from 'node:crypto'
-import type { SearchReport } from '../../api/search.ts'
-import { milliseconds } from '../../api/units.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import type { StepListener } from '../driver.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { drawingFor } from './drawing.ts'

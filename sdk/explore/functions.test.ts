@@ -1,7 +1,7 @@
 // @module-tag gate
 
 import { expect, test } from 'vitest'
-import type { LifePhase } from '../../api/life-phases.ts'
+import type { LifePhase } from '../../api/observing/life-phases.ts'
 import { type CheckedCandidate, stagesIn, type WrittenFault } from '../../chaos/explore/candidate.ts'
 import type { CorpusStage } from '../../chaos/explore/functions/corpus.ts'
 import { simplifications } from '../../chaos/explore/simplify.ts'

@@ -1,7 +1,7 @@
 // @module-tag gate
 
 import { describe, expect, test } from 'vitest'
-import type { LifeThemeName } from '../../api/search.ts'
+import type { LifeThemeName } from '../../api/results/search.ts'
 import { testnetAfter } from '../../chaos/experiment/planned-testnet.ts'
 import { type CheckedCandidate, kindsOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
 import { placeOfRun } from '../../chaos/explore/order.ts'

@@ -1,13 +1,13 @@
 // Finds out what a search can draw of the life of a chain: its boundaries, and the changes of its validators, releases and date.
 
-import type { SearchKind } from '../../api/search.ts'
+import type { SearchKind } from '../../api/results/search.ts'
 import { kindsOf } from '../../chaos/explore/candidate.ts'
 import { drawScene } from '../../chaos/explore/life/scenes.ts'
 import { storyOfAllEvents } from '../../chaos/explore/life/stories.ts'
 import { FaultChoices } from '../../chaos/faults/choices.ts'
 import { allLifeEvents } from '../../chaos/faults/life-events.ts'
-import { nearForks, nearPeriods } from '../../chaos/model/near-entries.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { nearForks, nearPeriods } from '../../chaos/model/calendar/near-entries.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { drawRun, type RunDrawTerms } from './draw-run.ts'
 
 export interface DrawableLife {

@@ -1,10 +1,10 @@
 // The line of progress of a search. Pure.
 
-import { faultsTried, survivedText } from '../../api/search.ts'
+import { faultsTried, survivedText } from '../../api/results/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import { distinctFinds, type SearchState } from '../../chaos/explore/state.ts'
 import { crashPointsOf, type SearchGoals } from '../../chaos/explore/summary.ts'
-import { age, plural } from '../../foundation/format.ts'
+import { age, plural } from '../../foundation/text/format.ts'
 
 /** `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults` */
 export function progressText(

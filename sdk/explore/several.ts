@@ -1,12 +1,12 @@
 // A search of the Testnets of one file. Every run has all of them. The runs take turns in what their faults hit: the links and
 // relayers of each testnet, and then the nodes of each, as in a search of that one alone.
 
-import { joinTestnets, neededTestnets, testnetsIn } from '../../api/several-testnets.ts'
+import { joinTestnets, neededTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { drawBetween } from '../../chaos/explore/between.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
-import { Chance } from '../../foundation/chance.ts'
-import { plannedFacts } from '../../testnet/facts.ts'
+import { Chance } from '../../foundation/math/chance.ts'
+import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { assertAlone } from '../documents.ts'
 import { type Drawing, drawingFor } from './drawing.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'

@@ -1,10 +1,10 @@
 // Shrinks an experiment that a person has found to fail: a search that draws only that one.
 
 import { dirname } from 'node:path'
-import type { SearchReport } from '../../api/search.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import { seedOf } from '../../api/testnet.ts'
-import { milliseconds } from '../../api/units.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
+import { seedOf } from '../../api/testnet/testnet.ts'
+import { milliseconds } from '../../api/values/units.ts'
 import { seedOfTargets } from '../../chaos/experiment/resolve.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'

@@ -1,24 +1,24 @@
 // The testnets of a search: the variations of the file and of its preset, and the smaller copy of simulated runs.
 
 import { testnetKind } from '../../api/check/testnet.ts'
-import { formatPath } from '../../api/errors.ts'
-import { didYouMean } from '../../api/explain.ts'
-import { blockKeepers } from '../../api/state-sync.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { blockKeepers } from '../../api/client/state-sync.ts'
 import {
   hasAlternatives,
   isBuiltInVariation,
   type Variations,
   type VariedValue,
   withPresetVariations,
-} from '../../api/variations.ts'
-import { type Assignment, valuesOf, variedFields, withValues } from '../../api/vary.ts'
+} from '../../api/experiment/variations.ts'
+import { type Assignment, valuesOf, variedFields, withValues } from '../../api/experiment/vary.ts'
+import { formatPath } from '../../api/parsing/errors.ts'
+import { didYouMean } from '../../api/parsing/explain.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { Levels } from '../../chaos/explore/combinations.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import { drawTestnet, resized, withAlternative, withSnapshotNode } from '../../chaos/explore/variations.ts'
-import { Chance } from '../../foundation/chance.ts'
-import { presetVariations } from '../../testnet/preset-variations.ts'
+import { Chance } from '../../foundation/math/chance.ts'
+import { presetVariations } from '../../testnet/experiments/preset-variations.ts'
 import { UsageError } from '../errors.ts'
 import { checkWritten } from './check.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'

@@ -1,12 +1,12 @@
 // Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
 
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor, withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { CANNOT_PASS } from '../../chaos/verdict/foresight.ts'
-import { abridged } from '../../foundation/truncated.ts'
+import { abridged } from '../../foundation/text/truncated.ts'
 import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { TrellisError } from '../library/error.ts'

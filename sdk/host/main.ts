@@ -1,6 +1,6 @@
 // The process behind the library (ADR 37). It answers calls until its parent is gone, and then stops its testnet.
 import { join } from 'node:path'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 
 const args = process.argv.slice(2)
 if (args[0] === 'supervise') {

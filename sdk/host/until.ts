@@ -1,10 +1,10 @@
 // Waits until the nodes of a testnet have reached a goal.
 
 import { z } from 'zod'
-import { followsChain } from '../../api/roles.ts'
-import { milliseconds } from '../../api/units.ts'
-import { listed } from '../../foundation/listed.ts'
-import { pause } from '../../foundation/pause.ts'
+import { followsChain } from '../../api/testnet/roles.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { UsageError } from '../errors.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import { checkArguments, withinSchema } from './inputs.ts'

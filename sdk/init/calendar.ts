@@ -1,6 +1,6 @@
 // Chooses which of the periods and forks that `init` has found go into the file. Pure.
-import { calendarSchema, MAX_CALENDAR_ENTRIES } from '../../api/calendar.ts'
-import type { FoundSetting } from '../../clients/observer/calendar-study.ts'
+import { calendarSchema, MAX_CALENDAR_ENTRIES } from '../../api/testnet/calendar.ts'
+import type { FoundSetting } from '../../clients/observer/study/calendar-study.ts'
 
 const PREFIX = 'calendar.'
 

@@ -1,8 +1,8 @@
 // Decides what the Testnet of a chain says: from the flags, else from the findings, else from a question with a guess.
-import { promisesOfProtocol } from '../../api/promises.ts'
+import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { describeApi } from '../../clients/families/specs.ts'
-import type { ConsensusKind, Payer } from '../../clients/observer/api-study.ts'
-import { secondsText } from '../../foundation/format.ts'
+import type { ConsensusKind, Payer } from '../../clients/observer/study/api-study.ts'
+import { secondsText } from '../../foundation/text/format.ts'
 import { UsageError } from '../errors.ts'
 import { validSettings } from './calendar.ts'
 import type { BlockInterval, ChainFindings, StudiedNode } from './findings.ts'

@@ -1,6 +1,6 @@
 // What `init` has seen of a chain without any fault, and the block interval that follows from it. Pure.
-import type { ConsensusSigns, Payer } from '../../clients/observer/api-study.ts'
-import type { FoundSetting } from '../../clients/observer/calendar-study.ts'
+import type { ConsensusSigns, Payer } from '../../clients/observer/study/api-study.ts'
+import type { FoundSetting } from '../../clients/observer/study/calendar-study.ts'
 import type { FoundChain, FoundNode } from './chains.ts'
 import type { OwnData } from './own-files.ts'
 

@@ -1,5 +1,5 @@
 // Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 150).
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { OUTSIDE_ADVICE } from '../../local/containers/compose/command.ts'
 import { LocalError } from '../../local/errors.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'

@@ -2,8 +2,8 @@
 import { z } from 'zod'
 import { requestValue } from '../../clients/checks/user-requests.ts'
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
 
 const LIMITS = { withinMs: 2_000, maxBytes: 1_024 * 1_024 }
 const MAX_PORTS = 32

@@ -1,6 +1,6 @@
 // Finds the private keys and mnemonics that a Compose project has in its own files. They are the same in every run.
 import { basename } from 'node:path'
-import type { KnownSecret } from '../../clients/observer/api-study.ts'
+import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import { projectFiles } from './project-files.ts'
 

@@ -1,6 +1,6 @@
 // What `init` cannot find out, and asks. A promise is never learned from a fault, because what a fault shows may be the bug.
-import type { ChainPromises } from '../../api/promises.ts'
-import type { ConsensusKind } from '../../clients/observer/api-study.ts'
+import type { ChainPromises } from '../../api/testnet/promises.ts'
+import type { ConsensusKind } from '../../clients/observer/study/api-study.ts'
 
 interface Consensus {
   readonly meaning: string

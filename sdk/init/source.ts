@@ -1,5 +1,5 @@
 // Where `init` looks for nodes: in a Compose project, in containers or pods that run, or at URLs.
-import type { KnownSecret } from '../../clients/observer/api-study.ts'
+import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'

@@ -1,7 +1,7 @@
 // Writes the file with a Testnet for each chain. Each line says whether it was found or guessed. Pure.
 import { isDeepStrictEqual } from 'node:util'
 import { stringify } from 'yaml'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import { isOfCalendar } from './calendar.ts'
 import type { ProbedMember } from './chains.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { apiProbes } from '../../clients/families/probes.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'

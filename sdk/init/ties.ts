@@ -1,6 +1,6 @@
 // Finds the lines without which the Testnets of one Compose project would be refused: who waits for whom, and who has which service. Pure.
-import { API_VERSION } from '../../api/metadata.ts'
-import { type Testnet, testnetSchema } from '../../api/testnet.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
 import { divideProject } from '../../local/containers/compose/division.ts'
 import { type ComposeModel, composeMembers } from '../../local/containers/compose/model.ts'
 

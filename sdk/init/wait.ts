@@ -1,6 +1,7 @@
 // Waits until the members of a source have opened their APIs.
-import { plural } from '../../foundation/format.ts'
-import { pause } from '../../foundation/pause.ts'
+
+import { pause } from '../../foundation/async/pause.ts'
+import { plural } from '../../foundation/text/format.ts'
 import type { StepListener } from '../driver.ts'
 import type { ProbedMember } from './chains.ts'
 import { type NodeSource, type OpenMember, programOf } from './source.ts'

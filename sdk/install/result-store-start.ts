@@ -1,6 +1,6 @@
 // Waits until the store of results is ready, and says what it keeps.
 
-import { tryParseJson } from '../../foundation/json.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
 import { storeFactsSchema, whyNotLasting } from '../../operator/results/protocol.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { waitForOperator } from './operator-start.ts'

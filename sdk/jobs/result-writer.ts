@@ -3,11 +3,11 @@
 import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { exponentialDelayMs } from '../../foundation/backoff.ts'
-import { boundedText } from '../../foundation/bounded-text.ts'
-import { tryParseJson } from '../../foundation/json.ts'
-import { pause } from '../../foundation/pause.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { exponentialDelayMs } from '../../foundation/async/backoff.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { tryParseJson } from '../../foundation/json/json.ts'
+import { boundedText } from '../../foundation/net/bounded-text.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import {
   type KeptResult,
   keptResultSchema,

@@ -1,6 +1,6 @@
 // The package's export: testnets and experiments inside your own tests (docs/guides/library.md). It prints nothing.
 
-import type { SearchReport } from '../../api/search.ts'
+import type { SearchReport } from '../../api/results/search.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
@@ -21,8 +21,8 @@ import type {
 import { withWorkload } from './workload.ts'
 
 export type { ApplicationAccount as Account, ChainParameters } from '../../api/access.ts'
-export type { Find, SearchKind } from '../../api/search.ts'
-export type { Finding, Remark } from '../../api/verdict.ts'
+export type { Find, SearchKind } from '../../api/results/search.ts'
+export type { Finding, Remark } from '../../api/results/verdict.ts'
 export { type ErrorCode, TrellisError } from './error.ts'
 export type { ExperimentDocument, TestnetDocument } from './spec.ts'
 export type * from './types.ts'

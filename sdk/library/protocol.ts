@@ -1,9 +1,9 @@
 // The calls of the library to its host process (sdk/host).
 
-import type { LogLine } from '../../api/log-line.ts'
-import type { SearchReport } from '../../api/search.ts'
-import type { ThreadDump } from '../../api/thread-dump.ts'
-import type { Finding, Verdict } from '../../api/verdict.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import type { ThreadDump } from '../../api/observing/thread-dump.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type {
   ExploreOptions,

@@ -1,7 +1,7 @@
 // Adds the user's checks to a verdict, and makes the object that the user gets.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { type Finding, MAX_EVIDENCE } from '../../api/verdict.ts'
+import { type Finding, MAX_EVIDENCE } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { recordTexts } from '../../chaos/journal/record-pieces.ts'
 import { TrellisError } from './error.ts'

@@ -1,7 +1,7 @@
 // The user's handle on a testnet: each method is a call to its host.
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { TrellisError } from './error.ts'
 import type { HostProcess } from './host-process.ts'
 import type { HostInput, JudgedRun, TestnetLayout } from './protocol.ts'

@@ -1,7 +1,7 @@
 // The public types of the library.
 import type { ApplicationAccount, ChainParameters } from '../../api/access.ts'
-import type { SearchKind } from '../../api/search.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { SearchKind } from '../../api/results/search.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
 

@@ -1,7 +1,7 @@
 // The experiments that run on this machine, and their abort.
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
-import { abortExperiment, claimed, type ExperimentClaim } from '../../local/experiment-claim.ts'
-import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
+import { abortExperiment, claimed, type ExperimentClaim } from '../../local/state/experiment-claim.ts'
+import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/state/testnets.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 
 /** A fault on a node that does not answer is lifted when its lease expires. */

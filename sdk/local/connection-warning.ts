@@ -1,8 +1,8 @@
 // Warns of clients that run but cannot reach each other, such as those that listen on a fixed port.
-import { pause } from '../../foundation/pause.ts'
-import { askNodes } from '../../local/ask-nodes.ts'
-import type { TestnetRecord } from '../../local/record.ts'
-import { localConditions } from '../../testnet/convergence.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
+import { askNodes } from '../../local/supervisor/ask-nodes.ts'
+import { localConditions } from '../../testnet/state/convergence.ts'
 import type { StepListener } from '../driver.ts'
 
 /** A sound client listens and dials within this time of being ready. */

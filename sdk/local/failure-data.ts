@@ -1,9 +1,9 @@
 // Saves the testnets of a failed run into the store of this machine.
 
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LocalError } from '../../local/errors.ts'
-import type { TestnetRecord } from '../../local/record.ts'
-import { canAt } from '../../testnet/abilities.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
+import { canAt } from '../../testnet/experiments/abilities.ts'
 import type { RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { addFailureData, FAILURE_DATA_VARIABLE, type FailureStore } from '../run-folder/failure-data.ts'

@@ -1,11 +1,11 @@
 // The testnets of this machine, for the dashboard and the page.
 
-import { browserTransports } from '../../api/browser-transports.ts'
-import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
+import { type NodeConfig, nodeConfigSchema } from '../../api/configs/node-config.ts'
+import { browserTransports } from '../../api/testnet/browser-transports.ts'
 import { callNode, fetchPeers } from '../../chaos/target/node-client.ts'
-import { requestText } from '../../foundation/http-request.ts'
-import { nodeConfigFile, readJson } from '../../local/state-folder.ts'
-import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
+import { requestText } from '../../foundation/net/http-request.ts'
+import { nodeConfigFile, readJson } from '../../local/state/state-folder.ts'
+import { chooseTestnet, listTestnets } from '../../local/state/testnets.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { readRunFolder } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'

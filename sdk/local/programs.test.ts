@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
 import { programsOf, withPrograms } from './programs.ts'

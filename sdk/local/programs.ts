@@ -2,23 +2,23 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { isReleased } from '../../api/protocols.ts'
-import { releaseName, withRelease } from '../../api/releases.ts'
-import { isService } from '../../api/roles.ts'
-import { isAmongScripts, SCRIPT_NAME } from '../../api/scripts.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { isReleased } from '../../api/testnet/protocols.ts'
+import { releaseName, withRelease } from '../../api/testnet/releases.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import { isAmongScripts, SCRIPT_NAME } from '../../api/testnet/scripts.ts'
+import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
 import { typesIn } from '../../chaos/faults/table.ts'
 import { clients, releaseOf } from '../../clients/families/presets.ts'
-import { builtProgram } from '../../foundation/cache-folder.ts'
-import type { GoModule } from '../../foundation/go-tool.ts'
-import { withNode } from '../../foundation/node-command.ts'
-import { nodeProgram } from '../../local/program.ts'
-import type { ProvisionOptions } from '../../local/provision.ts'
-import { absoluteWord, isRelativeWord } from '../../local/relative-words.ts'
+import { builtProgram } from '../../foundation/programs/cache-folder.ts'
+import type { GoModule } from '../../foundation/programs/go-tool.ts'
+import { withNode } from '../../foundation/programs/node-command.ts'
+import { nodeProgram } from '../../local/start/program.ts'
+import type { ProvisionOptions } from '../../local/start/provision.ts'
+import { absoluteWord, isRelativeWord } from '../../local/start/relative-words.ts'
+import { usesEngine } from '../../testnet/containers/images.ts'
 import { clientOf } from '../../testnet/expand.ts'
-import { usesEngine } from '../../testnet/images.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
@@ -111,7 +111,7 @@ export function withPrograms(
 
 /** Returns the path of a program, which is built unless this machine has it. @throws UsageError */
 export async function buildProgram(name: string, module: GoModule, log: (line: string) => void): Promise<string> {
-  const { goProgram } = await import('../../foundation/go-tool.ts')
+  const { goProgram } = await import('../../foundation/programs/go-tool.ts')
   const found = await goProgram(name, module, log)
   if ('program' in found) return found.program
   throw new UsageError(found.missing, `${found.fix}; or build it yourself, and write its path into \`client.command\``)

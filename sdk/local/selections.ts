@@ -1,9 +1,9 @@
 // Resolves the containers or services that a Testnet selects into its nodes. Only such a Testnet loads the code for engines.
 
-import { selectsPods } from '../../api/pod-members.ts'
-import { joinTestnets, testnetsIn } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { namesImages, withoutImages } from '../../testnet/images.ts'
+import { selectsPods } from '../../api/cluster/pod-members.ts'
+import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { namesImages, withoutImages } from '../../testnet/containers/images.ts'
 import { readTestnetOrName, type TestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 

@@ -1,5 +1,5 @@
 // `trellis supervise`: the process that `up` starts. People do not call it.
-import { serveOwner } from '../../local/supervisor-process.ts'
+import { serveOwner } from '../../local/supervisor/background-testnet.ts'
 import { listenForInterrupts } from '../interrupts.ts'
 
 /** Supervises a testnet until a signal or its owner ends it, and resolves with the exit code. */

@@ -10,13 +10,13 @@ import {
   startsAfter,
   testnetsIn,
   type UsedProcess,
-} from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
+} from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
-import { removalOptions, rootOfStateFolders } from '../../local/state-folder.ts'
-import { stopTestnet } from '../../local/stop-testnet.ts'
-import { findTestnet, type LocalTestnet } from '../../local/testnets.ts'
-import { usedProcessOf } from '../../testnet/used-testnets.ts'
+import { removalOptions, rootOfStateFolders } from '../../local/state/state-folder.ts'
+import { findTestnet, type LocalTestnet } from '../../local/state/testnets.ts'
+import { stopTestnet } from '../../local/stop/stop-testnet.ts'
+import { usedProcessOf } from '../../testnet/network/used-testnets.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { askAccess } from './access.ts'

@@ -2,24 +2,24 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
 import { fixedHaltOf } from '../../chaos/model/testnet-facts.ts'
-import { pause } from '../../foundation/pause.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
-import { askNodes } from '../../local/ask-nodes.ts'
 import { LocalError } from '../../local/errors.ts'
-import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/provision.ts'
-import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import { hasAttachedNodes, restoresFailure, type TestnetRecord } from '../../local/record.ts'
 import { savedPlaceText } from '../../local/saved/manifest.ts'
-import { discardUnused, targetsFile } from '../../local/state-folder.ts'
-import { supervisorGraceMs } from '../../local/stop-testnet.ts'
-import { SupervisorProcess } from '../../local/supervisor-process.ts'
-import { takeDown } from '../../local/take-down.ts'
-import { findTestnet } from '../../local/testnets.ts'
-import { localConditions } from '../../testnet/convergence.ts'
-import { plannedFacts } from '../../testnet/facts.ts'
-import { namesImages } from '../../testnet/images.ts'
+import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/start/provision.ts'
+import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
+import { hasAttachedNodes, restoresFailure, type TestnetRecord } from '../../local/state/record.ts'
+import { discardUnused, targetsFile } from '../../local/state/state-folder.ts'
+import { findTestnet } from '../../local/state/testnets.ts'
+import { supervisorGraceMs } from '../../local/stop/stop-testnet.ts'
+import { takeDown } from '../../local/stop/take-down.ts'
+import { askNodes } from '../../local/supervisor/ask-nodes.ts'
+import { BackgroundTestnet } from '../../local/supervisor/background-testnet.ts'
+import { namesImages } from '../../testnet/containers/images.ts'
+import { plannedFacts } from '../../testnet/experiments/facts.ts'
+import { localConditions } from '../../testnet/state/convergence.ts'
 import { assertNoNamespace } from '../documents.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { troubleReporter } from '../model/node-troubles.ts'
@@ -95,7 +95,7 @@ function startSupervisor(
   let wasReady = false
   // A client that cannot begin a new chain has a mistake in its file, and the others may wait for it in vain.
   const needsAllNodes = !allowsFailedNodes || (runsClients(testnet.spec) && !resumed && !restoresFailure(record))
-  const supervisor = new SupervisorProcess(
+  const supervisor = new BackgroundTestnet(
     { root, name, readyTimeoutMs: timeoutMs, needsAllNodes, lifetime },
     now => {
       latest = now

@@ -1,6 +1,6 @@
 // The running or last experiment on a testnet of this machine, as its journal shows it.
 import { statusLines } from '../../chaos/report/status-lines.ts'
-import type { ListedRuns } from '../../local/runs.ts'
+import type { ListedRuns } from '../../local/state/runs.ts'
 import { phases } from '../model/phase-labels.ts'
 import { type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 

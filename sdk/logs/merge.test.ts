@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { formatLog, type LogLine, parseLog } from '../../api/log-line.ts'
+import { formatLog, type LogLine, parseLog } from '../../api/observing/log-line.ts'
 import { mergeLogs } from './merge.ts'
 import { hasAllChosen, selectLines } from './select.ts'
 

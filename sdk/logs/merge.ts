@@ -1,7 +1,7 @@
 // Merges the logs of nodes by time, within a bound that they share. Pure.
-import type { LogLine } from '../../api/log-line.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 
 /** The bound for all nodes together. */
 export const MAX_MERGED_LINES = 250_000

@@ -1,5 +1,5 @@
 // Chooses the lines that `trellis logs` shows, in any world. Pure.
-import type { LogLine } from '../../api/log-line.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
 
 export interface LogSelection {
   readonly source: LogLine['source'] | 'all'

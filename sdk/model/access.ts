@@ -1,10 +1,10 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/guides/applications.md).
 
 import type { ChainAccess, Endpoints } from '../../api/access.ts'
-import { isService, servesApplications } from '../../api/roles.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { listed } from '../../foundation/listed.ts'
-import { chainAccess, type NodePorts, nodeEndpoints } from '../../testnet/endpoints.ts'
+import { isService, servesApplications } from '../../api/testnet/roles.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { chainAccess, type NodePorts, nodeEndpoints } from '../../testnet/network/endpoints.ts'
 import type { NodeRow } from './node-rows.ts'
 import type { WithNotes } from './with-notes.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { TestnetStatus } from '../../api/status.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { trunk } from '../../test/fixtures/api/branch.ts'
 import { clusterReport, conditionRows } from './cluster-report.ts'

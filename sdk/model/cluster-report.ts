@@ -1,8 +1,9 @@
 // A Testnet in a cluster as `trellis status` shows it. Pure.
-import type { Branch } from '../../api/branch.ts'
-import { isProgressCondition, testnetConditions } from '../../api/conditions.ts'
-import type { TestnetStatus } from '../../api/status.ts'
-import { BRANCH_COLOURS, chainsOf } from '../../chaos/model/branches.ts'
+
+import { isProgressCondition, testnetConditions } from '../../api/cluster/conditions.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import { BRANCH_COLOURS, chainsOf } from '../../chaos/model/chain/branches.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ConditionRow, TestnetReport } from './testnet-summary.ts'
 

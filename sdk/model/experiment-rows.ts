@@ -1,8 +1,8 @@
 // Experiments as `trellis chaos list` shows them: the same fields on this machine and in a cluster. Pure.
-import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/status.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/cluster/status.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
-import type { ExperimentClaim } from '../../local/experiment-claim.ts'
+import type { ExperimentClaim } from '../../local/state/experiment-claim.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import type { PastRun } from '../run-folder/store.ts'

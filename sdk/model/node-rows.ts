@@ -1,9 +1,10 @@
 // One row per node, from the record of its process or pod and from its own status. Pure.
-import type { NodeStatus } from '../../api/observation.ts'
-import type { NodeView, NodeViewState } from '../../api/read-api.ts'
-import { followsChain, isTwin, TWIN_NOTE } from '../../api/roles.ts'
-import type { NodeRecord, NodeState } from '../../local/record.ts'
-import { reportedView, withNewestSet } from '../../testnet/reported-view.ts'
+
+import type { NodeView, NodeViewState } from '../../api/cluster/read-api.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import { followsChain, isTwin, TWIN_NOTE } from '../../api/testnet/roles.ts'
+import type { NodeRecord, NodeState } from '../../local/state/record.ts'
+import { reportedView, withNewestSet } from '../../testnet/state/reported-view.ts'
 
 /** The fields of the operator's read API, so that programs read both alike. */
 export interface NodeRow extends Omit<NodeView, 'state'> {

@@ -1,8 +1,8 @@
 // Messages about nodes on this machine that cannot run, and how to restart them. Pure.
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { restartAdvice } from '../../local/advice.ts'
-import { cannotRun } from '../../local/record.ts'
+import { cannotRun } from '../../local/state/record.ts'
 
 const MAX_SHOWN = 5
 const ATTACHED_ADVICE = "see the node's own log, or correct `client.exec` and attach again"

@@ -1,6 +1,6 @@
 // The runs of a schedule, of repeats or of a matrix, as `trellis chaos list NAME` shows them. Pure.
 import { isDeepStrictEqual } from 'node:util'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { clusterRow, type ExperimentRow } from './experiment-rows.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { TestnetRecord } from '../../local/record.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
 import { readyLine, startLine } from './start-line.ts'
 
 test('a service is awaited, but not counted as a node', () => {

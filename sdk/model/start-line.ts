@@ -1,11 +1,17 @@
 // The progress lines while a testnet starts and ends. Pure.
 
-import { isService } from '../../api/roles.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import { cannotRun, hasAttachedNodes, type NodeState, requiredNodes, type TestnetRecord } from '../../local/record.ts'
-import { canAt } from '../../testnet/abilities.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import {
+  cannotRun,
+  hasAttachedNodes,
+  type NodeState,
+  requiredNodes,
+  type TestnetRecord,
+} from '../../local/state/record.ts'
+import { canAt } from '../../testnet/experiments/abilities.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',

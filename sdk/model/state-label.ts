@@ -1,5 +1,5 @@
 // The state of a node as a glyph, a colour and a word.
-import { glyphs, type Style } from '../../foundation/theme.ts'
+import { glyphs, type Style } from '../../foundation/text/theme.ts'
 import type { NodeRow } from './node-rows.ts'
 
 const marks: Readonly<Record<NodeRow['state'], readonly [string, Style]>> = {

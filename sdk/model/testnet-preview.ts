@@ -1,10 +1,11 @@
 // What `up` would create, without keys. Pure.
-import type { CalendarEntry } from '../../api/calendar.ts'
-import { openLink } from '../../api/link.ts'
-import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
-import { type ReleaseFacts, releaseFactsOf } from '../../api/releases.ts'
-import { possibleChanges, type ValidatorChange } from '../../api/validator-changes.ts'
-import type { NodeAddress } from '../../local/record.ts'
+
+import { openLink } from '../../api/control/link.ts'
+import { possibleChanges, type ValidatorChange } from '../../api/experiment/validator-changes.ts'
+import type { CalendarEntry } from '../../api/testnet/calendar.ts'
+import type { ChainPromises, FinalityKind } from '../../api/testnet/promises.ts'
+import { type ReleaseFacts, releaseFactsOf } from '../../api/testnet/releases.ts'
+import type { NodeAddress } from '../../local/state/record.ts'
 import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
 
 export interface PlannedNode {

@@ -1,13 +1,13 @@
 // A testnet as `trellis status` shows it. Pure.
 
-import type { Branch } from '../../api/branch.ts'
-import { followsChain, isService } from '../../api/roles.ts'
-import { BranchNames, chainsOf } from '../../chaos/model/branches.ts'
-import { plural } from '../../foundation/format.ts'
-import type { TestnetRecord } from '../../local/record.ts'
-import type { LocalState } from '../../local/testnets.ts'
-import type { Observation } from '../../testnet/convergence.ts'
-import { followers, statusBranches } from '../../testnet/head-groups.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import { followsChain, isService } from '../../api/testnet/roles.ts'
+import { BranchNames, chainsOf } from '../../chaos/model/chain/branches.ts'
+import { plural } from '../../foundation/text/format.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
+import type { LocalState } from '../../local/state/testnets.ts'
+import type { Observation } from '../../testnet/state/convergence.ts'
+import { followers, statusBranches } from '../../testnet/state/head-groups.ts'
 import type { NodeRow } from './node-rows.ts'
 
 /** Without the operator, a cluster gives only the number of its nodes: `members` is then empty, and the name is `?`. */

@@ -1,7 +1,7 @@
 // The fields of a file that have no effect outside a cluster. One file must run in every world, so they are reported, and not refused.
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 
 const inLayers = (...fields: string[]): string[] =>
   ['defaults', 'groups', 'services'].flatMap(layer => fields.map(field => `${layer}.${field}`))

@@ -4,9 +4,9 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { memoryBytes } from '../../api/quantity.ts'
+import { memoryBytes } from '../../api/values/quantity.ts'
 import { FAILURE_DATA_DAYS } from '../../chaos/report/scene.ts'
-import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { UsageError } from '../errors.ts'
 import { datedRunName } from './store.ts'
 

@@ -1,9 +1,9 @@
 // Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
 
 import { isAbsolute, relative, resolve } from 'node:path'
-import { validatorChanges } from '../../api/validator-changes.ts'
+import { validatorChanges } from '../../api/experiment/validator-changes.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
-import { isRelativeWord } from '../../local/relative-words.ts'
+import { isRelativeWord } from '../../local/start/relative-words.ts'
 
 /** The folders of the user's files. */
 export interface Origins {

@@ -1,16 +1,16 @@
 // Keeps tokens, keys and the user's secrets out of all that a run leaves. Pure.
 
-import type { LogLine } from '../../api/log-line.ts'
-import type { BlockReading } from '../../api/operations.ts'
-import { seedOf, type Testnet } from '../../api/testnet.ts'
+import type { LogLine } from '../../api/observing/log-line.ts'
+import { seedOf, type Testnet } from '../../api/testnet/testnet.ts'
+import type { BlockReading } from '../../api/workload/operations.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { WorkloadLists } from '../../chaos/journal/record-pieces.ts'
 import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
-import { anyOf, REDACTED, Redactor } from '../../foundation/redaction.ts'
-import { replaceSecrets, secretsIn } from '../../foundation/secret-fields.ts'
+import { anyOf, REDACTED, Redactor } from '../../foundation/secrets/redaction.ts'
+import { replaceSecrets, secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { clientKeysOf } from '../../testnet/configs/placeholders.ts'
 import { expand } from '../../testnet/expand.ts'
-import { clientKeysOf } from '../../testnet/placeholders.ts'
 
 /** A shorter seed can be guessed. It stays, so that the files repeat the run. */
 const MIN_SECRET_SEED_CHARS = 16

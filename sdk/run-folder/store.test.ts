@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Result } from '../../api/verdict.ts'
+import type { Result } from '../../api/results/verdict.ts'
 import { temporaryRoot } from '../../test/local/testnet-folder.ts'
 import { createRunFolder, pastRuns, pruneRunFolders } from './store.ts'
 

@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { Verdict } from '../../api/verdict.ts'
-import { removalOptions, rootOfStateFolders } from '../../local/state-folder.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { removalOptions, rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { readRunVerdict, runFiles } from './files.ts'
 
 /** Each result has its own count, so that neither passes nor interrupted runs push out a failure. */

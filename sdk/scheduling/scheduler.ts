@@ -1,13 +1,13 @@
 // Lets as many runs go on at a time as the machine or the cluster has room for. Suites and searches share it (ADR 172).
 
 import pLimit from 'p-limit'
-import { isTwin } from '../../api/roles.ts'
-import { testnetsIn } from '../../api/several-testnets.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { pause } from '../../foundation/pause.ts'
-import { canAt } from '../../testnet/abilities.ts'
+import { isTwin } from '../../api/testnet/roles.ts'
+import { testnetsIn } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { pause } from '../../foundation/async/pause.ts'
+import { hasFixedSubnets } from '../../testnet/containers/images.ts'
 import { placements } from '../../testnet/expand.ts'
-import { hasFixedSubnets } from '../../testnet/images.ts'
+import { canAt } from '../../testnet/experiments/abilities.ts'
 import { ClusterConcurrency, type ClusterReading } from './cluster-concurrency.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
 

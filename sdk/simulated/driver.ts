@@ -1,10 +1,10 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 
-import { isAttached } from '../../api/attached.ts'
-import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
-import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { fileDigest } from '../../foundation/file-digest.ts'
-import { truncated } from '../../foundation/truncated.ts'
+import { isAttached } from '../../api/testnet/attached.ts'
+import { protocolOf, seedOf, type Testnet } from '../../api/testnet/testnet.ts'
+import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
+import { fileDigest } from '../../foundation/programs/file-digest.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
 import { assertAlone, assertNoNamespace } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import {
   JOURNAL_FD,
   OWN_FAILURE_CODE,
@@ -13,9 +13,9 @@ import {
   type SimulationListener,
   type SimulatorCalls,
 } from '../../chaos/runner/simulation-job.ts'
+import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
-import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import { placements } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 

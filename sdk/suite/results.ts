@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
-import type { Comparison } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown } from '../../chaos/report/comparison-markdown.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'

@@ -1,9 +1,9 @@
 // The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 172).
 
-import type { Testnet } from '../../api/testnet.ts'
-import type { ComparedRun } from '../../api/verdict.ts'
+import type { ComparedRun } from '../../api/results/verdict.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
-import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import { isOnlyOverloaded, wasOverloaded } from '../../chaos/verdict/overload.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'

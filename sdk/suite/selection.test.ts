@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Comparison, Result } from '../../api/verdict.ts'
+import type { Comparison, Result } from '../../api/results/verdict.ts'
 import { takeShard, withoutPassed } from './selection.ts'
 
 const runsOf = (times: readonly number[]) =>

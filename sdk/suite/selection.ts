@@ -1,7 +1,7 @@
 // Which runs of a suite one command carries out, and in which order. Pure.
 
 import { hash } from 'node:crypto'
-import type { ComparedRun, Comparison, Shard } from '../../api/verdict.ts'
+import type { ComparedRun, Comparison, Shard } from '../../api/results/verdict.ts'
 import type { ExperimentPlan } from '../../chaos/experiment/plan.ts'
 
 /** About the time for the start of a testnet, its steady state, the heal and the observation. */

@@ -1,22 +1,22 @@
 // Whether a chain advances, and if not, why: the age of its last block, the sides of a cut, and the rounds of its nodes. The feeds
 // put the result into their pictures, so that the dashboard and the page say the same. Pure. docs/guides/watch.md states the rules.
-import { isFinalByVotes } from '../../api/promises.ts'
-import type { Testnet } from '../../api/testnet.ts'
-import { LEAST_WAITS } from '../../chaos/history/block-interval.ts'
-import { roundLines } from '../../chaos/history/consensus-rounds.ts'
+import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { LEAST_WAITS } from '../../chaos/history/chain/block-interval.ts'
+import { roundLines } from '../../chaos/history/chain/consensus-rounds.ts'
 import {
   boundaryText,
   type ChainPosition,
   lastBoundary,
   nextBoundaries,
   untilText,
-} from '../../chaos/model/calendar.ts'
-import { votingPower, type Weights, weightsOf } from '../../chaos/model/quorum.ts'
+} from '../../chaos/model/calendar/calendar.ts'
+import { votingPower, type Weights, weightsOf } from '../../chaos/model/chain/quorum.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { blockWithinMs } from '../../chaos/verdict/liveness/halt.ts'
-import { age, percentText } from '../../foundation/format.ts'
+import { age, percentText } from '../../foundation/text/format.ts'
 import { expand } from '../../testnet/expand.ts'
-import { testnetFacts } from '../../testnet/facts.ts'
+import { testnetFacts } from '../../testnet/experiments/facts.ts'
 import {
   type CalendarProgress,
   type ChainProgress,

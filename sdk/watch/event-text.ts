@@ -1,12 +1,12 @@
 // Describes events of nodes in sentences.
 
-import type { Branch } from '../../api/branch.ts'
-import { shortHash } from '../../api/hash.ts'
-import type { NodeEvent } from '../../api/observation.ts'
-import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/model/branches.ts'
-import { plural } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
-import type { Style } from '../../foundation/theme.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/model/chain/branches.ts'
+import { plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import type { Style } from '../../foundation/text/theme.ts'
 import type { TestnetPicture } from './picture.ts'
 
 export interface EventLine {

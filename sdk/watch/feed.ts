@@ -1,7 +1,7 @@
 // The source of the dashboard's data: this machine or a cluster. A feed retries by itself and never throws; it reports errors
 // as `lost` events.
-import type { PeerStatus } from '../../api/observation.ts'
-import { pause } from '../../foundation/pause.ts'
+import type { PeerStatus } from '../../api/observing/observation.ts'
+import { pause } from '../../foundation/async/pause.ts'
 import { summarizeLinked } from './linked.ts'
 import type { FeedEvent, Focus } from './picture.ts'
 

@@ -1,5 +1,5 @@
 // What the screens show of each of several testnets that belong together (ADR 125). Pure.
-import type { RouteProgress } from '../../api/bridge.ts'
+import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import { faultsOn, type LinkedTestnetRow, type TestnetPicture, type WatchedExperiment } from './picture.ts'
 
 /** Sums up the picture of a testnet. One whose feed is lost has none. */

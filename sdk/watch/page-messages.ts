@@ -1,7 +1,7 @@
 // The calls on the WebSocket between the page and the command. The page imports only the types.
 import { z } from 'zod'
-import type { Genesis } from '../../api/node-config.ts'
-import { MAX_INPUT_CHARS } from '../../api/parse.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
+import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'
 import type { NodeResponse } from '../driver.ts'
 import type { PageTransport } from './page-transport.ts'
 import type { FeedEvent, LibraryEntry } from './picture.ts'

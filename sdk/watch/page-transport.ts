@@ -1,5 +1,5 @@
 // How the light node of the page reaches full nodes: as their peer where it can, else through the command (ADR 28).
-import type { BrowserTransport } from '../../api/browser-transports.ts'
+import type { BrowserTransport } from '../../api/testnet/browser-transports.ts'
 import { UsageError } from '../errors.ts'
 
 export const pageTransports = ['websocket', 'webrtc', 'relay'] as const

@@ -1,10 +1,10 @@
 // The data from a feed: complete pictures, not differences, so that a lost one does no harm.
 
-import type { RouteProgress } from '../../api/bridge.ts'
-import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observation.ts'
-import type { TrafficSeries } from '../../api/traffic.ts'
+import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observing/observation.ts'
+import type { TrafficSeries } from '../../api/results/traffic.ts'
+import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import type { FaultProgress } from '../../chaos/progress/progress.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 

@@ -3,9 +3,9 @@ import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { API_VERSION } from '../../api/metadata.ts'
-import { claimed } from '../../local/experiment-claim.ts'
-import { testnetFolder, writeFileWhole } from '../../local/state-folder.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { claimed } from '../../local/state/experiment-claim.ts'
+import { testnetFolder, writeFileWhole } from '../../local/state/state-folder.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { type ExperimentFile, readExperimentFile } from '../documents.ts'
 
@@ -63,7 +63,7 @@ function failureIn(file: string): string {
 
 /** Creates the experiment for the operator to run. Returns a sentence about it. @throws ApiError, UsageError */
 export async function startInCluster(cluster: Cluster, testnet: string, file: string): Promise<string> {
-  const { applyExperiment, listExperiments } = await import('../cluster/chaos-experiments.ts')
+  const { applyExperiment, listExperiments } = await import('../cluster/experiments/objects.ts')
   const { written }: ExperimentFile = readExperimentFile(file)
   const signal = AbortSignal.timeout(STARTED_WITHIN_MS)
   const taken = new Set((await listExperiments(cluster, cluster.namespace, signal)).map(each => each.metadata.name))
@@ -76,7 +76,7 @@ export async function startInCluster(cluster: Cluster, testnet: string, file: st
 
 /** Aborts the experiment. Returns a sentence about it. @throws ApiError */
 export async function requestAbort(cluster: Cluster, name: string): Promise<string> {
-  const { findExperiment, setAbort } = await import('../cluster/chaos-experiments.ts')
+  const { findExperiment, setAbort } = await import('../cluster/experiments/objects.ts')
   const signal = AbortSignal.timeout(STARTED_WITHIN_MS)
   const found = await findExperiment(cluster, name, signal)
   const asked = found !== undefined && (await setAbort(cluster, found, signal))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Finding } from '../../api/verdict.ts'
+import type { Finding } from '../../api/results/verdict.ts'
 import { statusLines } from '../../chaos/report/status-lines.ts'
 import { verdictSections } from './verdict-sections.ts'
 

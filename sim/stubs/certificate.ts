@@ -1,6 +1,6 @@
 // In the place of node/tls/certificate.ts: keys that identify a node, without certificates, which only TLS needs.
 import { createPublicKey, randomBytes } from 'node:crypto'
-import { privateKeyOf } from '../../foundation/ed25519.ts'
+import { privateKeyOf } from '../../foundation/secrets/ed25519.ts'
 import type { Credentials } from '../../node/tls/certificate.ts'
 
 /** The key is as long as the public key of a P-521 certificate. */

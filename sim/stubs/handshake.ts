@@ -1,7 +1,7 @@
 // In the place of node/tls/handshake.ts: both ends send their public keys, and nothing is encrypted.
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
-import { readExactly } from '../../foundation/read-exactly.ts'
+import { readExactly } from '../../foundation/net/read-exactly.ts'
 import type { Credentials } from '../../node/tls/certificate.ts'
 import type { SecureConnection } from '../../node/tls/handshake.ts'
 

@@ -1,8 +1,8 @@
-// In the place of foundation/http-listener.ts: the same HTTP servers, reached through connections in memory.
+// In the place of foundation/net/http-listener.ts: the same HTTP servers, reached through connections in memory.
 import { createServer, type RequestListener } from 'node:http'
 import { Duplex } from 'node:stream'
-import type { ListenOptions, RunningServer } from '../../foundation/http-listener.ts'
-import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/http-request.ts'
+import type { ListenOptions, RunningServer } from '../../foundation/net/http-listener.ts'
+import { type BoundedRequest, requestText, type TextAnswer } from '../../foundation/net/http-request.ts'
 import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
 
 export async function listen(handler: RequestListener, { host = '', port }: ListenOptions): Promise<RunningServer> {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { damage, damageKinds } from './corrupt.ts'
 import { recordedRuns } from './records.ts'
 import { regressions } from './regressions.ts'

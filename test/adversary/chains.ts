@@ -1,6 +1,6 @@
 // The kinds of chain on which a story can run, and what each of them promises.
-import { type ChainPromises, isFinalByVotes, promisesOfProtocol } from '../../api/promises.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import { type ChainPromises, isFinalByVotes, promisesOfProtocol } from '../../api/testnet/promises.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { SimulatedClient } from './client.ts'
 import type { Story } from './simulation.ts'
 import { validatorKeyOf } from './testnet.ts'

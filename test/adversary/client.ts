@@ -1,5 +1,5 @@
 // How the sidecar of another client reports what happened: late, without the sender, and with whatever time the header has.
-import { type NodeEvent, UNKNOWN_SENDER } from '../../api/observation.ts'
+import { type NodeEvent, UNKNOWN_SENDER } from '../../api/observing/observation.ts'
 
 export interface SimulatedClient {
   /** Whether its events come only when the sidecar polls it, once a second. */

@@ -1,10 +1,10 @@
 // Damages the record of a passed run, simulated or real, and returns the results that are then correct.
 
-import type { NodeEvent } from '../../api/observation.ts'
-import type { Result } from '../../api/verdict.ts'
-import { changeAt } from '../../chaos/history/interruptions.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
+import type { Result } from '../../api/results/verdict.ts'
+import { changeAt } from '../../chaos/history/nodes/interruptions.ts'
 import type { RecordedEvent, RunRecord, Sample, StatusDigest } from '../../chaos/journal/record.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { enoughForFinality } from './testnet.ts'
 
 /** A record to damage, with its important times. */

@@ -1,6 +1,6 @@
 // Stories of clients that break an invariant or stop doing part of their work, each with a twin that only looks like it.
-import { hasRotation } from '../../api/promises.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import { hasRotation } from '../../api/testnet/promises.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { hasWeakFault, isNearIdleFault } from './effect.ts'
 import { violation } from './invariants.ts'
 import { ancestorAt } from './ledger.ts'

@@ -2,8 +2,8 @@
 
 import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
-import type { TimeSpan } from '../../chaos/model/connectivity.ts'
-import { type CompiledFault, linkUnder } from '../../chaos/model/link-rules.ts'
+import type { TimeSpan } from '../../chaos/model/network/connectivity.ts'
+import { type CompiledFault, linkUnder } from '../../chaos/model/network/link-rules.ts'
 import { IDLE_FAULT } from './injector.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'

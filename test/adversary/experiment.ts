@@ -5,7 +5,7 @@ import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { Select } from '../../chaos/model/select.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { ProcessAction } from './processes.ts'
 import { enoughForFinality } from './testnet.ts'
 

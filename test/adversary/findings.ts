@@ -1,5 +1,5 @@
 // The problems of a simulated network at the end of its run, as docs/how-it-works/verdicts.md defines them, and how well the record shows them.
-import { hasRotation, isFinalByVotes } from '../../api/promises.ts'
+import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
 import { isNearIdleFault, weakness } from './effect.ts'
 import { conflictOf, healthOf } from './health.ts'
 import { idleValidators, violation, violationsOf } from './invariants.ts'

@@ -1,11 +1,11 @@
 // Injects the faults of an experiment into the simulated network, and records their windows as the runner does.
 
-import { isOpen } from '../../api/link.ts'
+import { isOpen } from '../../api/control/link.ts'
 import type { ClockAction } from '../../chaos/faults/clock/effect.ts'
 import type { FaultWindow, RunRecord } from '../../chaos/journal/record.ts'
-import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/model/link-rules.ts'
+import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/model/network/link-rules.ts'
 import { actsOnProcesses } from '../../chaos/model/traits.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedNode } from './node.ts'

@@ -1,5 +1,5 @@
 // What a simulated network did that is wrong at any moment, even if it is healthy at the end, and whether the runner saw it.
-import { hasRotation } from '../../api/promises.ts'
+import { hasRotation } from '../../api/testnet/promises.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import { totalWeight } from './schedule.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'

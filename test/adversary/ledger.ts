@@ -2,8 +2,8 @@
 // Finality is that of Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017: a quorum of the weight on a link
 // between two checkpoints justifies both ends, and finalizes the lower one when the other is the next checkpoint.
 
-import type { BlockRef, ValidatorSet } from '../../api/observation.ts'
-import type { FinalityKind } from '../../api/promises.ts'
+import type { BlockRef, ValidatorSet } from '../../api/observing/observation.ts'
+import type { FinalityKind } from '../../api/testnet/promises.ts'
 
 export interface SimulatedBlock {
   readonly hash: string

@@ -2,7 +2,7 @@
 
 import type { Limit } from '../../chaos/model/limits.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
-import { shuffled } from '../../foundation/random.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import { hasWeakFault } from './effect.ts'
 import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'
 import type { Intervention, Simulation, TrueFinding } from './simulation.ts'

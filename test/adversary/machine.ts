@@ -1,6 +1,6 @@
 // The machine of a simulated run: when it was late, and when the runner saw nothing.
-import { lateness } from '../../api/observation.ts'
-import type { TimeSpan } from '../../chaos/model/connectivity.ts'
+import { lateness } from '../../api/observing/observation.ts'
+import type { TimeSpan } from '../../chaos/model/network/connectivity.ts'
 import type { Agenda } from './agenda.ts'
 
 interface LostTime extends TimeSpan {

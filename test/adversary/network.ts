@@ -1,7 +1,7 @@
 // A small blockchain network in virtual time. Nodes send blocks and votes to their neighbours, which forward them; neighbours
 // that reconnect exchange what the other lacks. All cuts, kills and defects are calls from outside.
-import type { NodeEvent, ValidatorSet } from '../../api/observation.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { NodeEvent, ValidatorSet } from '../../api/observing/observation.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { commonAncestor, type SimulatedBlock, SimulatedLedger, type SimulatedVote } from './ledger.ts'
 import type { Machine } from './machine.ts'

@@ -1,7 +1,7 @@
 // Disturbances that occur on every machine and are not problems of the network: missing answers, interrupted streams, slow imports,
 // lateness, a runner that stalls, a fault without effect, and records without their optional fields.
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { IDLE_FAULT } from './injector.ts'
 import { IMPORT_MS } from './network.ts'
 import type { Simulation, Story } from './simulation.ts'

@@ -1,6 +1,6 @@
 // Draws a limit on a phase from its true figures. A new figure without a draw does not compile.
 
-import { hasRotation } from '../../api/promises.ts'
+import { hasRotation } from '../../api/testnet/promises.ts'
 import type { Figure, Limit } from '../../chaos/model/limits.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'

@@ -1,9 +1,9 @@
 // The parts from which stories are made: a testnet with an experiment, a moment, a node.
 
-import type { ChainPromises } from '../../api/promises.ts'
+import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
 import { actsOnProcesses } from '../../chaos/model/traits.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { type DrawnKind, drawExperiment } from './experiment.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Intervention, Simulation, Story } from './simulation.ts'

@@ -2,7 +2,7 @@
 // Nodes can also crash.
 
 import type { FaultAction } from '../../chaos/faults/table.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { ancestorAt } from './ledger.ts'
 import type { SimulatedNetwork } from './network.ts'

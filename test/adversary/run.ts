@@ -4,10 +4,10 @@ import { compile } from '../../chaos/faults/compile.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
 import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
-import type { CompiledFault } from '../../chaos/model/link-rules.ts'
+import type { CompiledFault } from '../../chaos/model/network/link-rules.ts'
 import { baselineBlocks, observeMs, settleMs } from '../../chaos/model/run-length.ts'
 import { openFindings } from '../../chaos/verdict/judge.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { Agenda } from './agenda.ts'
 import { healthOf } from './health.ts'
 import { Injector } from './injector.ts'
@@ -202,7 +202,7 @@ export class SimulatedRun implements Simulation {
     if (agenda.now >= this.#lookAt) this.#look()
   }
 
-  /** Follows chaos/runner/steady-state.ts. */
+  /** Follows chaos/runner/phases/steady-state.ts. */
   #isSteady(): boolean {
     const { agenda, record, network } = this
     const { experiment, testnet } = record
@@ -227,7 +227,7 @@ export class SimulatedRun implements Simulation {
     )
   }
 
-  /** Follows one pass of the loop in chaos/runner/recovery.ts. */
+  /** Follows one pass of the loop in chaos/runner/phases/recovery.ts. */
   #look(): void {
     const { record, watcher, network } = this
     const { now } = this.agenda

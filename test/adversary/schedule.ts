@@ -1,7 +1,7 @@
 // Who produces the next block, and when.
 
-import type { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedBlock } from './ledger.ts'
 import type { Machine } from './machine.ts'

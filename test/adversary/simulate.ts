@@ -1,9 +1,9 @@
 // Plays one run of a simulated testnet with given faults.
 
-import { promisesOfProtocol } from '../../api/promises.ts'
+import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { SimulatedRun } from './run.ts'
 import type { Story } from './simulation.ts'
 

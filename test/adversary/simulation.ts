@@ -1,11 +1,11 @@
 // The parts of a simulated run that stories and the truth about them use.
 
-import type { ChainPromises } from '../../api/promises.ts'
+import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { PhaseName, RunRecord } from '../../chaos/journal/record.ts'
-import type { TimeSpan } from '../../chaos/model/connectivity.ts'
-import type { CompiledFault } from '../../chaos/model/link-rules.ts'
+import type { TimeSpan } from '../../chaos/model/network/connectivity.ts'
+import type { CompiledFault } from '../../chaos/model/network/link-rules.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { Health } from './health.ts'
 import type { Misfire } from './injector.ts'

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { conflictOf } from './health.ts'
 import { recordedRuns } from './records.ts'
 import { SimulatedRun } from './run.ts'

@@ -1,10 +1,10 @@
 // What can happen to a testnet besides the faults of its experiment: one kind of story for each state that the verdict must
 // distinguish.
 
-import { isFinalByVotes } from '../../api/promises.ts'
-import { changeAt } from '../../chaos/history/interruptions.ts'
-import type { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
+import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import { changeAt } from '../../chaos/history/nodes/interruptions.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import { defects } from './defects.ts'
 import { drawLimits } from './limits.ts'
 import type { SimulatedNode } from './node.ts'

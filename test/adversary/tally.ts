@@ -1,5 +1,5 @@
 // Counts trials and prints a summary.
-import type { Result } from '../../api/verdict.ts'
+import type { Result } from '../../api/results/verdict.ts'
 import { disagrees, type Trial } from './trial.ts'
 
 /** Disagreements shown for each kind; others are only counted. */

@@ -1,9 +1,9 @@
 // The testnet of a simulated run: 2 to 12 nodes with roles and weights, and their possible connections.
 
-import type { ValidatorSet } from '../../api/observation.ts'
-import { promisesOfProtocol } from '../../api/promises.ts'
+import type { ValidatorSet } from '../../api/observing/observation.ts'
+import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/model/testnet-facts.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { SimulatedClient } from './client.ts'
 import { type SimulatedBlock, SimulatedLedger } from './ledger.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'

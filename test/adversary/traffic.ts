@@ -1,7 +1,7 @@
 // A story with thousands of transactions. Many get the odd answers that sound clients were seen to give, and in some
 // runs exactly one meets a defect.
 import { actsOnProcesses } from '../../chaos/model/traits.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import { violation } from './invariants.ts'
 import type { SimulatedNode } from './node.ts'
 import { aimedStory } from './plot.ts'

@@ -1,10 +1,10 @@
 // One seed: a simulated run, the truth about it, and the verdict on its record.
 
-import type { Result } from '../../api/verdict.ts'
+import type { Result } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { Chance } from '../../foundation/chance.ts'
-import { shuffled } from '../../foundation/random.ts'
+import { Chance } from '../../foundation/math/chance.ts'
+import { shuffled } from '../../foundation/math/random.ts'
 import { type ChainKind, chainKinds, chains, onChain } from './chains.ts'
 import { damage, damageKinds } from './corrupt.ts'
 import { withIdleFault } from './noise.ts'

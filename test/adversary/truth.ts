@@ -1,5 +1,5 @@
 // Determines, from the simulated network rather than from its record, which results docs/how-it-works/verdicts.md allows.
-import type { Result } from '../../api/verdict.ts'
+import type { Result } from '../../api/results/verdict.ts'
 import { findingsOf } from './findings.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 

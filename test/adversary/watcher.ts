@@ -1,6 +1,6 @@
 // Records the simulated nodes as the runner records real ones: a status of each node in every round, and their event streams,
 // which break when a process ends.
-import type { NodeEvent } from '../../api/observation.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
 import {
   HISTORY_PAGE_BLOCKS,
   type NodeExit,
@@ -9,7 +9,7 @@ import {
   type Sample,
   type StatusDigest,
 } from '../../chaos/journal/record.ts'
-import type { Chance } from '../../foundation/chance.ts'
+import type { Chance } from '../../foundation/math/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { asClientEvent } from './client.ts'
 import { ancestorAt, commonAncestor, recentOf, type SimulatedBlock } from './ledger.ts'

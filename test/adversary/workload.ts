@@ -1,5 +1,5 @@
 // The transactions of a simulated run. They do not travel: on each branch, the first block after a given time has them.
-import type { BlockResults, OperationOf, SendResult } from '../../api/operations.ts'
+import type { BlockResults, OperationOf, SendResult } from '../../api/workload/operations.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Simulation } from './simulation.ts'
 

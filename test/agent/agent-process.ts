@@ -1,7 +1,7 @@
 // The agent's server for the network of its own process: `node agent-process.ts STATE_FILE PORT`. It has no API server, so a token is
 // the name of a run and its end, with a colon between them. test/operator/agent.api.test.ts tests the real admission.
 import { HttpError } from '../../runtime/http/errors.ts'
-import { Agent } from '../../runtime/network/agent.ts'
+import { KernelLinks } from '../../runtime/network/kernel-links.ts'
 import { DEFAULT_MAX_LEASE_MS } from '../../runtime/network/limits.ts'
 import { tryPrimitives } from '../../runtime/network/preflight.ts'
 import { startServer } from '../../runtime/network/server.ts'
@@ -9,7 +9,7 @@ import { startServer } from '../../runtime/network/server.ts'
 const [stateFile = '', port] = process.argv.slice(2)
 let primitives = await tryPrimitives()
 const options = { stateFile, maxLeaseMs: DEFAULT_MAX_LEASE_MS, primitives: () => primitives, log: console.error }
-const agent = await Agent.start(options)
+const agent = await KernelLinks.start(options)
 await startServer({
   port: Number(port),
   admit: async ({ token }) => {

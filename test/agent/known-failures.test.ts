@@ -46,7 +46,7 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
   [
     'a delay below a millisecond is taken for none',
     'chaos-mesh',
-    'runtime/network/tc-commands.test.ts',
+    'runtime/network/traffic-control/tc-commands.test.ts',
     'a delay below a millisecond',
   ],
   [
@@ -76,7 +76,7 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
   [
     'a scheduler that is missing or half made breaks the next command',
     'chaos-mesh#1389, #3604, #2686',
-    'runtime/network/tc-commands.test.ts',
+    'runtime/network/traffic-control/tc-commands.test.ts',
     'completes an interrupted batch',
   ],
   [

@@ -1,4 +1,4 @@
-// What `rate` of a link means (api/link.ts), measured on everything that can limit one: the same table and the same
+// What `rate` of a link means (api/control/link.ts), measured on everything that can limit one: the same table and the same
 // judgement for the node's own streams, which need no rights, and for the rules of the kernel.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

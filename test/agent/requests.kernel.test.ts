@@ -1,7 +1,7 @@
 // What the agent answers: its metrics, what this kernel can do, and whose requests it obeys.
 // @module-tag full
 import { describe, expect, test } from 'vitest'
-import { GATE } from '../../api/gate.ts'
+import { GATE } from '../../api/control/gate.ts'
 import { until } from '../cluster/until.ts'
 import { EXPERIMENT_MS, tokenFor } from './running-agent.ts'
 import { setStage, skipped } from './stage.ts'

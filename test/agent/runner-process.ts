@@ -2,15 +2,15 @@
 // kill. Reads one line of JSON from stdin; prints `injecting`, `active`, `lifting` and `over`.
 
 import { createInterface } from 'node:readline'
-import { promisesOfProtocol } from '../../api/promises.ts'
+import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { addEvidence } from '../../chaos/journal/fold.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
-import { lengthOf } from '../../chaos/model/link-rules.ts'
+import { lengthOf } from '../../chaos/model/network/link-rules.ts'
 import type { ExperimentFault } from '../../chaos/model/values.ts'
-import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
+import { type LeaseTiming, runFault } from '../../chaos/runner/injecting/fault.ts'
 import type { Session } from '../../chaos/runner/session.ts'
 import { buildTarget } from '../../chaos/target/build.ts'
 import type { TargetNode } from '../../chaos/target/node.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import type { LinkRow } from '../../api/link.ts'
+import type { LinkRow } from '../../api/control/link.ts'
 import type { Answer, Endpoint } from './endpoint.ts'
 import type { Host } from './namespaces.ts'
 

@@ -1,6 +1,6 @@
 // Rows between two hosts of a wire, and what gets through.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Link, LinkRow } from '../../api/link.ts'
+import type { Link, LinkRow } from '../../api/control/link.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { Host } from './namespaces.ts'
 

@@ -2,7 +2,7 @@
 import { existsSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { aptOptionsFor, unpack, withLibraries } from '../../tools/debian-packages.ts'
 import { installPrograms } from '../../tools/debian-programs.ts'
 

@@ -3,8 +3,8 @@
 // and `--long` runs the examples on all stacks.
 import { readdirSync } from 'node:fs'
 import { parse } from 'yaml'
-import { stacks } from '../../api/stacks.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
 import { commandLine } from '../local/command-line.ts'
 import { attackExample, noDefences, simulateAttack } from '../support/simulated-attack.ts'

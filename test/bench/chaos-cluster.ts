@@ -2,7 +2,7 @@
 // lapses after everything of ours was killed, and how long the network takes to heal.
 import { setTimeout as delay } from 'node:timers/promises'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import { down, up } from '../cluster/cluster.ts'
 import type { ClusterPlan } from '../cluster/cluster-plan.ts'

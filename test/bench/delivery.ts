@@ -1,6 +1,6 @@
 // Blocks through 20 processes with 50 ms on every link: when they arrive, and how many bytes that takes.
 import { setTimeout as delay } from 'node:timers/promises'
-import { byteCount } from '../../api/units.ts'
+import { byteCount } from '../../api/values/units.ts'
 import { MIN_BYTES_IN_BODY } from '../../node/chain/body.ts'
 import { scrape } from '../support/metrics.ts'
 import { describeStatuses, Network, until } from '../support/network.ts'

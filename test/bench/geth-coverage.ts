@@ -2,10 +2,10 @@
 // WORKLOAD_FOR, such as `1m`, shortens the runs. The counts hardly depend on other work of the machine.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { geth } from '../../clients/ethereum/preset/geth.ts'
-import { goProgram, runGo } from '../../foundation/go-tool.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { goProgram, runGo } from '../../foundation/programs/go-tool.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import type { BenchOptions, Row } from './row.ts'
 import { runArguments } from './run-cost.ts'

@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { debianClient } from '../clients/debian.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { type LifeBug, lifeBugs } from '../mutants/life/bugs.ts'

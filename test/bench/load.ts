@@ -1,6 +1,6 @@
 // Four miners, a block a second, and a load node that offers signed transactions at a fixed rate.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { StackName } from '../../api/stacks.ts'
+import type { StackName } from '../../api/testnet/stacks.ts'
 import { scrape } from '../support/metrics.ts'
 import { Network, type NetworkOptions, until, untilAgreed } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'

@@ -2,8 +2,8 @@
 // WORKLOAD_FOR sets another duration than five minutes, such as `1m`.
 import { resolve } from 'node:path'
 import { stringify } from 'yaml'
-import { API_VERSION } from '../../api/metadata.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import type { BenchOptions, Row } from './row.ts'
 

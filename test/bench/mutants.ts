@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { bugs } from '../mutants/bugs.ts'
 import { styles } from '../mutants/planting.ts'
 import { runTrial, type Trial, type TrialOutcome } from '../mutants/trial.ts'

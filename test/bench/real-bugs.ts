@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import type { ReleasedProgram } from '../../api/protocols.ts'
+import type { ReleasedProgram } from '../../api/testnet/protocols.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 
 export type RealBug = readonly [preset: ReleasedProgram, broken: string, fixed: string]

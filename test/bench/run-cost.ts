@@ -2,8 +2,8 @@
 // The last takes half an hour, and needs `--long`.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { API_VERSION } from '../../api/metadata.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'

@@ -1,7 +1,7 @@
 // One search for a benchmark, with the time until its first find.
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { SearchReport } from '../../api/search.ts'
+import type { SearchReport } from '../../api/results/search.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import type { BenchOptions } from './row.ts'

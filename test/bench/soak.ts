@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { CpuLedger } from './cpu-ledger.ts'

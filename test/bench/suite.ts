@@ -3,7 +3,7 @@
 import { copyFileSync, mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { $ } from 'zx'
-import type { Comparison } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { bugs } from '../mutants/bugs.ts'

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
-import type { NodeStatus } from '../../api/observation.ts'
-import { readRecord } from '../../local/record.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import { readRecord } from '../../local/state/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
 import { countLoad } from './testnet.ts'
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Genesis } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { type BeaconApiParts, beaconApi } from '../../clients/ethereum/beacon-api.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 

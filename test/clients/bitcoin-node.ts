@@ -11,7 +11,7 @@ import { btcdDialect } from '../../clients/bitcoin/btcd-dialect.ts'
 import type { BitcoinDialect } from '../../clients/bitcoin/dialect.ts'
 import { btcd } from '../../clients/bitcoin/preset/btcd.ts'
 import type { ChainApiParts } from '../../clients/observer/chain-api.ts'
-import { goProgram } from '../../foundation/go-tool.ts'
+import { goProgram } from '../../foundation/programs/go-tool.ts'
 import { patiently } from './application.ts'
 import { settingsOf } from './testnet.ts'
 

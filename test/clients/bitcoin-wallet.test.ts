@@ -1,7 +1,7 @@
 // The wallet of the Bitcoin API with one real node, which has no index and mines on request.
 // @module-tag full
 import { expect, test } from 'vitest'
-import type { SentTransaction } from '../../api/wallet.ts'
+import type { SentTransaction } from '../../api/workload/wallet.ts'
 import { bitcoinWallet } from '../../clients/bitcoin/wallet.ts'
 import { startBitcoind } from './bitcoin-node.ts'
 import { hasClient } from './testnet.ts'

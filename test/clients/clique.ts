@@ -1,6 +1,6 @@
 // The last release of geth that seals Clique.
 import { geth } from '../../clients/ethereum/preset/geth.ts'
-import { goProgram } from '../../foundation/go-tool.ts'
+import { goProgram } from '../../foundation/programs/go-tool.ts'
 
 /** Builds it if necessary. */
 export const cliqueProgram = (log: (line: string) => void) =>

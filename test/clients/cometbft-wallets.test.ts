@@ -1,7 +1,7 @@
 // What the wallets of CometBFT and of the Cosmos SDK make of the answers of real nodes.
 // @module-tag full
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { SentTransaction, TransactionOrder, Wallet } from '../../api/wallet.ts'
+import type { SentTransaction, TransactionOrder, Wallet } from '../../api/workload/wallet.ts'
 import { CometbftCalls } from '../../clients/cometbft/calls.ts'
 import { CALLS_PER_REQUEST } from '../../clients/cometbft/preset/cometbft.ts'
 import { askCometbft } from '../../clients/cometbft/rpc.ts'

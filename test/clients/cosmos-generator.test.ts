@@ -1,7 +1,7 @@
 // The generator of transactions on a real node of the example chain.
 // @module-tag full
 import { beforeAll, describe, expect, test } from 'vitest'
-import type { Draft } from '../../api/generator.ts'
+import type { Draft } from '../../api/workload/generator.ts'
 import { askCometbft } from '../../clients/cometbft/rpc.ts'
 import { exampled } from './cosmos.ts'
 import { type CosmosNode, drivenGenerator, startCosmosNode } from './cosmos-node.ts'

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { commandLine } from '../local/command-line.ts'
 import { exampled, testnetYaml } from './cosmos.ts'
 import { expectVerdict, experimentFile, withoutWaiting } from './experiment.ts'

@@ -1,8 +1,8 @@
 // What the tests of Cosmos SDK chains share.
 import { stringify } from 'yaml'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { cosmos } from '../../clients/cosmos/preset/cosmos.ts'
-import { goProgram } from '../../foundation/go-tool.ts'
+import { goProgram } from '../../foundation/programs/go-tool.ts'
 import { skipped } from './testnet.ts'
 
 /** Returns the path of the example application; undefined, with the reason in the log, where it cannot be built. */

@@ -1,6 +1,6 @@
 // Drives the generator of an EVM chain as the workload does, at one node, with transfers beside it.
-import type { Draft, DraftOutcome, DraftStep, GeneratorOptions, TransactionType } from '../../api/generator.ts'
-import type { WalletPreparation } from '../../api/wallet.ts'
+import type { Draft, DraftOutcome, DraftStep, GeneratorOptions, TransactionType } from '../../api/workload/generator.ts'
+import type { WalletPreparation } from '../../api/workload/wallet.ts'
 import { EthereumGenerator } from '../../clients/ethereum/generator/generator.ts'
 import { ZERO_HASH } from '../../clients/ethereum/rpc.ts'
 import { EthereumWallet } from '../../clients/ethereum/wallet/wallet.ts'

@@ -1,6 +1,6 @@
 // Runs experiments on a testnet that a test has started.
-import { API_VERSION } from '../../api/metadata.ts'
-import type { FindingId, Verdict } from '../../api/verdict.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import type { FindingId, Verdict } from '../../api/results/verdict.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import type { CommandLine } from '../local/command-line.ts'
 import { findingIn, passedById } from '../support/findings.ts'

@@ -4,7 +4,7 @@
 import { globSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import type { SearchReport } from '../../api/search.ts'
+import type { SearchReport } from '../../api/results/search.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { clientYaml, hasClient } from './testnet.ts'

@@ -1,6 +1,6 @@
 // What a run with the fault `transactions` has achieved.
-import type { Verdict } from '../../api/verdict.ts'
-import { followDrafts } from '../../chaos/history/drafts.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
+import { followDrafts } from '../../chaos/history/workload/drafts.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 
 export const typesThatSucceeded = ({ exercised = [] }: Pick<Verdict, 'exercised'>): string[] =>

@@ -1,7 +1,7 @@
 // What tests that ask geth itself share.
 import { commitmentToVersionedHash, concat, fromRlp, type Hex, pad, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
-import type { ExecutionConfig } from '../../api/execution-config.ts'
+import type { ExecutionConfig } from '../../api/configs/execution-config.ts'
 import { CHAIN_ID } from '../../clients/ethereum/preset/ethereum.ts'
 import { developerKeys } from '../../clients/ethereum/preset/keys.ts'
 import { until } from '../cluster/until.ts'

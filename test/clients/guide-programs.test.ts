@@ -4,7 +4,7 @@
 import { cpSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'

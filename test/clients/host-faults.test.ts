@@ -3,7 +3,7 @@
 // @module-tag full
 // @module-tag judging
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { findNativeTracer } from '../../foundation/native-program.ts'
+import { findNativeTracer } from '../../foundation/programs/native-program.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
 import { experimentFile, faultOn, injectFaults } from './experiment.ts'
 import { ordinaryUser } from './ordinary-user.ts'

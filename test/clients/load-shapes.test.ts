@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag judging
 import { afterAll, expect, test } from 'vitest'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict } from './experiment.ts'
 import { hasClient } from './testnet.ts'

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { exclusively } from '../../foundation/exclusively.ts'
-import type { FoundTool } from '../../foundation/go-tool.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
+import type { FoundTool } from '../../foundation/programs/go-tool.ts'
 
 const VERSION = '1.5.1'
 /** It does not start with the newer versions that the ranges of its dependencies allow. */

@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type TestContext, test } from 'vitest'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict, faultOn } from './experiment.ts'

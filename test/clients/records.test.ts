@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { judge, openFindings } from '../../chaos/verdict/judge.ts'
-import { Chance } from '../../foundation/chance.ts'
+import { Chance } from '../../foundation/math/chance.ts'
 import { damage } from '../adversary/corrupt.ts'
 import { expectOneScreen } from '../support/one-screen.ts'
 

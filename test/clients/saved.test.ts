@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { join } from 'node:path'
 import { create, extract } from 'tar'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import type { NodeStatus, PeerStatus } from '../../api/observation.ts'
+import type { NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
 import { attach, type RunningTestnet, start } from '../../sdk/library/index.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'

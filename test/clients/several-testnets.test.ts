@@ -3,7 +3,7 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { FollowedRun } from '../../local/runs.ts'
+import { FollowedRun } from '../../local/state/runs.ts'
 import { commandLine } from '../local/command-line.ts'
 import { expectVerdict } from './experiment.ts'
 import { twoChainsFile } from './several-testnets.ts'

@@ -1,6 +1,6 @@
 // Two small chains with a bridge, of which `net` depends on `base`. `npm run bench -- bridges` has the real ones.
 import { readFileSync } from 'node:fs'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import type { CommandLine } from '../local/command-line.ts'
 
 /** Writes the file of both, and returns its name. */

@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag judging
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { NodeStatus } from '../../api/observation.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { envOf, getJson, patiently, sidecarUrl } from './application.ts'

@@ -1,7 +1,7 @@
 // The testnet of ../fixtures/two-releases.mjs, for processes and for containers.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import type { CommandLine } from '../local/command-line.ts'
 
 const exec = {

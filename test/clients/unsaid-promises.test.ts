@@ -4,7 +4,7 @@
 
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { commandLine } from '../local/command-line.ts'
 
 const program = join(import.meta.dirname, '../fixtures/quorum-chain.mjs')

@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import type { NodeStatus } from '../../api/observation.ts'
-import { builtProgram } from '../../foundation/cache-folder.ts'
-import { readRecord } from '../../local/record.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import { builtProgram } from '../../foundation/programs/cache-folder.ts'
+import { readRecord } from '../../local/state/record.ts'
 import { commandLine } from '../local/command-line.ts'
 import { clientYaml, hasClient, NEWEST_COMETBFT, skipped } from './testnet.ts'
 

@@ -1,8 +1,8 @@
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { FoundTool } from '../../foundation/go-tool.ts'
-import { writeImage } from '../../tools/image-archive.ts'
+import type { FoundTool } from '../../foundation/programs/go-tool.ts'
+import { writeImage } from '../../tools/images/image-archive.ts'
 import { loadImages } from './cluster-components.ts'
 import { given } from './under-test.ts'
 

@@ -1,13 +1,13 @@
 // Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
 
-import { type ExperimentStatus, endPhases } from '../../api/status.ts'
+import { type ExperimentStatus, endPhases } from '../../api/cluster/status.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
 import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'
-import { fetchRecord } from '../../sdk/cluster/chaos-record.ts'
 import { connect } from '../../sdk/cluster/connect.ts'
+import { fetchRecord } from '../../sdk/cluster/experiments/record.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
 import { type Changes, change, create, get, list, remove } from './cluster-api.ts'
 import type { RunningTestnet } from './testnets.ts'

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { type Descriptor, writeArchive } from '../../tools/image-archive.ts'
+import { type Descriptor, writeArchive } from '../../tools/images/image-archive.ts'
 import { qualifiedReference } from '../../tools/images.ts'
 
 interface ImageConfig {

@@ -5,9 +5,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdir, rename, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { goVersion, withTimeLimit } from '../../foundation/build-cache.ts'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { exclusively } from '../../foundation/exclusively.ts'
+import { goVersion, withTimeLimit } from '../../foundation/programs/build-cache.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { condaPrograms } from '../support/conda-packages.ts'
 
 const source = join(import.meta.dirname, 'kube')

@@ -1,7 +1,7 @@
 // The processes of a pod as the machine sees them, so that a case can kill a container as a crash would: without a word to
 // anybody. For clusters that the harness made.
 import { readdir, readFile } from 'node:fs/promises'
-import { sendSignal } from '../../foundation/signals.ts'
+import { sendSignal } from '../../foundation/process/signals.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
 
 /** Pids of the pod's processes but the one that holds its namespaces. */

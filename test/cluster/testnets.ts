@@ -1,8 +1,9 @@
 // Testnets of a case: each case has a namespace of its own, applies Testnets there, and waits for what they become. When
 // a deadline passes, everything that could explain it is shown.
-import type { NodeStatus } from '../../api/observation.ts'
-import type { TestnetStatus } from '../../api/status.ts'
-import type { Testnet } from '../../api/testnet.ts'
+
+import type { TestnetStatus } from '../../api/cluster/status.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { podName, testnetSelector } from '../../operator/build/names.ts'
 import { type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'

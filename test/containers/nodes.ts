@@ -1,6 +1,6 @@
 // What the tests do to the containers of nodes, and read from CometBFT in them.
 import type Dockerode from 'dockerode'
-import type { NodeRecord } from '../../local/record.ts'
+import type { NodeRecord } from '../../local/state/record.ts'
 
 /** Starts a script in the container, and does not wait for its end. */
 export async function startIn(container: Dockerode.Container, script: string): Promise<void> {

@@ -2,10 +2,10 @@
 // @module-tag judging
 // Generated transactions in real Docker: on images of a preset, and on a Compose project of which Trellis knows only the API.
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { API_VERSION } from '../../api/metadata.ts'
-import type { ClientName } from '../../api/protocols.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
+import type { ClientName } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
-import { goProgram } from '../../foundation/go-tool.ts'
+import { goProgram } from '../../foundation/programs/go-tool.ts'
 import { expectVerdict } from '../clients/experiment.ts'
 import { typesThatSucceeded } from '../clients/generated.ts'
 import { commandLine } from '../local/command-line.ts'

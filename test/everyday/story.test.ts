@@ -2,7 +2,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1

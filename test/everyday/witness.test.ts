@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { JsonLogLine } from '../../api/json-log.ts'
+import type { JsonLogLine } from '../../api/observing/json-log.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'

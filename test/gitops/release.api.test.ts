@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { chart as operatorChart, testnetChart } from '../chart/chart.ts'

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { findTestnet } from '../../local/testnets.ts'
+import { findTestnet } from '../../local/state/testnets.ts'
 import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 

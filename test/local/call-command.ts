@@ -2,7 +2,7 @@
 import pLimit from 'p-limit'
 import { vi } from 'vitest'
 import { main } from '../../cli/program.ts'
-import { plain } from '../../foundation/theme.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import type { CommandLine, Outcome } from './command-line.ts'
 
 type Place = Pick<CommandLine, 'folder' | 'home'> & Partial<Pick<CommandLine, 'env'>>

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
+import { type Comparison, exitCodes, type Verdict } from '../../api/results/verdict.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
 import { stub, temporaryRoot } from './testnet-folder.ts'
 
@@ -112,8 +112,8 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
 
 /** Does what `trellis down` does, without the half second of CPU time that the start of a command takes. */
 async function takeDownDirectly(home: string, name: string): Promise<void> {
-  const { takeDown } = await import('../../local/take-down.ts')
-  const { chooseTestnet } = await import('../../local/testnets.ts')
+  const { takeDown } = await import('../../local/stop/take-down.ts')
+  const { chooseTestnet } = await import('../../local/state/testnets.ts')
   await takeDown(chooseTestnet(home, name), false, () => {})
 }
 

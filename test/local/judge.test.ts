@@ -2,7 +2,7 @@
 // @module-tag full
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { promisesOfProtocol } from '../../api/promises.ts'
+import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
 import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine } from './command-line.ts'

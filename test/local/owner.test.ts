@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { isAlive } from '../../local/process-identity.ts'
-import { readRecord } from '../../local/record.ts'
+import { isAlive } from '../../local/state/process-identity.ts'
+import { readRecord } from '../../local/state/record.ts'
 import { type CommandLine, commandLine, experimentYaml, type Started, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
 

@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { testnetSchema } from '../../api/testnet.ts'
-import { type TestnetRecord, writeRecord } from '../../local/record.ts'
+import { testnetSchema } from '../../api/testnet/testnet.ts'
+import { type TestnetRecord, writeRecord } from '../../local/state/record.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 import { eventually, makeTestnet } from './testnet-folder.ts'
 

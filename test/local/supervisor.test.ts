@@ -2,14 +2,14 @@
 // @module-tag full
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { WIPE_FILE } from '../../api/wipe.ts'
-import { askStop, controlNode } from '../../local/control-client.ts'
-import { isAlive } from '../../local/process-identity.ts'
-import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
-import { controlFile, nodeLogFile, testnetFolder } from '../../local/state-folder.ts'
-import { liveNodes } from '../../local/stop-testnet.ts'
-import { supervise } from '../../local/supervise.ts'
-import { findTestnet } from '../../local/testnets.ts'
+import { WIPE_FILE } from '../../api/control/wipe.ts'
+import { isAlive } from '../../local/state/process-identity.ts'
+import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/state/record.ts'
+import { controlFile, nodeLogFile, testnetFolder } from '../../local/state/state-folder.ts'
+import { findTestnet } from '../../local/state/testnets.ts'
+import { liveNodes } from '../../local/stop/stop-testnet.ts'
+import { askStop, controlNode } from '../../local/supervisor/control-client.ts'
+import { supervise } from '../../local/supervisor/supervise.ts'
 import { eventually, makeTestnet, temporaryRoot } from './testnet-folder.ts'
 
 const cleanups: (() => void | Promise<void>)[] = []

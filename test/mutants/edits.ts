@@ -1,7 +1,7 @@
 // Changes of a recorded run that add a doubt which has nothing to do with its bug. A run that fails must also fail after them.
-import { shutdownOf } from '../../api/node-exit.ts'
+import { shutdownOf } from '../../api/observing/node-exit.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
-import { changeAt } from '../../chaos/history/interruptions.ts'
+import { changeAt } from '../../chaos/history/nodes/interruptions.ts'
 import type { FaultWindow, Interruption, RunRecord } from '../../chaos/journal/record.ts'
 
 const LATE_MS = 260

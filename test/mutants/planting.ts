@@ -1,5 +1,5 @@
 // How a bug gets into a sound node: it replaces some of its methods.
-import type { Finding } from '../../api/verdict.ts'
+import type { Finding } from '../../api/results/verdict.ts'
 import type { Block } from './chain/block.ts'
 import type { Lottery } from './chain/lottery.ts'
 import type { Replica } from './chain/replica.ts'

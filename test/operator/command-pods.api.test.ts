@@ -1,7 +1,7 @@
 // The pods of commands against a real API server, through a proxy that delays one request.
 import { expect, inject, onTestFinished, test } from 'vitest'
 import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
-import { CommandPods } from '../../operator/runner/command-pods.ts'
+import { CommandPods } from '../../operator/runner/commands/command-pods.ts'
 import { resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
 import { testnetAt } from '../fixtures/sites.ts'

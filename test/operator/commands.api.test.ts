@@ -2,10 +2,10 @@
 // and the runner under their own permissions. The test plays the kubelet of these pods.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
-import { testnetDocument } from '../../api/testnet.ts'
+import { testnetDocument } from '../../api/testnet/testnet.ts'
 import { enforcedSince } from '../../operator/chaos/command-policy.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
-import { CommandPods } from '../../operator/runner/command-pods.ts'
+import { CommandPods } from '../../operator/runner/commands/command-pods.ts'
 import { collectionPath, objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'

@@ -2,7 +2,7 @@
 // TRELLIS_CAMPAIGN=full runs 200 seeds; TRELLIS_SEED=<seed> one alone.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { seededRng } from '../../foundation/random.ts'
+import { seededRng } from '../../foundation/math/random.ts'
 import { isFull, seeds, side } from '../support/campaign.ts'
 import { endState } from '../support/end-state.ts'
 import { type Fault, FaultProxy, type Seen } from '../support/fault-proxy.ts'

@@ -9,7 +9,7 @@ import {
   type StoreChange,
   WATCH_GRACE_MS,
   WATCH_SECONDS,
-} from '../../operator/runtime/informer.ts'
+} from '../../operator/runtime/informers/informer.ts'
 import { type ConfigMap, resources } from '../../operator/runtime/resource.ts'
 import { apiTier } from '../cluster/api-tier.ts'
 import { until } from '../cluster/until.ts'

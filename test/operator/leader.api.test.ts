@@ -1,7 +1,7 @@
 // Leader election against a real API server. process.api.test.ts kills and stops real leaders.
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
 import { NotLeaderError } from '../../operator/runtime/api-error.ts'
-import { Leader } from '../../operator/runtime/leader.ts'
+import { Leader } from '../../operator/runtime/election/leader.ts'
 import { type Lease, resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
 import { never, openTestNamespace, type TestNamespace } from '../support/api-server.ts'

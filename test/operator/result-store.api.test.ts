@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { runRecordSchema } from '../../chaos/journal/record.ts'

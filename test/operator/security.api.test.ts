@@ -3,7 +3,7 @@
 // @module-tag full
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { testnetDocument } from '../../api/testnet.ts'
+import { testnetDocument } from '../../api/testnet/testnet.ts'
 import { imageFields, privilegedFields, privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import { ports } from '../../operator/build/names.ts'
@@ -11,7 +11,7 @@ import { enforcedSince, policyBindings } from '../../operator/chaos/command-poli
 import { COMMAND_PORT } from '../../operator/chaos/names.ts'
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
-import { commandPod } from '../../operator/runner/command-pod.ts'
+import { commandPod } from '../../operator/runner/commands/command-pod.ts'
 import { storedScript } from '../../operator/runner/stored-script.ts'
 import type { Api } from '../../operator/runtime/api.ts'
 import { type ApiResource, collectionPath, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'

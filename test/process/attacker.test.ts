@@ -1,8 +1,8 @@
 // An attacker as a real process, with its configuration in layers as in a cluster.
 // @module-tag full
 import { expect, onTestFinished, test } from 'vitest'
-import type { AttackOrder } from '../../api/attack.ts'
-import type { NodeConfig } from '../../api/node-config.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { AttackOrder } from '../../api/control/attack.ts'
 import { Network, until } from '../support/network.ts'
 
 const WITHIN_MS = 120_000

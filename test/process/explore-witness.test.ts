@@ -3,8 +3,8 @@
 // @module-tag untimed
 
 import { afterAll, describe, expect, test } from 'vitest'
-import { readJsonLogLine } from '../../api/json-log.ts'
-import { stacks } from '../../api/stacks.ts'
+import { readJsonLogLine } from '../../api/observing/json-log.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { miners, searchOf } from '../fixtures/search.ts'

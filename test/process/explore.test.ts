@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
-import type { SearchReport } from '../../api/search.ts'
+import type { SearchReport } from '../../api/results/search.ts'
 import { commandLine, experimentYaml, testnetYaml } from '../local/command-line.ts'
 
 const cli = commandLine()

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { HostCounters } from '../../api/host-faults.ts'
-import { freeze, thaw } from '../../foundation/freeze.ts'
-import { findNativeTracer } from '../../foundation/native-program.ts'
+import type { HostCounters } from '../../api/control/host-faults.ts'
+import { freeze, thaw } from '../../foundation/process/freeze.ts'
+import { findNativeTracer } from '../../foundation/programs/native-program.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
@@ -217,7 +217,7 @@ describe.skipIf('problem' in tracer)('a client with threads', () => {
     const script = `const { freeze } = await import(process.argv[1])
       process.setuid(65534)
       console.log(String(await freeze(${client.pid})))`
-    const source = join(import.meta.dirname, '../../foundation/freeze.ts')
+    const source = join(import.meta.dirname, '../../foundation/process/freeze.ts')
     expect(String(execFileSync(process.execPath, ['--input-type=module', '-e', script, source]))).toMatch(/^[123]\n$/)
   })
 })

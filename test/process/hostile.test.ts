@@ -2,7 +2,7 @@
 // @module-tag full
 import { randomBytes } from 'node:crypto'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { PeerStatus } from '../../api/observation.ts'
+import type { PeerStatus } from '../../api/observing/observation.ts'
 import {
   type Block,
   decodeBlock,

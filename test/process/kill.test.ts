@@ -3,9 +3,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
-import { collectEvents } from '../../chaos/runner/event-collector.ts'
-import { seededRng } from '../../foundation/random.ts'
+import type { NodeEvent, NodeStatus } from '../../api/observing/observation.ts'
+import { collectEvents } from '../../chaos/runner/observing/event-collector.ts'
+import { seededRng } from '../../foundation/math/random.ts'
 import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 
 const testnet = `

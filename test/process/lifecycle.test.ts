@@ -8,19 +8,19 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { isCrash } from '../../api/node-exit.ts'
-import { SUPERVISOR_PORT } from '../../api/pod-supervisor.ts'
+import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
+import { isCrash } from '../../api/observing/node-exit.ts'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import { askNode } from '../../chaos/target/node-watcher.ts'
-import { findNativeTracer, NATIVE_PROGRAM } from '../../foundation/native-program.ts'
-import { PodHistory } from '../../operator/runner/pod-history.ts'
-import { podNode } from '../../operator/runner/pod-node.ts'
-import { Supervisors } from '../../operator/runner/supervisors.ts'
+import { findNativeTracer, NATIVE_PROGRAM } from '../../foundation/programs/native-program.ts'
+import { PodControl } from '../../operator/runner/pods/pod-control.ts'
+import { PodHistory } from '../../operator/runner/pods/pod-history.ts'
+import { podNode } from '../../operator/runner/pods/pod-node.ts'
 import { shadowOf } from '../../runtime/host/shadows.ts'
 import { supervisorEnvironment } from '../../runtime/supervisor/become-supervisor.ts'
 import { addressWaitFile } from '../../runtime/supervisor/container.ts'
+import { nodeConfigs } from '../../testnet/configs/node-config.ts'
 import { expand } from '../../testnet/expand.ts'
-import { nodeConfigs } from '../../testnet/node-config.ts'
 import { until } from '../cluster/until.ts'
 
 const host = `127.91.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`
@@ -58,7 +58,7 @@ async function startContainer(folder: string, { script = main, more = {} } = {})
   onTestFinished(async () => void (await stop()))
 
   const history = new PodHistory()
-  const supervisors = new Supervisors({ podOf: () => ({ uid: '', url }), adminToken, stopsWithinMs: 0, history })
+  const supervisors = new PodControl({ podOf: () => ({ uid: '', url }), adminToken, stopsWithinMs: 0, history })
   const unused = () => expect.unreachable()
   const status = async () =>
     (await askNode({ name: NODE, host, port: ports.http }, { testnet: 'alone', maxRecent: 1, withinMs: 1_000 })).status
@@ -204,7 +204,7 @@ test('the supervisor refuses a wrong token and invalid times', async () => {
   const { untilAnswers, exits } = await startContainer(await temporaryFolder())
   await untilAnswers()
   const refusal = (action: string, options: object, token = adminToken) =>
-    new Supervisors({ podOf: () => ({ uid: '', url }), adminToken: token, stopsWithinMs: 0, history: undefined! })
+    new PodControl({ podOf: () => ({ uid: '', url }), adminToken: token, stopsWithinMs: 0, history: undefined! })
       .act(NODE, action as never, signal, options)
       .catch(({ status, message }) => `${status} ${message}`)
   expect(await refusal('kill', { until: farAhead() }, 'another')).toMatch(/^401 /)

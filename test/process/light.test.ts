@@ -2,8 +2,8 @@
 // @module-tag full
 import { readFile, writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { NodeConfig } from '../../api/node-config.ts'
-import type { SentTransaction } from '../../api/wallet.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { SentTransaction } from '../../api/workload/wallet.ts'
 import { encodeBodiesRequest, encodeStatus, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { decodeAccountProof, decodeProofRequest, encodeAccountProof } from '../../node/sync/proofs.ts'
 import { scrape } from '../support/metrics.ts'

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { NodeClient } from '../../chaos/target/node-client.ts'
-import type { TestnetRecord } from '../../local/record.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
 import { localEndpoints } from '../../local/target-nodes.ts'
 
 export class LocalNodes {

@@ -2,9 +2,9 @@
 // @module-tag full
 import { connect } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
-import type { PeerStatus } from '../../api/observation.ts'
-import { readPeers } from '../../api/read-node.ts'
-import { isShared } from '../../foundation/address-host.ts'
+import type { PeerStatus } from '../../api/observing/observation.ts'
+import { readPeers } from '../../api/observing/read-node.ts'
+import { isShared } from '../../foundation/net/address-host.ts'
 import { Network, untilAgreed } from '../support/network.ts'
 
 const testnet = (stack: string) => `

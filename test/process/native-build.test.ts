@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { nativeBuild } from '../../foundation/native-program.ts'
+import { nativeBuild } from '../../foundation/programs/native-program.ts'
 import built from '../../native/build.json' with { type: 'json' }
 import { TracerPrograms } from '../../runtime/supervisor/tracer-programs.ts'
 import { compileTracer, tracerTargets } from '../../tools/native-compiler.ts'

@@ -2,9 +2,9 @@
 // @module-tag full
 import { afterEach, expect, it } from 'vitest'
 import { nodeMetrics } from '../../api/metrics/node.ts'
-import type { NodeStatus } from '../../api/observation.ts'
-import type { MetricDefinition } from '../../foundation/metric-definition.ts'
-import { knownSeries } from '../../foundation/metrics-registry.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import type { MetricDefinition } from '../../foundation/metrics/metric-definition.ts'
+import { knownSeries } from '../../foundation/metrics/metrics-registry.ts'
 import { scrape, series } from '../support/metrics.ts'
 import { agree, Network, until, untilAgreed } from '../support/network.ts'
 

@@ -2,8 +2,8 @@
 // @module-tag full
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
-import type { NodeConfig } from '../../api/node-config.ts'
-import type { PeerStatus } from '../../api/observation.ts'
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { PeerStatus } from '../../api/observing/observation.ts'
 import { Network, until, untilAgreed } from '../support/network.ts'
 
 const oneWayMs = 150

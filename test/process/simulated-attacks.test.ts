@@ -4,7 +4,7 @@
 // @module-tag untimed
 
 import { expect, test } from 'vitest'
-import type { Defences } from '../../api/attack.ts'
+import type { Defences } from '../../api/control/attack.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { figureOf } from '../../chaos/report/outcome.ts'
 import { findingIn, linesOfFinding } from '../support/findings.ts'

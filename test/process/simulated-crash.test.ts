@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
-import { identityOf } from '../../local/process-identity.ts'
+import { identityOf } from '../../local/state/process-identity.ts'
 import { readExperiment, readTestnet } from '../../sdk/documents.ts'
 import { pastRuns } from '../../sdk/run-folder/store.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'

@@ -2,8 +2,8 @@
 // @module-tag untimed
 
 import { expect, test } from 'vitest'
-import { stacks } from '../../api/stacks.ts'
-import { fastRng } from '../../foundation/random.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
+import { fastRng } from '../../foundation/math/random.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { isFull } from '../support/campaign.ts'
 import { findingIn } from '../support/findings.ts'

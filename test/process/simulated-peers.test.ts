@@ -3,7 +3,7 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import { stacks } from '../../api/stacks.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
 import { RELAY_REST_MS } from '../../node/peers/relay-table.ts'
 import { costMs } from '../../sim/costs.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'

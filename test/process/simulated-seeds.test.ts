@@ -3,7 +3,7 @@
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
-import type { Comparison } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { logEntriesOf } from '../../chaos/report/log-kinds.ts'
 import { runTimelineOf } from '../../chaos/report/timeline.ts'

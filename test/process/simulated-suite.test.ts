@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import type { Comparison } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/results/verdict.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 

@@ -3,7 +3,7 @@
 // @module-tag untimed
 
 import { describe, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { experimentYaml } from '../local/command-line.ts'

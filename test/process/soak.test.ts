@@ -4,7 +4,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'

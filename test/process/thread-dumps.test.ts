@@ -11,8 +11,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { $, which } from 'zx'
 import { groupThreads, threadCountOf } from '../../chaos/report/thread-groups.ts'
 import { dumpThreads } from '../../clients/sidecar/threads/dump.ts'
-import { isProcessRunning } from '../../foundation/process-usage.ts'
-import { sendToGroup } from '../../foundation/signals.ts'
+import { isProcessRunning } from '../../foundation/process/process-usage.ts'
+import { sendToGroup } from '../../foundation/process/signals.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { skipped } from '../clients/testnet.ts'
 

@@ -10,7 +10,7 @@ describe.skipIf(!existsSync('/etc/debian_version'))('on Debian', () => {
   let folder: string
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'trellis-image-files-'))
-    await $({ quiet: true })`${process.execPath} ${'tools/image-files.ts'} . ${folder}`
+    await $({ quiet: true })`${process.execPath} ${'tools/images/image-files.ts'} . ${folder}`
   })
   afterAll(() => rmSync(folder, { recursive: true }))
   const readNotices = (image: string): string => readFileSync(join(folder, image, 'THIRD-PARTY-NOTICES'), 'utf8')

@@ -2,7 +2,7 @@
 // @module-tag untimed
 
 import { expect, test, vi } from 'vitest'
-import { calendarSchema, resolveCalendar, type WrittenCalendar } from '../../api/calendar.ts'
+import { calendarSchema, resolveCalendar, type WrittenCalendar } from '../../api/testnet/calendar.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { heightAt } from '../../chaos/history/rounds.ts'
 import type { Experiment, ExperimentFault, Trigger } from '../../chaos/model/values.ts'

@@ -7,7 +7,7 @@ import { journalInto, parseJournal, RUNNER_LOST } from '../../chaos/journal/line
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../chaos/model/run-length.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
-import { liftLeftovers } from '../../chaos/runner/leftovers.ts'
+import { liftLeftovers } from '../../chaos/runner/injecting/leftovers.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { findingIn } from '../support/findings.ts'

@@ -1,9 +1,9 @@
 // @module-tag full
 
 import { afterEach, expect, test } from 'vitest'
-import type { LinkRow } from '../../api/link.ts'
+import type { LinkRow } from '../../api/control/link.ts'
 import type { NodeStore } from '../../chaos/target/node.ts'
-import { type NodeHosts, podLinks } from '../../operator/runner/pod-links.ts'
+import { type NodeHosts, podLinks } from '../../operator/runner/pods/pod-links.ts'
 import { until } from '../cluster/until.ts'
 
 const closed: AbortController[] = []

@@ -3,7 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import type { Wallet } from '../../api/wallet.ts'
+import type { Wallet } from '../../api/workload/wallet.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'

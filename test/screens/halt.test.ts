@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { plain } from '../../foundation/theme.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { initialState } from '../../tui/model/state.ts'

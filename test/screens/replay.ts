@@ -2,18 +2,18 @@
 
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import type { NodeStatus } from '../../api/observation.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
-import { lastRound } from '../../chaos/history/consensus-rounds.ts'
+import { lastRound } from '../../chaos/history/chain/consensus-rounds.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import type { RunRound } from '../../chaos/history/rounds.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import { BranchNames } from '../../chaos/model/branches.ts'
-import type { TestnetRecord } from '../../local/record.ts'
+import { BranchNames } from '../../chaos/model/chain/branches.ts'
+import type { TestnetRecord } from '../../local/state/record.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'
 import { ChainFollower } from '../../sdk/watch/chain-progress.ts'
 import type { TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
-import { localConditions, type Observation } from '../../testnet/convergence.ts'
+import { localConditions, type Observation } from '../../testnet/state/convergence.ts'
 import { node } from '../fixtures/watched-testnet.ts'
 
 /** `file`: relative to this folder. */

@@ -1,8 +1,8 @@
 // What the contract needs of a site, and the commands that it types there.
 
 import { expect } from 'vitest'
-import { API_VERSION } from '../../api/metadata.ts'
-import type { OtherBuild } from '../../api/node-action.ts'
+import type { OtherBuild } from '../../api/control/node-action.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import type { NodeEndpoint } from '../../chaos/target/node-client.ts'

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { stacks } from '../../api/stacks.ts'
+import { stacks } from '../../api/testnet/stacks.ts'
 import { encodeBlock, fromHex } from '../../node/chain/index.ts'
 import { scrape } from '../support/metrics.ts'
 import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'

@@ -3,8 +3,8 @@ import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { createOnce } from '../../foundation/exclusively.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { hasApt, unpack } from '../../tools/debian-packages.ts'
 
 /** A working package server delivers the largest of our packages in less. */

@@ -1,6 +1,6 @@
 // Seeds of campaigns: a few in every test run, all with TRELLIS_CAMPAIGN=full. A failure names its seed;
 // TRELLIS_SEED=<seed> runs that one alone.
-import { seededRng, shuffled } from '../../foundation/random.ts'
+import { seededRng, shuffled } from '../../foundation/math/random.ts'
 
 const { TRELLIS_CAMPAIGN, TRELLIS_SEED } = process.env
 export const isFull = TRELLIS_CAMPAIGN === 'full'

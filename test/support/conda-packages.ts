@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $, which } from 'zx'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { exclusively } from '../../foundation/exclusively.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import type { FoundPackages } from './cached-packages.ts'
 
 /** Several times what a slow connection needs for Kubernetes, the largest. */

@@ -3,7 +3,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import https from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { type Rng, seededRng } from '../../foundation/random.ts'
+import { type Rng, seededRng } from '../../foundation/math/random.ts'
 
 export interface Upstream {
   readonly url: string

@@ -1,6 +1,6 @@
 // Looks into the verdict of a run.
 
-import type { Finding, Verdict } from '../../api/verdict.ts'
+import type { Finding, Verdict } from '../../api/results/verdict.ts'
 
 /** Returns a finding that the run must have. @throws Error when its check did not apply, or could not measure anything */
 export function findingIn(verdict: Pick<Verdict, 'findings' | 'gaps'>, id: Finding['id']): Finding {

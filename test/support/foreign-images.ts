@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { imageArchitecture } from '../../tools/image-archive.ts'
+import { imageArchitecture } from '../../tools/images/image-archive.ts'
 import type { BuiltImage } from '../../tools/images.ts'
 import { cachedPackages } from './cached-packages.ts'
 

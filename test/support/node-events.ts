@@ -1,6 +1,6 @@
 // The events of all nodes of a network during a test or a benchmark, in one list. Processes of one machine share the clock.
 import { createParser } from 'eventsource-parser'
-import type { NodeEvent } from '../../api/observation.ts'
+import type { NodeEvent } from '../../api/observing/observation.ts'
 import type { Network, TestNode } from './network.ts'
 
 interface HeardEvent {

@@ -1,9 +1,9 @@
 // Checks that the summary of a verdict fits on one screen.
 
 import { expect } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { type SummaryOptions, summaryLines } from '../../chaos/report/summary.ts'
-import { widthOf } from '../../foundation/width.ts'
+import { widthOf } from '../../foundation/text/width.ts'
 
 /** Asserts that a pass takes at most 22 lines of 80 columns, and any other result 30. Returns the text. */
 export function expectOneScreen(

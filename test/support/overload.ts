@@ -1,5 +1,5 @@
 // Repeats a live run once if an overloaded machine kept it from a verdict. Nothing else is repeated (test/README.md).
-import type { Verdict } from '../../api/verdict.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import { isOnlyOverloaded } from '../../chaos/verdict/overload.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 

@@ -3,9 +3,9 @@
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
-import { signingKey } from '../../foundation/ed25519.ts'
+import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import {
   type Address,
   Chain,

@@ -3,9 +3,9 @@
 
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { createOnce } from '../../foundation/exclusively.ts'
-import type { FoundTool } from '../../foundation/go-tool.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
+import type { FoundTool } from '../../foundation/programs/go-tool.ts'
 
 const versions = { websockets: '17.4', 'grpcio-tools': '1.86.0', antithesis: '0.4.0' } as const
 export type PythonLibrary = keyof typeof versions

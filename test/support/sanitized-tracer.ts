@@ -2,8 +2,8 @@
 // the same tests run on that build.
 import { existsSync, mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
-import { type FoundTracer, findNativeTracer } from '../../foundation/native-program.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
+import { type FoundTracer, findNativeTracer } from '../../foundation/programs/native-program.ts'
 import { compileSanitizedTracer, hashTracerSources } from '../../tools/native-compiler.ts'
 
 /** Returns the program, which is compiled once for each state of its source, or why this machine cannot run a tracer. */

@@ -1,8 +1,8 @@
 // Simulates an experiment of examples/attacks on the testnet that it names.
 import { readFileSync } from 'node:fs'
 import { parseDocument } from 'yaml'
-import { type Defences, defencesSchema } from '../../api/attack.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { type Defences, defencesSchema } from '../../api/control/attack.ts'
+import type { Verdict } from '../../api/results/verdict.ts'
 import type { CommandLine } from '../local/command-line.ts'
 
 export const noDefences: Defences = Object.fromEntries(Object.keys(defencesSchema.shape).map(name => [name, false]))

@@ -1,5 +1,5 @@
 // The chain that simulated nodes report. Its height follows from the time, so that all agree.
-import type { BlockRef, NodeStatus } from '../../api/observation.ts'
+import type { BlockRef, NodeStatus } from '../../api/observing/observation.ts'
 
 const RECENT = 64
 const FINALITY_LAG = 2

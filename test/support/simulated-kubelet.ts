@@ -2,10 +2,10 @@
 // What a pod does follows from its image: `pull...` cannot be pulled, `crash...` crashes, `never...` is never ready.
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:http'
-import type { NodeStatus } from '../../api/observation.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
 import type { Api } from '../../operator/runtime/api.ts'
 import { isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
-import { Informer } from '../../operator/runtime/informer.ts'
+import { Informer } from '../../operator/runtime/informers/informer.ts'
 import { keyOf, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { type ForkOf, SimulatedChain } from './simulated-chain.ts'
 

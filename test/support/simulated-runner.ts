@@ -1,6 +1,6 @@
 // Runner pods of experiments on a simulated cluster. They do nothing until a test reports a status or ends them.
 
-import type { ExperimentStatus } from '../../api/status.ts'
+import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
 import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { type Job, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type FoundTool, type GoModule, goProgram } from '../../foundation/go-tool.ts'
+import { type FoundTool, type GoModule, goProgram } from '../../foundation/programs/go-tool.ts'
 import type { FoundPackages } from './cached-packages.ts'
 import { condaPrograms } from './conda-packages.ts'
 

@@ -1,7 +1,7 @@
 // One Testnet on a simulated cluster, used as with kubectl.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Condition } from '../../api/conditions.ts'
-import type { TestnetStatus } from '../../api/status.ts'
+import type { Condition } from '../../api/cluster/conditions.ts'
+import type { TestnetStatus } from '../../api/cluster/status.ts'
 import {
   type ApiResource,
   type KubeObject,
@@ -9,8 +9,8 @@ import {
   resources,
   type StatefulSet,
 } from '../../operator/runtime/resource.ts'
+import { labelled } from '../../operator/testnet/observing/stores.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
-import { labelled } from '../../operator/testnet/stores.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { until } from '../cluster/until.ts'
 import { never } from './api-server.ts'

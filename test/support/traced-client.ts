@@ -1,7 +1,7 @@
 // A client's processes under the tracer, with the host that a sidecar gives them, and without a chain.
 import { once } from 'node:events'
 import { expect, onTestFinished } from 'vitest'
-import type { FoundTracer } from '../../foundation/native-program.ts'
+import type { FoundTracer } from '../../foundation/programs/native-program.ts'
 import { readProgramCode } from '../../runtime/code/program.ts'
 import type { CodeWatchOptions } from '../../runtime/host/code-watch.ts'
 import { processHost } from '../../runtime/host/process-host.ts'

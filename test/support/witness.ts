@@ -1,6 +1,6 @@
 // What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
 
-import type { JsonLogLine } from '../../api/json-log.ts'
+import type { JsonLogLine } from '../../api/observing/json-log.ts'
 import { healOf } from '../../chaos/history/heal.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import { observeMs } from '../../chaos/model/run-length.ts'

@@ -3,7 +3,7 @@
 // @module-tag judging
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { ListedRuns } from '../../local/runs.ts'
+import { ListedRuns } from '../../local/state/runs.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { cutsFile, RealTestnet } from './real-testnet.ts'
 import { TmuxScreen, tmuxMissing } from './tmux.ts'

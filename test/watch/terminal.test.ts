@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
-import { identityOf } from '../../local/process-identity.ts'
+import { identityOf } from '../../local/state/process-identity.ts'
 import { memory } from '../bench/process-usage.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { ManyNodes } from './many-nodes.ts'

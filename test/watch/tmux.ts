@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { identityOf } from '../../local/process-identity.ts'
+import { identityOf } from '../../local/state/process-identity.ts'
 import { until } from '../cluster/until.ts'
 
 const run = promisify(execFile)

@@ -1,7 +1,7 @@
 // The decisions of the GitHub Action (action.yml): the command for its inputs, and the summary of the command's result. Pure.
 import { join, relative } from 'node:path'
-import type { SearchReport } from '../../api/search.ts'
-import type { Comparison, Result, Verdict } from '../../api/verdict.ts'
+import type { SearchReport } from '../../api/results/search.ts'
+import type { Comparison, Result, Verdict } from '../../api/results/verdict.ts'
 import { tallyText } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown, markdownText } from '../../chaos/report/comparison-markdown.ts'
 import { resultWords } from '../../chaos/report/outcome.ts'

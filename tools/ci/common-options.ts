@@ -1,7 +1,7 @@
 // What all projects of Vitest have in common, also those in a cluster.
 import { join } from 'node:path'
 import type { ProjectConfig } from 'vitest/node'
-import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { retryOnOverload } from './repeats.ts'
 import { repositoryRoot, testTags } from './test-files.ts'
 

@@ -1,7 +1,7 @@
 // The schemas of the charts' values, from which `values.schema.json` is generated. Values that become the operator's
 // configuration use its schema.
 import { z } from 'zod'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { operatorConfigSchema } from '../../operator/config.ts'
 import { resultStoreConfigSchema } from '../../operator/results/config.ts'
 

@@ -3,7 +3,7 @@ import { commandPathOf, examples } from '../../cli/examples.ts'
 import { exitCodeTexts } from '../../cli/exit-codes.ts'
 import { build } from '../../cli/program.ts'
 import type { Terminal } from '../../cli/terminal.ts'
-import { plain } from '../../foundation/theme.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
 
 /** Prints nothing: the page is generated from the definitions of commands, not from their output. */

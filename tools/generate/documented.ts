@@ -2,8 +2,8 @@
 // schemas for editors and the library's types all take their texts from here.
 
 import { z } from 'zod'
-import { SHORT_FORMS } from '../../api/protocols.ts'
-import { RANGE, type UnitRange } from '../../api/units.ts'
+import { SHORT_FORMS } from '../../api/testnet/protocols.ts'
+import { RANGE, type UnitRange } from '../../api/values/units.ts'
 
 export interface FieldSchema {
   readonly [keyword: string]: unknown

@@ -1,9 +1,9 @@
 // Generates the JSON Schemas for editors in schemas/, and from them the types of the library's documents.
 import { compile, type JSONSchema } from 'json-schema-to-typescript'
 import type { z } from 'zod'
-import { SHORT_FORMS } from '../../api/protocols.ts'
-import { testnetSchema } from '../../api/testnet.ts'
-import { RANGE } from '../../api/units.ts'
+import { SHORT_FORMS } from '../../api/testnet/protocols.ts'
+import { testnetSchema } from '../../api/testnet/testnet.ts'
+import { RANGE } from '../../api/values/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { type FieldSchema, mapChildren, toDocumentedSchema } from './documented.ts'
 

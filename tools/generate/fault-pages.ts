@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
-import { API_VERSION } from '../../api/metadata.ts'
+import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type Site, sites } from '../../api/sites.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { needsOfTraits } from '../../chaos/faults/needs.ts'

@@ -1,5 +1,5 @@
 import { type Catalogue, catalogues } from '../../api/metrics/catalogue.ts'
-import type { MetricDefinition } from '../../foundation/metric-definition.ts'
+import type { MetricDefinition } from '../../foundation/metrics/metric-definition.ts'
 
 /** docs/reference/metrics.md, generated from the catalogue. */
 export function metricsPage(): string {

@@ -1,6 +1,6 @@
 // Generates the expression of the chart's admission policy that finds the privileged fields of an experiment.
 import type { z } from 'zod'
-import { RANGE } from '../../api/units.ts'
+import { RANGE } from '../../api/values/units.ts'
 import { harmlessFields, imageFields, matrixPattern, privilegedFields } from '../../chaos/experiment/privileges.ts'
 import { experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import { type FieldSchema, toDocumentedSchema } from './documented.ts'

@@ -1,16 +1,18 @@
 // The reference of the fields of both kinds, generated from their schemas.
-import { unchangeableFields } from '../../api/check/unchangeable.ts'
-import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
-import { testnetSchema } from '../../api/testnet.ts'
+import { unchangeableFields } from '../../api/check/cluster/unchangeable.ts'
+import { experimentStatusSchema, testnetStatusSchema } from '../../api/cluster/status.ts'
+import { testnetSchema } from '../../api/testnet/testnet.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { faultKinds } from '../../chaos/faults/table.ts'
 import { absoluteFigures, figures } from '../../chaos/model/limits.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
-import { fieldList, fieldSections, fieldsOf, innerObjectOf } from './field-lists.ts'
+import { fieldList, fieldsOf, innerObjectOf } from './field-lists.ts'
+import { type FieldPageLayout, fieldPage } from './field-page.ts'
 
 const indexPage = `# Fields and units
 
 The reference lists every field of the two kinds of documents, with its meaning, its default and its limits.
+Most files need only a few of them. The first three pages therefore begin with a small example and a table of those few.
 
 | page | what it lists |
 |---|---|
@@ -36,6 +38,82 @@ A field is optional unless it is marked as required. \`kubectl explain\` shows t
 | percentage | \`30%\` |
 `
 
+const testnetLayout: FieldPageLayout = {
+  example: {
+    file: 'examples/clients/cometbft.yaml',
+    introduction: 'This whole file describes four CometBFT validators and a full node. `trellis up FILE` starts them.',
+  },
+  commonFields: [
+    'chain.protocol',
+    'chain.blockInterval',
+    'chain.promises',
+    'groups[].name',
+    'groups[].role',
+    'groups[].count',
+    'groups[].client',
+    'image',
+    'load.rate',
+  ],
+  subjects: {
+    'The chain and its nodes': ['chain', 'groups', 'defaults', 'network', 'seed'],
+    'Where the programs come from': ['image', 'compose', 'scripts', 'releases'],
+    'Transactions, services and other chains': ['load', 'services', 'dependsOn', 'bridges'],
+    'Settings for experiments and searches': ['chaos', 'variations'],
+    'Stopping and deleting the testnet': ['suspend', 'ttl'],
+  },
+}
+
+const clientLayout: FieldPageLayout = {
+  example: {
+    file: 'examples/clients/exec.yaml',
+    introduction: `This whole file runs a program that Trellis has no preset for. \`command\` starts a node, \`watch\` prints its state, and
+\`submit\` sends a transaction. Trellis fills in the words in braces. For your own build of a client that has a
+[preset](../guides/presets/README.md), \`client: { command: ./build/cometbft }\` is usually enough.`,
+  },
+  commonFields: [
+    'preset',
+    'command',
+    'args',
+    'files',
+    'exec.command',
+    'exec.ports',
+    'exec.api',
+    'exec.status',
+    'exec.submit',
+    'exec.setup',
+  ],
+  subjects: {
+    'Which program runs': ['preset', 'from', 'command', 'version', 'image'],
+    'Its arguments, environment and files': ['args', 'env', 'files', 'dataPaths'],
+    'How Trellis starts and reads it': ['exec'],
+  },
+}
+
+const experimentLayout: FieldPageLayout = {
+  example: {
+    file: 'examples/partition-halves.yaml',
+    introduction: `This whole file cuts the testnet \`quickstart\` in half for 20 s, and gives its nodes another 20 s to agree again.
+\`trellis chaos run FILE\` runs it.`,
+  },
+  commonFields: [
+    'testnet',
+    'faults',
+    'faults[].name',
+    'faults[].duration',
+    'faults[].at',
+    'faults[].select',
+    'heal.within',
+    'limits',
+    'checks',
+  ],
+  subjects: {
+    'What to break': ['testnet', 'faults', 'soak'],
+    'What must hold': ['steadyState', 'heal', 'expect', 'limits', 'checks', 'workload'],
+    'How it runs': ['seed', 'variations', 'portable', 'duration', 'injector', 'whenBusy'],
+    'On Kubernetes': ['testnetVersion', 'schedule', 'suspend', 'repeat', 'keep', 'abort'],
+  },
+}
+
 /** Returns the pages by path. */
 export function referencePages(): Record<string, string> {
   const testnet = toDocumentedSchema(testnetSchema, 'Testnet', 'openapi-3.0')
@@ -49,8 +127,15 @@ export function referencePages(): Record<string, string> {
   }
 }
 
-function documentSections(document: FieldSchema, elsewhere: Record<string, string>): string {
-  return `${fieldSections(fieldsOf(document.properties!.spec!, '', elsewhere))}
+/** @throws Error if the schema has no such property */
+function propertyOf(schema: FieldSchema | undefined, name: string): FieldSchema {
+  const property = schema?.properties?.[name]
+  if (!property) throw new Error(`the schema has no property ${name}`)
+  return property
+}
+
+function documentSections(document: FieldSchema, layout: FieldPageLayout, elsewhere: Record<string, string>): string {
+  return `${fieldPage(fieldsOf(propertyOf(document, 'spec'), '', elsewhere), layout)}
 
 ## Fields beside spec
 
@@ -59,9 +144,9 @@ ${fieldList(fieldsOf(document, '').filter(({ name }) => name !== 'spec'))}`
 
 const testnetPage = (testnet: FieldSchema): string => `# Testnet fields
 
-${testnet.description} The headings are the fields of its \`spec\`. [The guide](../start/testnets.md) has an example.
+${testnet.description} This page lists the fields of its \`spec\`. [The guide](../start/testnets.md) shows how to write one.
 
-${documentSections(testnet, { 'groups[].client': 'Its fields have [a page of their own](client.md).' })}
+${documentSections(testnet, testnetLayout, { 'groups[].client': 'Its fields have [a page of their own](client.md).' })}
 
 ## What a live testnet cannot change
 
@@ -71,13 +156,15 @@ ${unchangeableFields.map(({ path, message, fix }) => `| \`${path}\` | ${message}
 `
 
 function clientPage(testnet: FieldSchema): string {
-  const client = testnet.properties!.spec!.properties!.groups!.items!.properties!.client!
+  const groups = propertyOf(propertyOf(testnet, 'spec'), 'groups')
+  const [client = {}] = innerObjectOf(propertyOf(groups.items, 'client'))
   return `# Client fields
 
-The headings are the fields of \`spec.groups[].client\` in a [Testnet](testnet.md#groups), and of \`client\` in a preset.
-[The guide](../guides/own-client.md) has an example.
+\`client\` says which program the nodes of a group run, and how Trellis starts it and reads its chain.
+This page lists the fields of \`spec.groups[].client\` in a [Testnet](testnet.md#groups), and of \`client\` in a preset.
+[The guide](../guides/own-client.md) shows how to describe your own client.
 
-${fieldSections(fieldsOf(innerObjectOf(client)[0]!, ''))}
+${fieldPage(fieldsOf(client, ''), clientLayout)}
 `
 }
 
@@ -86,9 +173,9 @@ function experimentPage(): string {
   const faultPages = faultKinds.map(kind => [`faults[].${kind}`, `See [\`${kind}\`](faults/${kind}.md).`])
   return `# ChaosExperiment fields
 
-${experiment.description} The headings are the fields of its \`spec\`. [The guide](../guides/experiments.md) has an example.
+${experiment.description} This page lists the fields of its \`spec\`. [The guide](../guides/experiments.md) shows how to write one.
 
-${documentSections(experiment, Object.fromEntries(faultPages))}
+${documentSections(experiment, experimentLayout, Object.fromEntries(faultPages))}
 `
 }
 

@@ -1,7 +1,7 @@
 // The columns of the list of blocks.
 
-import { shortHash } from '../../api/hash.ts'
-import { glyphs } from '../../foundation/theme.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
 import type { WatchedBlock } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
 import { numberColumn } from './columns.ts'

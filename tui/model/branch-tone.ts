@@ -1,6 +1,6 @@
 // The colours of branches in the terminal.
-import type { Branch } from '../../api/branch.ts'
-import type { Style } from '../../foundation/theme.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { Style } from '../../foundation/text/theme.ts'
 
 const tones: readonly Style[] = ['accent', 'warn', 'good', 'bad']
 

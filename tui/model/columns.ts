@@ -1,7 +1,7 @@
 // Chooses the columns of a table that fit, leaving out the least important.
 
-import type { Style } from '../../foundation/theme.ts'
-import { cut, padEnd, padStart, widthOf } from '../../foundation/width.ts'
+import type { Style } from '../../foundation/text/theme.ts'
+import { cut, padEnd, padStart, widthOf } from '../../foundation/text/width.ts'
 
 export interface ListColumn<T> {
   readonly title: string

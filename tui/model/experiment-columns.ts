@@ -1,5 +1,5 @@
 // The columns of the lists of experiments and of the library.
-import { glyphs, type Style } from '../../foundation/theme.ts'
+import { glyphs, type Style } from '../../foundation/text/theme.ts'
 import type { LibraryEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
 

@@ -1,7 +1,7 @@
 // The columns of the node table.
 
-import type { Branch } from '../../api/branch.ts'
-import type { Style } from '../../foundation/theme.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { Style } from '../../foundation/text/theme.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
 import { branchByNode } from '../../sdk/watch/branches.ts'
 import type { WatchedNode } from '../../sdk/watch/picture.ts'

@@ -1,5 +1,5 @@
 // Applies a key to the state. Pure: side effects are returned as an action.
-import { nearestOf } from '../../api/explain.ts'
+import { nearestOf } from '../../api/parsing/explain.ts'
 import { testnetKeyOf } from '../../sdk/watch/picture.ts'
 import { testnetNameOf } from '../../sdk/watch/state.ts'
 import { type Command, commandOf } from '../keys.ts'

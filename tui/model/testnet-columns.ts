@@ -1,7 +1,7 @@
 // The columns of the list of testnets.
 
-import { age } from '../../foundation/format.ts'
-import { glyphs, type Style } from '../../foundation/theme.ts'
+import { age } from '../../foundation/text/format.ts'
+import { glyphs, type Style } from '../../foundation/text/theme.ts'
 import type { TestnetReport } from '../../sdk/model/testnet-summary.ts'
 import type { ListColumn } from './columns.ts'
 import { numberColumn } from './columns.ts'

@@ -1,7 +1,7 @@
 // The content of each view, between the header and the last line.
 
-import { glyphs } from '../../foundation/theme.ts'
-import { wrapped } from '../../foundation/width.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { wrapped } from '../../foundation/text/width.ts'
 import { condensed } from '../../sdk/watch/event-text.ts'
 import { faultsOn, type TestnetPicture, type WatchedBlock } from '../../sdk/watch/picture.ts'
 import { blockColumns } from '../model/block-columns.ts'

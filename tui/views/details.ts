@@ -1,5 +1,5 @@
 // Everything known about a node, one fact per line.
-import { padEnd } from '../../foundation/width.ts'
+import { padEnd } from '../../foundation/text/width.ts'
 import { type NodeLine, nodeLines } from '../model/node-columns.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { line, type Text } from './line.ts'

@@ -1,7 +1,7 @@
 // Recent events, the newest first.
 
-import { utcTimeText } from '../../foundation/format.ts'
-import { padEnd } from '../../foundation/width.ts'
+import { utcTimeText } from '../../foundation/text/format.ts'
+import { padEnd } from '../../foundation/text/width.ts'
 import type { EventLine } from '../../sdk/watch/event-text.ts'
 import { line, type ScreenLine } from './line.ts'
 

@@ -1,8 +1,8 @@
 // The views of a testnet's experiments (progress, findings, timeline) and of the library.
 
-import { utcTimeText } from '../../foundation/format.ts'
-import { glyphs } from '../../foundation/theme.ts'
-import { wrapped } from '../../foundation/width.ts'
+import { utcTimeText } from '../../foundation/text/format.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { wrapped } from '../../foundation/text/width.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 import { experimentListing, libraryListing } from '../model/lists.ts'

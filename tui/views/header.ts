@@ -1,8 +1,8 @@
 // The first lines of every view: its path, the age of the data, and the state of the testnet.
 
-import { age } from '../../foundation/format.ts'
-import { glyphs } from '../../foundation/theme.ts'
-import { widthOf } from '../../foundation/width.ts'
+import { age } from '../../foundation/text/format.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { widthOf } from '../../foundation/text/width.ts'
 import { testnetNameOf } from '../../sdk/watch/state.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { flag, line, type ScreenLine, type TextSpan } from './line.ts'

@@ -1,5 +1,5 @@
 // The help page with the keys of a view.
-import { padEnd } from '../../foundation/width.ts'
+import { padEnd } from '../../foundation/text/width.ts'
 import { bindingsOf } from '../keys.ts'
 import type { DashboardState } from '../model/state.ts'
 import { line, type Text } from './line.ts'

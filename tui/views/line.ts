@@ -1,6 +1,6 @@
 // A line of the screen, made of coloured pieces. All lines are painted and cut here, so that no view can break the frame.
-import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
-import { cut, widthOf } from '../../foundation/width.ts'
+import { glyphs, type Paint, type Style } from '../../foundation/text/theme.ts'
+import { cut, widthOf } from '../../foundation/text/width.ts'
 
 export type TextSpan = readonly [tone: Style | undefined, text: string]
 

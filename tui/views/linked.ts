@@ -1,6 +1,6 @@
 // The testnets that belong together, and the transfers between them.
-import type { RouteProgress } from '../../api/bridge.ts'
-import { glyphs } from '../../foundation/theme.ts'
+import type { RouteProgress } from '../../api/testnet/bridge.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
 import { activeFaultsText, latestRoutes, transferCounts } from '../../sdk/watch/linked.ts'
 import type { LinkedTestnetRow } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { utcTimeText } from '../../foundation/format.ts'
-import { plain } from '../../foundation/theme.ts'
+import { utcTimeText } from '../../foundation/text/format.ts'
+import { plain } from '../../foundation/text/theme.ts'
 import { Log } from '../../runtime/observe/log.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'

@@ -1,8 +1,8 @@
 // The log of a node: time, level, message and fields of each line.
 
-import { type LogLevel, readJsonLogLine } from '../../api/json-log.ts'
-import { plural, utcTimeText } from '../../foundation/format.ts'
-import type { Style } from '../../foundation/theme.ts'
+import { type LogLevel, readJsonLogLine } from '../../api/observing/json-log.ts'
+import { plural, utcTimeText } from '../../foundation/text/format.ts'
+import type { Style } from '../../foundation/text/theme.ts'
 import type { DashboardState } from '../model/state.ts'
 import { line, type ScreenLine, type Text } from './line.ts'
 

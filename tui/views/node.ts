@@ -1,8 +1,8 @@
 // The view of one node: its status, peers, events and the end of its log.
 
-import { age, utcTimeText } from '../../foundation/format.ts'
-import { glyphs } from '../../foundation/theme.ts'
-import { padEnd, padStart } from '../../foundation/width.ts'
+import { age, utcTimeText } from '../../foundation/text/format.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { padEnd, padStart } from '../../foundation/text/width.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
 import { roundText } from '../../sdk/watch/branches.ts'
 import { MARKED_LAG, nodeLines } from '../model/node-columns.ts'

@@ -1,9 +1,9 @@
 // The map below the header: which nodes follow which chain, the spread of heights, and active faults.
 
-import { shortHash } from '../../api/hash.ts'
-import { age } from '../../foundation/format.ts'
-import { glyphs } from '../../foundation/theme.ts'
-import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
+import { shortHash } from '../../api/values/hash.ts'
+import { age } from '../../foundation/text/format.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/text/width.ts'
 import { withTimeLeft } from '../../sdk/model/time-left.ts'
 import { chainsOf, forkText } from '../../sdk/watch/branches.ts'
 import { faultAimText, type HeadSummary, type WatchedExperiment, type WatchedFault } from '../../sdk/watch/picture.ts'

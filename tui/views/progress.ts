@@ -1,8 +1,8 @@
 // The sides of a cut with their voting power, and what the nodes wait for.
 
-import { age, percentText } from '../../foundation/format.ts'
-import { glyphs } from '../../foundation/theme.ts'
-import { padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
+import { age, percentText } from '../../foundation/text/format.ts'
+import { glyphs } from '../../foundation/text/theme.ts'
+import { padEnd, padStart, widthOf, wrapped } from '../../foundation/text/width.ts'
 import type { ChainProgress, CutSide } from '../../sdk/watch/picture.ts'
 import { line, rule, type ScreenLine, type TextSpan } from './line.ts'
 import { namesWithin } from './partition.ts'

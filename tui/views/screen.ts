@@ -1,6 +1,6 @@
 // Draws the state as exactly `rows` lines. Pure.
 
-import { cut, cutStart } from '../../foundation/width.ts'
+import { cut, cutStart } from '../../foundation/text/width.ts'
 import { bindingsOf } from '../keys.ts'
 import { type DashboardState, topOf, type ViewKind } from '../model/state.ts'
 import { type BodyArea, blocksBody, testnetBody, testnetsBody } from './bodies.ts'

@@ -1,6 +1,6 @@
 // Describes a testnet in one line, for logs.
 
-import { listed } from '../../foundation/listed.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { withTimeLeft } from '../../sdk/model/time-left.ts'
 import { branchLabel, TRUNK } from '../../sdk/watch/branches.ts'
 import type { HeadSummary, TestnetPicture } from '../../sdk/watch/picture.ts'

@@ -8,10 +8,10 @@ import {
   waitRanks,
   waitStages,
   waitText,
-} from '../../api/traffic.ts'
-import { span } from '../../foundation/format.ts'
-import { largest } from '../../foundation/statistics.ts'
-import { padEnd, padStart } from '../../foundation/width.ts'
+} from '../../api/results/traffic.ts'
+import { largest } from '../../foundation/math/statistics.ts'
+import { span } from '../../foundation/text/format.ts'
+import { padEnd, padStart } from '../../foundation/text/width.ts'
 import { sparkline } from '../model/sparkline.ts'
 import { line, rule, type ScreenLine } from './line.ts'
 

@@ -1,5 +1,5 @@
 // The light node of node/light with the syncer of every node, over the sources and the store of a browser.
-import type { Genesis } from '../../api/node-config.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
 import { genesisBlock } from '../../node/chain/index.ts'
 import { FullPeers } from '../../node/light/full-peers.ts'
 import { LightLedger } from '../../node/light/light-ledger.ts'

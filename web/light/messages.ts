@@ -1,6 +1,6 @@
 // The calls between the page and the worker that runs its light node.
-import type { Genesis } from '../../api/node-config.ts'
-import type { BlockRef } from '../../api/observation.ts'
+import type { Genesis } from '../../api/configs/node-config.ts'
+import type { BlockRef } from '../../api/observing/observation.ts'
 import type { ConnectionEnd } from '../../node/browsers/connection.ts'
 import type { HeaderView } from '../../node/observe/block-view.ts'
 import type { Method, RequestFailed } from '../../node/port/stack.ts'

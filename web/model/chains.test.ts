@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { branchHistory } from '../../chaos/model/branch-history.ts'
+import { branchHistory } from '../../chaos/model/chain/branch-history.ts'
 import { node, picture } from '../../test/fixtures/watched-testnet.ts'
 import { type ChainSample, HISTORY_MS, nodesToAsk, withSample } from './chains.ts'
 

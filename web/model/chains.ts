@@ -1,7 +1,7 @@
 // The chains of a testnet over the last minutes, in the shapes that the charts of the report draw. Pure.
-import type { Branch } from '../../api/branch.ts'
-import type { BranchSample } from '../../chaos/model/branch-history.ts'
-import { branchByNode } from '../../chaos/model/branches.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import type { BranchSample } from '../../chaos/model/chain/branch-history.ts'
+import { branchByNode } from '../../chaos/model/chain/branches.ts'
 import { faultsInForce, type TestnetPicture, type WatchedNode } from '../../sdk/watch/picture.ts'
 import { finalityStillMs } from './finality.ts'
 

@@ -1,5 +1,5 @@
 // Whether finality stands still. The page does not know how often a chain finalizes, so it goes by what it has seen. Pure.
-import { median } from '../../foundation/statistics.ts'
+import { median } from '../../foundation/math/statistics.ts'
 import type { ConditionRow } from '../../sdk/model/testnet-summary.ts'
 
 /** Shorter pauses are never marked. */

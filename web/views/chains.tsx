@@ -1,6 +1,6 @@
 // Heights and heads over time, drawn by the code of the report at the width of the card.
 import { useEffect, useRef } from 'preact/hooks'
-import { branchHistory } from '../../chaos/model/branch-history.ts'
+import { branchHistory } from '../../chaos/model/chain/branch-history.ts'
 import {
   bands,
   LEFT,

@@ -2,8 +2,8 @@
 
 import type { ComponentChildren, RefObject } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import type { Branch } from '../../api/branch.ts'
-import { shortHash } from '../../api/hash.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import { shortHash } from '../../api/values/hash.ts'
 
 export type OnLookUp = (query: string) => void
 

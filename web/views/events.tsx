@@ -1,5 +1,5 @@
 // Recent events of nodes and experiments, the newest first.
-import { utcTimeText } from '../../foundation/format.ts'
+import { utcTimeText } from '../../foundation/text/format.ts'
 import { condensed, type EventLine } from '../../sdk/watch/event-text.ts'
 import { Card } from './elements.tsx'
 

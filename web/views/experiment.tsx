@@ -12,7 +12,7 @@ import type { AskCommand, PageSocket } from '../socket.ts'
 import { Card } from './elements.tsx'
 import { VerdictCard } from './verdict.tsx'
 
-/** The command reads no longer documents (api/parse.ts). */
+/** The command reads no longer documents (api/parsing/parse.ts). */
 const MAX_FILE_BYTES = 1024 * 1024
 const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad' }
 const endings: Readonly<Record<string, string>> = { inconclusive: 'was inconclusive', aborted: 'was aborted' }

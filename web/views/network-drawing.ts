@@ -1,8 +1,8 @@
 // Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
-import type { Branch } from '../../api/branch.ts'
-import { TRUNK } from '../../chaos/model/branches.ts'
+import type { Branch } from '../../api/observing/branch.ts'
+import { TRUNK } from '../../chaos/model/chain/branches.ts'
 import type { NetworkLayout, Spot } from '../../chaos/report/html/network-layout.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import type { CutInForce } from '../model/cut.ts'
 
 export interface NetworkScene {

@@ -1,9 +1,9 @@
 // The picture of the network. The list of nodes above it and the key below it give the same to keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
-import { isService } from '../../api/roles.ts'
-import { branchByNode, chainsOf } from '../../chaos/model/branches.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import { branchByNode, chainsOf } from '../../chaos/model/chain/branches.ts'
 import { type NetworkLayout, networkLayout } from '../../chaos/report/html/network-layout.ts'
-import { plural } from '../../foundation/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { type CutInForce, cutInForce, groupedNodes } from '../model/cut.ts'
 import { MAX_LINKED_NODES, type PageState, type PageStore } from '../store.ts'

@@ -1,7 +1,7 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
-import { FAR_APART_BLOCKS } from '../../chaos/model/branches.ts'
-import { age } from '../../foundation/format.ts'
+import { FAR_APART_BLOCKS } from '../../chaos/model/chain/branches.ts'
+import { age } from '../../foundation/text/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
 import type { PageState, PageStore } from '../store.ts'

@@ -1,6 +1,6 @@
 // A halt, the sides of a cut with their voting power, and what the nodes wait for.
-import { age, percentText } from '../../foundation/format.ts'
-import { listed } from '../../foundation/listed.ts'
+import { age, percentText } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import type { ChainProgress, CutSide } from '../../sdk/watch/picture.ts'
 import { Card, grouped } from './elements.tsx'
 

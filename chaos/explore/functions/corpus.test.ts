@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Coverage, NEVER_RAN } from '../../../api/coverage.ts'
+import { type Coverage, NEVER_RAN } from '../../../api/observing/coverage.ts'
 import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { type CoveredRun, mostPromisingFirst, withRun } from './corpus.ts'
 

@@ -1,13 +1,13 @@
 // The corpus of a search: the drawn runs that have reached new code of the client, with the stages that did (ADR 171).
 
+import type { VariedValue } from '../../../api/experiment/variations.ts'
 import {
   type Coverage,
   type FileCoverage,
   type FunctionCoverage,
   MAX_FUNCTION_NAME_CHARS,
   NEVER_RAN,
-} from '../../../api/coverage.ts'
-import type { VariedValue } from '../../../api/variations.ts'
+} from '../../../api/observing/coverage.ts'
 import { type Candidate, stagesIn, type WrittenFault, withEnd } from '../candidate.ts'
 
 /** When there are more, the run that promises least is dropped. */

@@ -1,7 +1,7 @@
 // What a search learns about the code of the clients from a drawn run.
 
-import type { SearchKind } from '../../../api/search.ts'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { SearchKind } from '../../../api/results/search.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { coverageOfAll } from '../../model/run-coverage.ts'
 import type { SearchState } from '../state.ts'

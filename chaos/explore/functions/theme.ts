@@ -1,10 +1,10 @@
 // The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a run of the corpus,
 // and repeats those of its stages that reached the most new code (ADR 171).
 
-import type { SearchKind } from '../../../api/search.ts'
-import { milliseconds } from '../../../api/units.ts'
-import type { Chance } from '../../../foundation/chance.ts'
-import { shuffled } from '../../../foundation/random.ts'
+import type { SearchKind } from '../../../api/results/search.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
+import { shuffled } from '../../../foundation/math/random.ts'
 import { type FaultChoices, tenthsText } from '../../faults/choices.ts'
 import { writtenTraits } from '../../faults/table.ts'
 import { endsProcess } from '../../model/traits.ts'

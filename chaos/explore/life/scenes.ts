@@ -1,9 +1,9 @@
 // A scene is one stage in the life of a chain: its events, a fault that meets them, and their place in the calendar.
 
-import type { CalendarEntry } from '../../../api/calendar.ts'
+import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { type FaultChoices, tenthsText, type Variant } from '../../faults/choices.ts'
 import type { DrawnTrigger, EventStep, LifeEvent } from '../../faults/life-events.ts'
-import { entryMs, nearForks, nearPeriods } from '../../model/near-entries.ts'
+import { entryMs, nearForks, nearPeriods } from '../../model/calendar/near-entries.ts'
 import { nameOfKind, type WrittenFault } from '../candidate.ts'
 
 /**

@@ -1,8 +1,8 @@
 // The runs of a search that are about the life of a chain (ADR 160). The first run of each theme has the scenes that a person would try
 // first. Later ones combine the same parts by chance.
 
-import type { LifeThemeName, SearchKind } from '../../../api/search.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { LifeThemeName, SearchKind } from '../../../api/results/search.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { allLifeEvents, type LifeEvent, releaseEvents, timeEvents, validatorEvents } from '../../faults/life-events.ts'
 import { crashes, silences } from '../../faults/plainest.ts'
 import type { StageDraw } from '../draw.ts'

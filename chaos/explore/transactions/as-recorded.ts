@@ -1,13 +1,13 @@
 // Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the same again.
 
-import { milliseconds } from '../../../api/units.ts'
-import type { Verdict } from '../../../api/verdict.ts'
-import { secondsText } from '../../../foundation/format.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import { secondsText } from '../../../foundation/text/format.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
 import { type Labels, References } from '../../faults/transactions/references.ts'
-import { followDrafts } from '../../history/drafts.ts'
+import { followDrafts } from '../../history/workload/drafts.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { IN_ORDER_BLOCKS } from '../../model/drafts.ts'
 import { writtenName } from '../../model/values.ts'

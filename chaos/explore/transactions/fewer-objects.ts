@@ -1,7 +1,7 @@
 // Changes drafts so that they refer to fewer others, which can then go. Without that, one draft with a long list keeps all that it names.
 
-import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
-import type { DraftValue } from '../../../api/generator.ts'
+import { labelsNeededBy, replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { References } from '../../faults/transactions/references.ts'
 import { usedNames, withoutName } from './same-names.ts'

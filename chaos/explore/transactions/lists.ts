@@ -1,6 +1,6 @@
 // The written lists of transactions in an experiment, taken as one: a draft may refer to one of an earlier stage.
 
-import { milliseconds } from '../../../api/units.ts'
+import { milliseconds } from '../../../api/values/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import type { Labels } from '../../faults/transactions/references.ts'

@@ -1,7 +1,7 @@
 // An object that its creator names, such as an account name or a code, needs no placeholder. Its drafts only share that text.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
-import type { DraftValue } from '../../../api/generator.ts'
+import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Labels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'

@@ -1,7 +1,7 @@
 // The experiments with shorter lists of transactions that shrinking tries (ADR 168). Each try takes a new testnet, so the guesses
 // that the failed run suggests come first, and a bisection follows.
 
-import { isProducer } from '../../../api/roles.ts'
+import { isProducer } from '../../../api/testnet/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Labels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'

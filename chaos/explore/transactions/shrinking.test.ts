@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { planCandidate } from '../../../sdk/explore/check.ts'
 import { cancelledRun } from '../../../sdk/explore/trials.ts'
 import { type DraftRow, drafted, generating } from '../../../test/fixtures/chaos/drafts.ts'

@@ -1,8 +1,8 @@
 // The runs of a search that are about generated transactions, and the transactions that come beside the faults of others (ADR 168).
 
-import type { SearchKind } from '../../../api/search.ts'
-import { milliseconds } from '../../../api/units.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { SearchKind } from '../../../api/results/search.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { type FaultChoices, tenthsText, type WrittenAction } from '../../faults/choices.ts'
 import { timeEvents } from '../../faults/life-events.ts'
 import { isolation } from '../../faults/partition/partition.ts'

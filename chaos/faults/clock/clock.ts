@@ -1,9 +1,9 @@
 // `clock` skews the wall clocks of nodes, which hold the offset under a lease.
 
 import { z } from 'zod'
-import type { HostFault } from '../../../api/host-faults.ts'
-import { duration, milliseconds } from '../../../api/units.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import type { HostFault } from '../../../api/control/host-faults.ts'
+import { duration, milliseconds } from '../../../api/values/units.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { consensusPromises, endsProcess } from '../../model/traits.ts'
 import type { Variant } from '../choices.ts'

@@ -1,10 +1,10 @@
 // A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset. The
 // status of a client counts the client's own timestamps instead, and has the tracer's report for a client that gives none.
 
-import type { TimestampCounts } from '../../../api/observation.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { median } from '../../../foundation/statistics.ts'
+import type { TimestampCounts } from '../../../api/observing/observation.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import type { FaultEffect } from '../effect.ts'

@@ -1,9 +1,9 @@
 // What the faults of a CPU and of a running node's disk share. Each node holds them under a lease, and counts what they do.
 
-import type { HostAction, HostCounters, HostFault } from '../../../api/host-faults.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { HostAction, HostCounters, HostFault } from '../../../api/control/host-faults.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { Window } from '../../history/history.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { ChaosTarget } from '../../target/target.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'

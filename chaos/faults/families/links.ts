@@ -1,14 +1,14 @@
 // What faults of links share. They give each node a row of link rules under a lease, and they took effect when the nodes or the kernel
 // counted bytes that the row acted on.
 
-import type { FaultStatus } from '../../../api/observation.ts'
-import { byteText } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { FaultStatus } from '../../../api/observing/observation.ts'
+import { byteText } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { Window } from '../../history/history.ts'
 import type { FaultEvidence } from '../../journal/entries.ts'
 import { MAX_LINKS } from '../../journal/record.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import { rowsOf } from '../../model/link-rules.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
+import { rowsOf } from '../../model/network/link-rules.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 

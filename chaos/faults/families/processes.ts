@@ -1,16 +1,16 @@
 // What faults that end or stop processes share. They have no lease, so the record names each hit before it is made.
 
-import type { ActionOptions } from '../../../api/node-action.ts'
-import { duration, milliseconds } from '../../../api/units.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { ActionOptions } from '../../../api/control/node-action.ts'
+import { duration, milliseconds } from '../../../api/values/units.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { keepsNodesDown } from '../../model/traits.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 import type { SimplerFault } from '../fault-type.ts'
-import { describeMissingSyncs } from '../missing-syncs.ts'
+import { describeMissingSyncs } from '../host/missing-syncs.ts'
 import { processEffect } from './process-effect.ts'
 
 export interface Stagger {

@@ -1,9 +1,9 @@
 // Which release each node runs as the faults go by, and which changes the testnet's file does not promise (ADR 157). Pure.
 
-import type { OtherBuild } from '../../../api/node-action.ts'
-import type { ReleaseName } from '../../../api/releases.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
+import type { OtherBuild } from '../../../api/control/node-action.ts'
+import type { ReleaseName } from '../../../api/testnet/releases.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { type CompiledFault, isLasting } from '../../model/network/link-rules.ts'
 import { matchingNodes, type SelectableNode } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { FaultRule, FaultSetting } from '../fault-type.ts'
@@ -76,7 +76,7 @@ export function whyNotWithReleases(
   return undefined
 }
 
-/** A wipe that Trellis follows with the upgrade of its targets never gets here (testnet/implied-upgrades.ts). */
+/** A wipe that Trellis follows with the upgrade of its targets never gets here (testnet/experiments/implied-upgrades.ts). */
 function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], { releases }: TestnetFacts): string | undefined {
   const upgrade = all.find(
     other =>

@@ -1,9 +1,9 @@
 // A partition took effect when its drops held bytes, nothing passed it, and its sides could not hear each other.
 
 import { can } from '../../../api/abilities.ts'
-import { byteText, plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { type BlockFacts, proposedAfter } from '../../history/blocks.ts'
+import { byteText, plural, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { type BlockFacts, proposedAfter } from '../../history/chain/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'

@@ -1,7 +1,7 @@
 // No counter shows what the user's commands have cut. Such a partition took effect when no new block reached two of its
 // sides, although the chain had the time for that.
-import { span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'

@@ -2,9 +2,9 @@
 
 import { z } from 'zod'
 import { can } from '../../../api/abilities.ts'
-import { namesSchema } from '../../../api/criteria.ts'
-import { pluralIs } from '../../../foundation/format.ts'
-import { directions } from '../../model/grudge.ts'
+import { namesSchema } from '../../../api/experiment/criteria.ts'
+import { pluralIs } from '../../../foundation/text/format.ts'
+import { directions } from '../../model/network/grudge.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'

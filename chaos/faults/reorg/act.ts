@@ -1,12 +1,12 @@
 // Makes a reorg of a given depth. The producers stop on one block; behind a partition each side builds its branch to a given height;
 // then the partition ends.
 
-import type { BlockRef } from '../../../api/observation.ts'
-import { pause } from '../../../foundation/pause.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
-import type { NodeChain } from '../../model/convergence.ts'
-import { type CompiledFault, rowId } from '../../model/link-rules.ts'
+import type { NodeChain } from '../../model/chain/convergence.ts'
+import { type CompiledFault, rowId } from '../../model/network/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, limitAfterFaultsMs, RENEW_MS } from '../../model/run-length.ts'
 import { linkActuator } from '../families/links.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'

@@ -1,8 +1,8 @@
 // Whether the selected nodes were given exactly the reorg that the experiment asks for.
 
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { chainContains } from '../../history/chains.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { chainContains } from '../../history/chain/chains.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'

@@ -1,7 +1,7 @@
 // `reorg` cuts the selected nodes off, and decides how many blocks each side produces until they meet again.
 
 import { z } from 'zod'
-import { votingPower } from '../../model/quorum.ts'
+import { votingPower } from '../../model/chain/quorum.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import { isolated } from '../partition/partition.ts'

@@ -1,9 +1,9 @@
 // Who does what in a `reorg`: a partition in which Trellis decides how many blocks each side produces.
 
-import { plural, span } from '../../../foundation/format.ts'
-import { Reachability } from '../../model/connectivity.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import { intervalWith, votingPower } from '../../model/quorum.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
+import { intervalWith, votingPower } from '../../model/chain/quorum.ts'
+import { Reachability } from '../../model/network/connectivity.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { heaviestNodes } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'

@@ -1,8 +1,8 @@
 // A jump took effect when every node that answered after it had the new time, and the chain's next blocks have that time too.
 
-import { aheadMsAt, type TimeJump } from '../../../api/time-jumps.ts'
-import { age } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { aheadMsAt, type TimeJump } from '../../../api/control/time-jumps.ts'
+import { age } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { heightAt, type RunRound } from '../../history/rounds.ts'
 import type { FaultEffect } from '../effect.ts'

@@ -1,7 +1,7 @@
 // How far a jump goes. Pure.
 
-import type { CalendarEntry } from '../../../api/calendar.ts'
-import { nextBoundary } from '../../model/calendar.ts'
+import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
+import { nextBoundary } from '../../model/calendar/calendar.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { noEntryText } from '../../model/triggers.ts'
 

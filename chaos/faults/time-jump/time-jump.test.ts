@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { resolveCalendar } from '../../../api/calendar.ts'
+import { resolveCalendar } from '../../../api/testnet/calendar.ts'
 import { grows, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,

@@ -1,11 +1,11 @@
 // `timeJump` moves the clocks of the whole testnet ahead, and leaves them there (ADR 154).
 
 import { z } from 'zod'
-import { calendarName } from '../../../api/calendar.ts'
-import { hasSlots } from '../../../api/promises.ts'
-import { aheadMsAt, MAX_AHEAD_MS, MAX_TIME_JUMPS } from '../../../api/time-jumps.ts'
-import { longDuration, milliseconds } from '../../../api/units.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { aheadMsAt, MAX_AHEAD_MS, MAX_TIME_JUMPS } from '../../../api/control/time-jumps.ts'
+import { calendarName } from '../../../api/testnet/calendar.ts'
+import { hasSlots } from '../../../api/testnet/promises.ts'
+import { longDuration, milliseconds } from '../../../api/values/units.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'

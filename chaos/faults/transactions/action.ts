@@ -1,12 +1,12 @@
 // The fields and values of `transactions`, and what other code may ask about it.
 
 import { z } from 'zod'
-import { draftActions, draftValue, MAX_LABEL, MAX_TYPE_CHARS } from '../../../api/generator-calls.ts'
-import { longDuration, milliseconds } from '../../../api/units.ts'
-import { secondsText } from '../../../foundation/format.ts'
+import { longDuration, milliseconds } from '../../../api/values/units.ts'
+import { draftActions, draftValue, MAX_LABEL, MAX_TYPE_CHARS } from '../../../api/workload/generator-calls.ts'
+import { secondsText } from '../../../foundation/text/format.ts'
 import type { DraftOrder, GeneratorPlan, TimedDraft } from '../../model/drafts.ts'
-import { type CompiledFault, isLasting } from '../../model/link-rules.ts'
 import type { LoadFacts } from '../../model/load.ts'
+import { type CompiledFault, isLasting } from '../../model/network/link-rules.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { type LoadShape, loadShapes } from '../../model/shapes.ts'
 import { actsOnProcesses } from '../../model/traits.ts'

@@ -1,9 +1,9 @@
 // What the record shows of the transactions that a fault has sent.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
-import { plural } from '../../../foundation/format.ts'
-import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/drafts.ts'
+import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import { type FollowedDraft, followDrafts, wasExecuted } from '../../history/workload/drafts.ts'
 import { isSent } from '../../model/drafts.ts'
 import { both, type FaultEffect } from '../effect.ts'
 import { listedDrafts, shapeOf, type TransactionsAction } from './action.ts'

@@ -1,7 +1,7 @@
 // Turns the drafts of a failed run into a written list.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
-import { followDrafts } from '../../history/drafts.ts'
+import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
+import { followDrafts } from '../../history/workload/drafts.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import type { WrittenAction } from '../choices.ts'
 import { writtenDrafts } from './action.ts'

@@ -1,6 +1,6 @@
 // Follows the references between drafts. Pure.
 
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
+import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { WrittenDraft } from './action.ts'
 
 export type Labels = ReadonlySet<number>

@@ -1,11 +1,11 @@
 // What the record shows of each shape of load. One that did not happen is unknown, and so excuses nothing.
 
-import { plural, span } from '../../../foundation/format.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { workloadOf } from '../../history/workload.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
 import { isSent } from '../../model/drafts.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { BURST_FACTOR, burstPeriodMs, type LoadShape } from '../../model/shapes.ts'
 import type { FaultEffect } from '../effect.ts'
 

@@ -1,6 +1,6 @@
 // What shrinking does with a shape. A shape depends on no chance, so it stays beside the drafts until a run does without it.
 
-import type { CompiledFault } from '../../model/link-rules.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { LoadShape } from '../../model/shapes.ts'
 import type { WrittenAction } from '../choices.ts'
 import type { SimplerFault } from '../fault-type.ts'

@@ -1,9 +1,9 @@
 // `transactions` sends transactions that use the whole chain: generated ones, or a written list of them again (ADR 161).
 // It can also give the load a shape (ADR 165).
 
-import { labelsNeededBy, misspelledPlaceholders } from '../../../api/draft-placeholders.ts'
-import { span } from '../../../foundation/format.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import { labelsNeededBy, misspelledPlaceholders } from '../../../api/workload/draft-placeholders.ts'
+import { span } from '../../../foundation/text/format.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import {

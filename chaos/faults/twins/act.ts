@@ -1,10 +1,10 @@
 // Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
 // Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/dormant.ts).
 
-import { span } from '../../../foundation/format.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { highestHead, MAX_LAG_BLOCKS } from '../../model/convergence.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'

@@ -1,8 +1,8 @@
 // Twins took effect when their partition did, and both copies of each validator ran and signed.
 
-import { hasSignatureOf } from '../../../api/signers.ts'
-import { plural } from '../../../foundation/format.ts'
-import { proposedAfter } from '../../history/blocks.ts'
+import { hasSignatureOf } from '../../../api/observing/signers.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { proposedAfter } from '../../history/chain/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'

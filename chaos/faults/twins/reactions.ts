@@ -1,11 +1,11 @@
 // When twins ran, and how the chain reacted to them.
 
-import { percentText } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { percentText } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { validatorsAt } from '../../history/chain/validator-sets.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { validatorsAt } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
-import { isSafeWith, votingPower } from '../../model/quorum.ts'
+import { isSafeWith, votingPower } from '../../model/chain/quorum.ts'
 import { proofsAgainst } from './effect.ts'
 
 /** Returns, by validator, when its twin was first asked to start. That includes faults which then failed. */

@@ -1,7 +1,7 @@
 // The partition of the fault `twins`: the selected validators are on one side, and their twins on the other.
-import { isProducer } from '../../../api/roles.ts'
-import type { Cut } from '../../model/grudge.ts'
-import { grudgeBetween } from '../../model/grudge.ts'
+import { isProducer } from '../../../api/testnet/roles.ts'
+import type { Cut } from '../../model/network/grudge.ts'
+import { grudgeBetween } from '../../model/network/grudge.ts'
 import type { SelectableNode } from '../../model/select.ts'
 import { halves } from '../partition/shapes/halves.ts'
 

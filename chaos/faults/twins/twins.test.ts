@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { checkAgainst } from '../../experiment/check.ts'
 import { experimentKind } from '../../experiment/document.ts'
 import { resolveExperiment } from '../../experiment/resolve.ts'
-import { Reachability } from '../../model/connectivity.ts'
-import { rowsOf } from '../../model/link-rules.ts'
+import { Reachability } from '../../model/network/connectivity.ts'
+import { rowsOf } from '../../model/network/link-rules.ts'
 import { compile } from '../compile.ts'
 
 const nodesOf = (validators: number, twins: number) =>

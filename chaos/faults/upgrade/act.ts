@@ -1,11 +1,11 @@
 // Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
 
-import { span } from '../../../foundation/format.ts'
-import { type Halt, highestHaltedHead } from '../../history/halts.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { type Halt, highestHaltedHead } from '../../history/nodes/halts.ts'
 import type { FaultStart } from '../../journal/record.ts'
-import { highestHead } from '../../model/convergence.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import { endOf } from '../../model/link-rules.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
+import { endOf } from '../../model/network/link-rules.ts'
 import { giveBuildForGood } from '../families/builds.ts'
 import { holdProcesses } from '../families/processes.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'

@@ -1,8 +1,8 @@
 // The values of an upgrade, and its time limit.
 
-import type { ProposalVote } from '../../../api/governance.ts'
-import type { OtherBuild } from '../../../api/node-action.ts'
-import type { ReleaseFacts } from '../../../api/releases.ts'
+import type { ProposalVote } from '../../../api/control/governance.ts'
+import type { OtherBuild } from '../../../api/control/node-action.ts'
+import type { ReleaseFacts } from '../../../api/testnet/releases.ts'
 import { LATE_HEIGHT_FACTOR, MAX_FAULT_MS, usualWaitMs } from '../../model/run-length.ts'
 import type { Pace } from '../../model/testnet-facts.ts'
 

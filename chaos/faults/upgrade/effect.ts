@@ -1,8 +1,8 @@
 // An upgrade took effect when each target halted, got its next release, and applied the plan if there is one.
 
-import { listed } from '../../../foundation/listed.ts'
-import { haltHeightOf } from '../../history/halts.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
+import { haltHeightOf } from '../../history/nodes/halts.ts'
 import type { FaultEffect } from '../effect.ts'
 import { haltStory } from '../families/builds.ts'
 import { processEffect } from '../families/process-effect.ts'

@@ -1,7 +1,7 @@
 // Schedules the halt of an upgrade with the command in `spec.releases.halt`.
 
-import { HEIGHT_PLACEHOLDER } from '../../../api/releases.ts'
-import { span } from '../../../foundation/format.ts'
+import { HEIGHT_PLACEHOLDER } from '../../../api/testnet/releases.ts'
+import { span } from '../../../foundation/text/format.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { LiveTestnet } from '../fault-run.ts'

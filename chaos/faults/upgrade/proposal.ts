@@ -1,12 +1,12 @@
 // Takes the plan of an upgrade through the governance of the chain. The sidecars know how (clients/sidecar/governance.ts).
 
 import pLimit from 'p-limit'
-import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/governance.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/control/governance.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart } from '../../journal/record.ts'
-import { highestOf } from '../../model/convergence.ts'
-import { weightsOf } from '../../model/quorum.ts'
+import { highestOf } from '../../model/chain/convergence.ts'
+import { weightsOf } from '../../model/chain/quorum.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { NodeControls } from '../../target/target.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'

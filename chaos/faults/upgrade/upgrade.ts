@@ -1,11 +1,11 @@
 // `upgrade` demands that its targets halt at a height, and gives each its next release when it has (docs/guides/upgrades.md).
 
 import { z } from 'zod'
-import { planName, proposalVote } from '../../../api/governance.ts'
-import { haltHeight } from '../../../api/releases.ts'
-import { duration, milliseconds } from '../../../api/units.ts'
-import { listed } from '../../../foundation/listed.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import { planName, proposalVote } from '../../../api/control/governance.ts'
+import { haltHeight } from '../../../api/testnet/releases.ts'
+import { duration, milliseconds } from '../../../api/values/units.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { restartPromises } from '../../model/traits.ts'
 import { buildFields, namesBuild, needsOfBuild, withBuildPrograms } from '../families/builds.ts'
 import { canGetRelease, hasNodesToChange } from '../families/releases.ts'

@@ -1,10 +1,10 @@
 // Asks the chain for the change of each target, and waits until its set shows them all.
 
-import { span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { POLL_MS } from '../../history/constants.ts'
-import { type CompiledFault, endOf } from '../../model/link-rules.ts'
+import { type CompiledFault, endOf } from '../../model/network/link-rules.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { askedWeight, changeWithinMs, type ValidatorAction } from './action.ts'
 import { shownChanges } from './effect.ts'

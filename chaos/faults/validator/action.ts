@@ -1,10 +1,10 @@
 // The values of the fault `validator`, and what follows from them.
 
-import type { ValidatorChange } from '../../../api/validator-changes.ts'
-import { median } from '../../../foundation/statistics.ts'
-import { calendarLengthMs } from '../../model/calendar.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import type { Weights } from '../../model/quorum.ts'
+import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import { calendarLengthMs } from '../../model/calendar/calendar.ts'
+import type { Weights } from '../../model/chain/quorum.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { LONGEST_OBSERVE_MS, usualWaitMs } from '../../model/run-length.ts'
 import type { Pace, TestnetFacts } from '../../model/testnet-facts.ts'
 

@@ -1,6 +1,6 @@
 // Which changes of the validator set the faults of a run have asked for. Pure.
 
-import type { ValidatorChange } from '../../../api/validator-changes.ts'
+import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
 

@@ -1,9 +1,9 @@
 // A change of the validators took effect when the chain's own set showed it for each target.
 
-import { listed } from '../../../foundation/listed.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { eraReader, type ValidatorEra } from '../../history/chain/validator-eras.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
-import { eraReader, type ValidatorEra } from '../../history/validator-eras.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { FaultEffect } from '../effect.ts'
 import { askedWeight, type ValidatorAction } from './action.ts'

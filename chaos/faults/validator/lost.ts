@@ -2,8 +2,8 @@
 
 import { INCLUDING_BLOCKS } from '../../history/constants.ts'
 import type { RunRound } from '../../history/rounds.ts'
-import { isAwaited } from '../../model/calendar.ts'
-import { highestHead, isOneHead } from '../../model/convergence.ts'
+import { isAwaited } from '../../model/calendar/calendar.ts'
+import { highestHead, isOneHead } from '../../model/chain/convergence.ts'
 import type { Pace } from '../../model/testnet-facts.ts'
 import { takesEffectMs } from './action.ts'
 

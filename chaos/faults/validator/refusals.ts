@@ -1,9 +1,9 @@
 // Why a chain cannot make a change of its validators, as far as the files show it. Pure.
 
-import type { ValidatorChange } from '../../../api/validator-changes.ts'
-import { listed } from '../../../foundation/listed.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import type { Weights } from '../../model/quorum.ts'
+import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import type { Weights } from '../../model/chain/quorum.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { askedWeight, type ValidatorAction, weightsAfter } from './action.ts'
 

@@ -1,7 +1,7 @@
 // Takes a node out of a set whose removed members cannot run on, as in Raft: it is killed, removed, and started again as a new node.
 
-import type { ChangeRequest } from '../../../api/validator-changes.ts'
-import { pause } from '../../../foundation/pause.ts'
+import type { ChangeRequest } from '../../../api/experiment/validator-changes.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import { ALLOWANCE_MS, LONGEST_OBSERVE_MS } from '../../model/run-length.ts'
 import { reasonOf } from '../../target/reason.ts'

@@ -1,10 +1,10 @@
 // Sends the change of one node to the sidecars that can make it.
 
-import { REFUSED_FOR_NOW } from '../../../api/governance.ts'
-import { CHANGE_WITHIN_MS, type ChangeRequest, type ChangeSender } from '../../../api/validator-changes.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { REFUSED_FOR_NOW } from '../../../api/control/governance.ts'
+import { CHANGE_WITHIN_MS, type ChangeRequest, type ChangeSender } from '../../../api/experiment/validator-changes.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { POLL_MS } from '../../history/constants.ts'
-import { highestOf } from '../../model/convergence.ts'
+import { highestOf } from '../../model/chain/convergence.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import { replaceMember } from './replace-member.ts'

@@ -1,9 +1,9 @@
 // Decides whether the chain's own set shows a change. The runner waits for what the judge then proves. Pure.
 
-import type { ValidatorChange } from '../../../api/validator-changes.ts'
-import { median } from '../../../foundation/statistics.ts'
-import type { CompiledFault } from '../../model/link-rules.ts'
-import type { Weights } from '../../model/quorum.ts'
+import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import type { Weights } from '../../model/chain/quorum.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
 /**

@@ -1,10 +1,10 @@
 // `validator` makes its targets join the validator set, leave it, change their weight or return from jail (docs/guides/validators.md).
 
 import { z } from 'zod'
-import { isProducer } from '../../../api/roles.ts'
-import { duration, milliseconds } from '../../../api/units.ts'
-import { MAX_WEIGHT, validatorChange } from '../../../api/validator-changes.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { MAX_WEIGHT, validatorChange } from '../../../api/experiment/validator-changes.ts'
+import { isProducer } from '../../../api/testnet/roles.ts'
+import { duration, milliseconds } from '../../../api/values/units.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { consensusPromises, resyncPromises } from '../../model/traits.ts'
 import type { FaultType } from '../fault-type.ts'
 import { runChange } from './act.ts'

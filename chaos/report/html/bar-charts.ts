@@ -1,6 +1,6 @@
 // How deep each node reorganised, and how long blocks took before, during and after the faults.
 
-import { plural, span } from '../../../foundation/format.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { chart, LEFT, RIGHT, rowLabel, scale, ticks, WIDTH } from './axes.ts'
 import type { DelaySpread } from './delays.ts'

@@ -1,8 +1,8 @@
 // The branches of a recorded run, with the names that the live screens gave them.
 
 import type { RunHistory } from '../../history/history.ts'
-import { type BranchHistory, branchHistory } from '../../model/branch-history.ts'
-import { BranchNames, branchByNode } from '../../model/branches.ts'
+import { type BranchHistory, branchHistory } from '../../model/chain/branch-history.ts'
+import { BranchNames, branchByNode } from '../../model/chain/branches.ts'
 
 export function branchesOf({ rounds, ended }: RunHistory): BranchHistory {
   const names = new BranchNames(Number.POSITIVE_INFINITY)

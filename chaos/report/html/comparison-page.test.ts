@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type FindingId, findingIds, type Verdict } from '../../../api/verdict.ts'
+import { type FindingId, findingIds, type Verdict } from '../../../api/results/verdict.ts'
 import { judgeWith, type RecordChange } from '../../../test/fixtures/chaos/record-changes.ts'
 import { combineVerdicts } from '../../verdict/chains/combine.ts'
 import { compare } from '../comparison.ts'

@@ -1,6 +1,12 @@
 // The runs of a suite as one HTML file: the table, the checks that each run has tested, and then the findings of each run.
 
-import { type ComparedRun, type Comparison, type Finding, findingIds, type Verdict } from '../../../api/verdict.ts'
+import {
+  type ComparedRun,
+  type Comparison,
+  type Finding,
+  findingIds,
+  type Verdict,
+} from '../../../api/results/verdict.ts'
 import { comparisonTable, FIGURES, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { resultWords, untestedParts } from '../outcome.ts'

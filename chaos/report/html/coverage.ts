@@ -1,5 +1,5 @@
 // How much of the clients' own code has run.
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { coverageTables, coverageTexts } from '../coverage-text.ts'
 import { element, tableOf, textElement } from './markup.ts'
 import { section } from './sections.ts'

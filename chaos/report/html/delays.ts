@@ -1,10 +1,10 @@
 // Delays of blocks from their producer to a node, before and during the faults and after the heal. Blocks that a cut held back
 // are left out: their delay only shows the length of the cut.
 
-import { UNSEEN } from '../../../api/observation.ts'
+import { UNSEEN } from '../../../api/observing/observation.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 
 export interface DelaySpread {
   readonly name: 'before' | 'during' | 'after'

@@ -1,7 +1,7 @@
 // One self-contained HTML file: its content security policy allows only our style and our script, and no external resources.
 
 import { createHash } from 'node:crypto'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { resultText } from '../outcome.ts'
 import { textElement } from './markup.ts'
 import { STYLE } from './style.ts'

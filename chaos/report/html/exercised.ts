@@ -1,5 +1,5 @@
 // The types of transactions that a run has generated.
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { exercisedSummary, unexercisedTexts } from '../exercised.ts'
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'

@@ -1,6 +1,6 @@
 // The finding that decided, the others that did not pass folded under it, the rest by group, and the remarks.
-import type { Finding, KnownFind, Verdict } from '../../../api/verdict.ts'
-import { plural } from '../../../foundation/format.ts'
+import type { Finding, KnownFind, Verdict } from '../../../api/results/verdict.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import { proofLines } from '../operation-text.ts'
 import {
   causeSuffix,

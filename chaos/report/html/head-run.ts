@@ -1,6 +1,6 @@
 // The time that one node spent on one branch, as a bar with the colour and name of the branch. An abandoned one is hatched.
-import { type BranchFate, fateLabel, type HeadRun } from '../../model/branch-history.ts'
-import { TRUNK } from '../../model/branches.ts'
+import { type BranchFate, fateLabel, type HeadRun } from '../../model/chain/branch-history.ts'
+import { TRUNK } from '../../model/chain/branches.ts'
 import { offset, type TimeAxis } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 

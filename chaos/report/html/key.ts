@@ -1,5 +1,5 @@
 // Patterns that accompany the colours, and the keys below the charts.
-import { type BranchHistory, fateLabel, longestBranches } from '../../model/branch-history.ts'
+import { type BranchHistory, fateLabel, longestBranches } from '../../model/chain/branch-history.ts'
 import { branchBox, crashMark } from './head-run.ts'
 import { marker } from './line-charts.ts'
 import { element, escaped, textElement } from './markup.ts'

@@ -1,6 +1,6 @@
 // Heights of the branches, and connections across the cuts, over time.
 
-import { largest } from '../../../foundation/statistics.ts'
+import { largest } from '../../../foundation/math/statistics.ts'
 import type { RunHistory } from '../../history/history.ts'
 import {
   type BranchHistory,
@@ -8,7 +8,7 @@ import {
   fateLabel,
   heightOn,
   longestBranches,
-} from '../../model/branch-history.ts'
+} from '../../model/chain/branch-history.ts'
 import { bands, chart, scale, type TimeAxis, ticks, timeTicks, valueTicks } from './axes.ts'
 import { element, rounded, textElement } from './markup.ts'
 import type { Point } from './peers.ts'

@@ -1,8 +1,8 @@
 // The report of a run as one HTML file.
 
-import type { LogLine } from '../../../api/log-line.ts'
-import type { Finding, Verdict } from '../../../api/verdict.ts'
-import { byteText, plural, span } from '../../../foundation/format.ts'
+import type { LogLine } from '../../../api/observing/log-line.ts'
+import type { Finding, Verdict } from '../../../api/results/verdict.ts'
+import { byteText, plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { findLimit } from '../../model/limits.ts'

@@ -1,8 +1,8 @@
 // Connections across the cuts and peers per node, over time.
 
-import { median } from '../../../foundation/statistics.ts'
+import { median } from '../../../foundation/math/statistics.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { cutUnder } from '../../model/connectivity.ts'
+import { cutUnder } from '../../model/network/connectivity.ts'
 import { partitionsOf } from '../../verdict/effects.ts'
 
 export interface Point {

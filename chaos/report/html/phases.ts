@@ -1,5 +1,5 @@
 // The targets of the faults, and the figures before, during and after them.
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { PHASES_NOTE, phaseTable, targetTexts } from '../phase-table.ts'
 import { element, textElement } from './markup.ts'
 import { note, section } from './sections.ts'

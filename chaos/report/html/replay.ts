@@ -1,11 +1,11 @@
 // The network at evenly spaced moments of the run, with a time slider. The slider is a row of radio buttons, each of which
 // shows its moment by CSS, so that it needs no script.
 
-import { plural } from '../../../foundation/format.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { FaultWindow } from '../../journal/record.ts'
-import type { BranchFate, BranchHistory } from '../../model/branch-history.ts'
-import { branchLabel, TRUNK } from '../../model/branches.ts'
+import type { BranchFate, BranchHistory } from '../../model/chain/branch-history.ts'
+import { branchLabel, TRUNK } from '../../model/chain/branches.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
 import { rowNames } from './heads-chart.ts'

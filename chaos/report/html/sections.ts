@@ -1,12 +1,12 @@
 // The charts of a report with their titles, keys and notes.
 
-import { trafficCounts, trafficRates, trafficWaits, waitRanks, waitStages } from '../../../api/traffic.ts'
-import { plural, span } from '../../../foundation/format.ts'
+import { trafficCounts, trafficRates, trafficWaits, waitRanks, waitStages } from '../../../api/results/traffic.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { findLeaks, usageSeries } from '../../history/leaks.ts'
-import { trafficSeriesOf } from '../../history/traffic.ts'
+import { findLeaks, usageSeries } from '../../history/nodes/leaks.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
-import type { BranchHistory } from '../../model/branch-history.ts'
+import { trafficSeriesOf } from '../../history/workload/traffic.ts'
+import type { BranchHistory } from '../../model/chain/branch-history.ts'
 import { namedMetrics } from '../../model/limits.ts'
 import type { TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'

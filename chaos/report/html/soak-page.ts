@@ -1,7 +1,7 @@
 // The report of a soak as one HTML file. Its size does not depend on how long the soak ran.
 
-import type { Drift, DriftFigure, SoakSummary } from '../../../api/soak.ts'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Drift, DriftFigure, SoakSummary } from '../../../api/experiment/soak.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { DRIFT_NOTE, dateText, driftFigures, driftTable, soakFacts } from '../drift-text.ts'
 import { imageLines } from '../image-lines.ts'
 import { resultText } from '../outcome.ts'

@@ -1,8 +1,8 @@
 // The times in which a node answered but had no new block, so that a halt does not look like a growing chain.
 
-import { span } from '../../../foundation/format.ts'
+import { span } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import type { TimeAxis } from './axes.ts'
 import { freeParts, ROW, type Stretch } from './head-run.ts'
 import { element, textElement } from './markup.ts'

@@ -1,8 +1,8 @@
 // What the threads of the nodes were doing after a hang, with equal stacks shown once.
 
-import type { ThreadDump } from '../../../api/thread-dump.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { ThreadDump } from '../../../api/observing/thread-dump.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { groupThreads, type ThreadGroup, threadCountOf } from '../thread-groups.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { note, section } from './sections.ts'

@@ -1,7 +1,7 @@
 // A row of the timeline. The report draws a few for paper, and its script (web/report) draws those that the reader looks at.
 
-import { utcTimeText } from '../../../foundation/format.ts'
-import type { Severity } from '../../../foundation/log-message.ts'
+import { utcTimeText } from '../../../foundation/text/format.ts'
+import type { Severity } from '../../../foundation/text/log-message.ts'
 import { offset } from './axes.ts'
 import { element, escaped, textElement } from './markup.ts'
 

@@ -1,11 +1,11 @@
 // The timeline of the report: its filters, the rows for its script, an excerpt for paper, and the links from the new kinds of lines.
 
 import { gzipSync } from 'node:zlib'
-import type { LogLine } from '../../../api/log-line.ts'
-import type { Finding, Verdict } from '../../../api/verdict.ts'
-import { plural, utcTimeText } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+import type { LogLine } from '../../../api/observing/log-line.ts'
+import type { Finding, Verdict } from '../../../api/results/verdict.ts'
+import { plural, utcTimeText } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
 import { logEntriesOf, type NewKind } from '../log-kinds.ts'

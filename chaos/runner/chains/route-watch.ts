@@ -1,6 +1,7 @@
 // Sends transfers in one direction of a bridge throughout a run, and records what both chains have of them.
 
 import { isDeepStrictEqual } from 'node:util'
+import { aheadMsAt } from '../../../api/control/time-jumps.ts'
 import {
   type BridgeRoute,
   bridgeStateSchema,
@@ -10,10 +11,9 @@ import {
   type RouteEnds,
   type Transfer,
   type TransferLimit,
-} from '../../../api/bridge.ts'
-import { aheadMsAt } from '../../../api/time-jumps.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+} from '../../../api/testnet/bridge.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import type { RouteRecord } from '../../journal/record.ts'
 import { runLength } from '../../model/run-length.ts'
 import { reasonOf } from '../../target/reason.ts'

@@ -2,8 +2,8 @@
 // and share the journal of the first (ADR 125). The caller stores its entries as they come, and judges the record.
 
 import { isDeepStrictEqual } from 'node:util'
-import { pause } from '../../../foundation/pause.ts'
-import { isBeforeBoundary } from '../../history/boundaries.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { isBeforeBoundary } from '../../history/chain/boundaries.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
@@ -19,13 +19,13 @@ import {
   whyNoTransfer,
 } from '../../verdict/chains/bridge.ts'
 import { dependenciesOf, upstreamFirst, upstreamOf } from '../../verdict/chains/upstream.ts'
-import { PreflightFailed, withPayers } from '../preflight.ts'
-import { abortForJudge, stepAfterStage } from '../recovery.ts'
+import { announceJump } from '../injecting/time-jump.ts'
+import { PreflightFailed, withPayers } from '../phases/preflight.ts'
+import { abortForJudge, stepAfterStage } from '../phases/recovery.ts'
+import { injectScript, limitTransfers, type ScriptedChain, type ScriptSource } from '../phases/script.ts'
 import { type ChainOptions, recordChain } from '../run.ts'
-import { injectScript, limitTransfers, type ScriptedChain, type ScriptSource } from '../script.ts'
 import type { Session } from '../session.ts'
 import type { PrepareFault, SharedRun } from '../shared-run.ts'
-import { announceJump } from '../time-jump.ts'
 import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
 
 const LOOK_MS = 500

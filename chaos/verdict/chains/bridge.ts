@@ -4,20 +4,20 @@
 // Two chains cannot be read at one moment, and a chain may take back a credit. So only what two readings in a row show counts, and
 // nothing fails before the bridge has had its time. But a second payment, or a transfer, may vanish only with its block.
 
-import type { Transfer } from '../../../api/bridge.ts'
-import { mayForgetBlocks } from '../../../api/promises.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { Transfer } from '../../../api/testnet/bridge.ts'
+import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
-import { lastCrossedAt } from '../../history/boundaries.ts'
+import { lastCrossedAt } from '../../history/chain/boundaries.ts'
+import { deepestReorgs } from '../../history/chain/reorgs.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { deepestReorgs } from '../../history/reorgs.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
-import { isInFlight, isPaid, type SeenTransfer, transfersOf } from '../../history/transfers.ts'
 import { moment } from '../../history/wording.ts'
+import { isInFlight, isPaid, type SeenTransfer, transfersOf } from '../../history/workload/transfers.ts'
 import type { RouteRecord } from '../../journal/record.ts'
 import {
   type Answer,

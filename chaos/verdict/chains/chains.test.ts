@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Transfer } from '../../../api/bridge.ts'
+import type { Transfer } from '../../../api/testnet/bridge.ts'
 import { faultOn, grows, keepHead, paused, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,

@@ -1,6 +1,6 @@
 // Makes one verdict of those on several chains and of the findings on their bridges.
 
-import { mergeRanImages } from '../../../api/ran-images.ts'
+import { mergeRanImages } from '../../../api/results/ran-images.ts'
 import {
   type Finding,
   type JudgedGap,
@@ -8,7 +8,7 @@ import {
   MAX_PROCESS_LINES,
   type Verdict,
   worst,
-} from '../../../api/verdict.ts'
+} from '../../../api/results/verdict.ts'
 import { firstLines } from '../../history/wording.ts'
 import { caveatsOf } from '../caveats.ts'
 

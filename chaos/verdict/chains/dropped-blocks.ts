@@ -1,15 +1,15 @@
 // Whether something that the readings of a route showed has gone with its block. A bridge names no blocks, so the heads of the nodes
 // that were read limit the heights at which it can have been.
 
-import type { BlockRef } from '../../../api/observation.ts'
-import { ancestry, headOfChain, recordedHeights } from '../../history/blocks.ts'
-import { chainContains } from '../../history/chains.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { ancestry, headOfChain, recordedHeights } from '../../history/chain/blocks.ts'
+import { chainContains } from '../../history/chain/chains.ts'
 import { SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { timelinesOf } from '../../history/nodes/timeline.ts'
 import { isWithin } from '../../history/spans.ts'
-import { timelinesOf } from '../../history/timeline.ts'
 import type { RouteRecord } from '../../journal/record.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 
 /**
  * Returns how many of the blocks in which it can have been were dropped for good, at the time when it vanished.

@@ -1,9 +1,9 @@
 // Says in what some nodes differed from all others when they executed a block.
 
 import type { RunHistory } from '../../history/history.ts'
-import { versionsIn } from '../../history/versions.ts'
+import { versionsIn } from '../../history/nodes/versions.ts'
 import { moment } from '../../history/wording.ts'
-import type { Disagreement } from '../../model/disagreement.ts'
+import type { Disagreement } from '../../model/chain/disagreement.ts'
 import { skewsClocks } from '../../model/traits.ts'
 
 /** What had happened to a node when it executed the block. */

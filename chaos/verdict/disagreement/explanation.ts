@@ -1,13 +1,13 @@
 // Explains a disagreement of the nodes in words. Several findings each see a piece of one, and all of them get the same explanation.
 
-import { hashKey, shortHash } from '../../../api/hash.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { truncated } from '../../../foundation/truncated.ts'
-import { type FollowedDraft, followDrafts } from '../../history/drafts.ts'
+import { hashKey, shortHash } from '../../../api/values/hash.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { outsiders } from '../../history/wording.ts'
-import type { Disagreement } from '../../model/disagreement.ts'
+import { type FollowedDraft, followDrafts } from '../../history/workload/drafts.ts'
+import type { Disagreement } from '../../model/chain/disagreement.ts'
 import { distinctionsOf } from './distinctions.ts'
 
 const MAX_SHOWN_VALUES = 3

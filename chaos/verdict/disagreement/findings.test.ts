@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClientStart } from '../../../api/observation.ts'
+import type { ClientStart } from '../../../api/observing/observation.ts'
 import {
   all,
   anotherFault,
@@ -12,7 +12,7 @@ import {
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import type { Disagreement } from '../../model/disagreement.ts'
+import type { Disagreement } from '../../model/chain/disagreement.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 
 /** All nodes show block 36 at 46.5 s. */

@@ -1,11 +1,11 @@
 // Adds to a failed finding what explains it: the disagreement of the nodes, and the generated transactions that are the suspects.
 
-import { type Finding, MAX_EVIDENCE } from '../../../api/verdict.ts'
+import { type Finding, MAX_EVIDENCE } from '../../../api/results/verdict.ts'
 import { POLL_MS } from '../../history/constants.ts'
-import { followDrafts } from '../../history/drafts.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import { firstLines } from '../../history/wording.ts'
+import { followDrafts } from '../../history/workload/drafts.ts'
 import { type Explanation, explanationOf } from './explanation.ts'
 
 /** These fail when a node or the chain does not finish a block. */

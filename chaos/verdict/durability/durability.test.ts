@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ClientStart } from '../../../api/observation.ts'
+import type { ClientStart } from '../../../api/observing/observation.ts'
 import {
   all,
   anotherFault,

@@ -1,7 +1,7 @@
 // Predicts which faults start a node again while a peer still has its blocks in memory.
 
 import { ENDING_MS, SPELL_MS } from '../../history/constants.ts'
-import { type CompiledFault, isLasting, staggerOf } from '../../model/link-rules.ts'
+import { type CompiledFault, isLasting, staggerOf } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { endsProcess, keepsNodesDown, losesData } from '../../model/traits.ts'
 import type { ExperimentFault } from '../../model/values.ts'

@@ -1,12 +1,12 @@
 // Blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them.
 
-import type { BlockRef } from '../../../api/observation.ts'
-import { ancestry, recordedHeights } from '../../history/blocks.ts'
-import { chainContains, containing } from '../../history/chains.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { ancestry, recordedHeights } from '../../history/chain/blocks.ts'
+import { chainContains, containing } from '../../history/chain/chains.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { timelineOf, timelinesOf } from '../../history/timeline.ts'
-import { commonHeight, hashAt, heightBelow } from '../../model/convergence.ts'
+import { timelineOf, timelinesOf } from '../../history/nodes/timeline.ts'
+import { commonHeight, hashAt, heightBelow } from '../../model/chain/convergence.ts'
 
 /** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
 export interface LostStretch {

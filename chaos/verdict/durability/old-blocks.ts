@@ -1,15 +1,15 @@
 // Finding: old blocks, read again after the faults, are all there, are those of the chain, and are the same on all nodes.
 
-import { shortHash } from '../../../api/hash.ts'
-import { plural } from '../../../foundation/format.ts'
-import { keptBlocks, recordedHeights } from '../../history/blocks.ts'
-import { chainContains } from '../../history/chains.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { keptBlocks, recordedHeights } from '../../history/chain/blocks.ts'
+import { chainContains } from '../../history/chain/chains.ts'
 import { DEEP_BLOCKS, REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '../../journal/record.ts'
-import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 
 type Reading = RunRecord['history'][number]

@@ -1,19 +1,19 @@
 // What each restart of a node on its data shows about durability (ADR 106).
 
 import { can } from '../../../api/abilities.ts'
-import { type LostData, MAX_NAMED_FILES } from '../../../api/host-faults.ts'
-import type { BlockRef, ClientStart } from '../../../api/observation.ts'
-import { isFinalByVotes } from '../../../api/promises.ts'
+import { type LostData, MAX_NAMED_FILES } from '../../../api/control/host-faults.ts'
+import type { BlockRef, ClientStart } from '../../../api/observing/observation.ts'
+import { isFinalByVotes } from '../../../api/testnet/promises.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
-import { ancestorAt, headOfChain } from '../../history/blocks.ts'
-import { areOnOneChain, chainContains } from '../../history/chains.ts'
+import { ancestorAt, headOfChain } from '../../history/chain/blocks.ts'
+import { areOnOneChain, chainContains } from '../../history/chain/chains.ts'
 import { CLOCK_MS, DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import type { ProcessStop } from '../../history/nodes/stops.ts'
+import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
-import type { ProcessStop } from '../../history/stops.ts'
-import { mayHaveLostWrites, type NodeAnswer, type NodeTimeline, timelineOf } from '../../history/timeline.ts'
-import { heightBelow } from '../../model/convergence.ts'
+import { heightBelow } from '../../model/chain/convergence.ts'
 import { servicesOf } from '../../model/select.ts'
 
 export interface RestartOnData {

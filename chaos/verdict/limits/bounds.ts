@@ -1,10 +1,10 @@
 // Compares a measured figure with the bounds of a limit.
 
-import { listed } from '../../../foundation/listed.ts'
-import { poissonAtLeast, poissonAtMost } from '../../../foundation/significance.ts'
+import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { FAILS_BELOW } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { wasDown } from '../../history/timeline.ts'
+import { wasDown } from '../../history/nodes/timeline.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
 import { type Figure, figures, isLowerBound, type Limit, titleOf } from '../../model/limits.ts'
 import { matchingNodes } from '../../model/select.ts'

@@ -1,8 +1,8 @@
 // A phase in which a limit is judged, and the value of a figure in it.
 
-import type { PhaseFigures } from '../../../api/verdict.ts'
+import type { PhaseFigures } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { phaseOf } from './phases.ts'
 
 export interface JudgedPhase {

@@ -5,8 +5,8 @@ import { MOMENT_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
-import { highestHead } from '../../model/convergence.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 
 const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, RunRound][] =>
   [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeUsage } from '../../../api/usage.ts'
+import type { NodeUsage } from '../../../api/observing/usage.ts'
 import { hung, paused } from '../../../test/fixtures/chaos/growing-runs.ts'
 import { anotherFault, type RecordChange, runWith, slightDelay } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'

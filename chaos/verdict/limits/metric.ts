@@ -1,15 +1,15 @@
 // Measures a Prometheus metric of the nodes in the way that a limit asks for.
 
-import { span } from '../../../foundation/format.ts'
-import { median } from '../../../foundation/statistics.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { wasDown } from '../../history/nodes/timeline.ts'
+import type { UsageSample } from '../../history/nodes/usage-figures.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { isWithin, partsInside } from '../../history/spans.ts'
-import { wasDown } from '../../history/timeline.ts'
-import type { UsageSample } from '../../history/usage-figures.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
 import { isLowerBound, type Limit } from '../../model/limits.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { healthOf } from '../health.ts'
 import type { JudgedPhase, Measure } from './judged-phase.ts'
 

@@ -1,5 +1,5 @@
 // Finding: the team's own workload ran throughout. The checks of chaos/verdict/workload/ judge its operations.
-import { plural } from '../../../foundation/format.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
 import { doubts, type NamedResult, passes } from '../answer.ts'

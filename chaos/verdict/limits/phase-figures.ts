@@ -1,9 +1,9 @@
-import { largest } from '../../../foundation/statistics.ts'
-import { keptBlocks } from '../../history/blocks.ts'
+import { largest } from '../../../foundation/math/statistics.ts'
+import { keptBlocks } from '../../history/chain/blocks.ts'
+import { distance, type EmptySlot, emptySlots } from '../../history/chain/slots.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { distance, type EmptySlot, emptySlots } from '../../history/slots.ts'
 import { isWithin, partsInside, totalMs } from '../../history/spans.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 
 /** Returns the times inside the spans in which no node produced a block; none when no block is recorded. */
 export function pausesIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): TimeSpan[] {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { CheckTry } from '../../../api/user-checks.ts'
+import type { CheckTry } from '../../../api/experiment/user-checks.ts'
 import {
   all,
   anotherFault,

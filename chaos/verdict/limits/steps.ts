@@ -1,6 +1,6 @@
 // Findings: one for each step of the user. A step cannot fail a run.
 
-import type { CommandRun } from '../../../api/commands.ts'
+import type { CommandRun } from '../../../api/experiment/commands.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import { commandEndText, commandRunOf, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory } from '../../history/history.ts'

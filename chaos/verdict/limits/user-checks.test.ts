@@ -1,4 +1,4 @@
-import type { CheckRun, CheckTry, UserCheck } from '../../../api/user-checks.ts'
+import type { CheckRun, CheckTry, UserCheck } from '../../../api/experiment/user-checks.ts'
 import {
   all,
   anotherFault,

@@ -1,10 +1,10 @@
 // The alarms and assertions of clients, as a verdict lists them.
 
-import { type Alarm, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
-import { shutdownOf } from '../../../api/node-exit.ts'
-import type { AssertionState } from '../../../api/verdict.ts'
-import { PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { type Alarm, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { shutdownOf } from '../../../api/observing/node-exit.ts'
+import type { AssertionState } from '../../../api/results/verdict.ts'
+import { PANIC_FRAME } from '../../../foundation/text/alarm-patterns.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { firstLines, moment, unlike } from '../../history/wording.ts'

@@ -1,12 +1,12 @@
 // Finding: no client reported a defect of its own, or violated one of its assertions.
 
-import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
-import { isMaskedByLeakCheck } from '../../../api/node-exit.ts'
-import { plural } from '../../../foundation/format.ts'
+import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { isMaskedByLeakCheck } from '../../../api/observing/node-exit.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { withoutAbsent } from '../../history/newcomers.ts'
+import { withoutAbsent } from '../../history/nodes/newcomers.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { isWithin } from '../../history/spans.ts'
-import { timelineOf } from '../../history/timeline.ts'
 import { unlike } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'

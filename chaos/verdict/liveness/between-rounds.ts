@@ -1,15 +1,15 @@
 // Judges the time between two rounds of a soak. No node is sampled in it, but each keeps its events, and the next round gets them.
 
-import { span } from '../../../foundation/format.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { hasEventGap } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import type { EventOf } from '../../history/rounds.ts'
 import { isWithin, lastIndexUpTo } from '../../history/spans.ts'
-import { hasEventGap } from '../../history/timeline.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
-import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
+import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { type Answer, missedLimit } from '../answer.ts'
 import { blockOwedWithinMs, owesBlocks } from './halt.ts'
 

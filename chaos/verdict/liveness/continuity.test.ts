@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeEvent } from '../../../api/observation.ts'
+import type { NodeEvent } from '../../../api/observing/observation.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { PreviousRound, RunRecord } from '../../journal/record.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { describeExit } from '../../../api/node-exit.ts'
+import { describeExit } from '../../../api/observing/node-exit.ts'
 import { keepHead } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   action,
@@ -20,7 +20,7 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { compile } from '../../faults/compile.ts'
-import { haltsOf } from '../../history/halts.ts'
+import { haltsOf } from '../../history/nodes/halts.ts'
 import { MAX_ERRORS_OF_NODE, type NodeExit } from '../../journal/record.ts'
 
 const HALT = 19

@@ -1,16 +1,16 @@
 // Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
 import { can } from '../../../api/abilities.ts'
-import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/node-exit.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/observing/node-exit.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { ENDING_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { withoutAbsent } from '../../history/newcomers.ts'
-import { crashText } from '../../history/process-lines.ts'
-import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
+import { withoutAbsent } from '../../history/nodes/newcomers.ts'
+import { crashText } from '../../history/nodes/process-lines.ts'
+import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/nodes/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import {
   type Answer,
   type CheckResult,

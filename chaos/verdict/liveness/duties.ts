@@ -1,13 +1,13 @@
 // With `blocks: duties`: whether each validator fills its slots and votes again. Proposers are drawn by chance, so only the clients
 // know whose slot it was.
 
-import type { Participation } from '../../../api/observation.ts'
-import { percentText, plural } from '../../../foundation/format.ts'
-import type { BlockFacts } from '../../history/blocks.ts'
-import { lastCrossedAt } from '../../history/boundaries.ts'
+import type { Participation } from '../../../api/observing/observation.ts'
+import { percentText, plural } from '../../../foundation/text/format.ts'
+import type { BlockFacts } from '../../history/chain/blocks.ts'
+import { lastCrossedAt } from '../../history/chain/boundaries.ts'
+import { type EmptySlot, emptySlots, whoMissed } from '../../history/chain/slots.ts'
 import { MISSED_TURNS, REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { type EmptySlot, emptySlots, whoMissed } from '../../history/slots.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'

@@ -1,11 +1,17 @@
 // Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks: before the faults, during them and after them.
 
-import { hasRotation } from '../../../api/promises.ts'
-import { milliseconds } from '../../../api/units.ts'
-import { span } from '../../../foundation/format.ts'
+import { hasRotation } from '../../../api/testnet/promises.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { shapeOf } from '../../faults/transactions/action.ts'
-import { longestMeasuredMs } from '../../history/block-interval.ts'
-import { recordedRoundLines } from '../../history/consensus-rounds.ts'
+import { longestMeasuredMs } from '../../history/chain/block-interval.ts'
+import { recordedRoundLines } from '../../history/chain/consensus-rounds.ts'
+import {
+  holdsQuorum,
+  validatorSetsIn,
+  validatorsAt,
+  validatorsWithoutNode,
+} from '../../history/chain/validator-sets.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -13,11 +19,10 @@ import { forgivenMs } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs, isWithin, partsInside, totalMs, unionOf } from '../../history/spans.ts'
-import { holdsQuorum, validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { moment, withoutUpgradeText } from '../../history/wording.ts'
-import { Reachability, type TimeSpan } from '../../model/connectivity.ts'
-import { highestHead } from '../../model/convergence.ts'
-import { votingPower, type Weights, weightIn, weightsOf } from '../../model/quorum.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import { votingPower, type Weights, weightIn, weightsOf } from '../../model/chain/quorum.ts'
+import { Reachability, type TimeSpan } from '../../model/network/connectivity.ts'
 import { burstPeriodMs } from '../../model/shapes.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type Answer, type CheckResult, doubts, type Miss, missedLimit, passes } from '../answer.ts'

@@ -2,7 +2,7 @@
 
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
-import { cutUnder } from '../../model/connectivity.ts'
+import { cutUnder } from '../../model/network/connectivity.ts'
 import { partitionsOf } from '../effects.ts'
 
 export interface HealStep {

@@ -18,7 +18,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { Newcomers } from '../../history/newcomers.ts'
+import { Newcomers } from '../../history/nodes/newcomers.ts'
 import type { LoadShape } from '../../model/shapes.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 

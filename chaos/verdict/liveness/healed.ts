@@ -1,20 +1,20 @@
 // Finding: all nodes were back on one growing chain within `heal.within`, and stayed on it.
 
-import { type JoinTime, joinText } from '../../../api/join-time.ts'
-import type { Verdict } from '../../../api/verdict.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
+import { type JoinTime, joinText } from '../../../api/testnet/join-time.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
+import { deepestReorgs } from '../../history/chain/reorgs.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, type Heal, healOf, roundsOfHeal, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateTimersMs, runnerStallsIn } from '../../history/lateness.ts'
-import { JOIN_MS } from '../../history/newcomers.ts'
-import { deepestReorgs } from '../../history/reorgs.ts'
+import { JOIN_MS } from '../../history/nodes/newcomers.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
 import { mayAddUp, overruns, totalMs } from '../../history/spans.ts'
 import { healLimitText, moment, timePhrasesOf, withoutUpgradeText } from '../../history/wording.ts'
-import { highestHead, isOneHead } from '../../model/convergence.ts'
+import { highestHead, isOneHead } from '../../model/chain/convergence.ts'
 import { observeMs, settleMs } from '../../model/run-length.ts'
 import {
   type Answer,

@@ -1,17 +1,17 @@
 // During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the usual time.
 
-import type { AttackTally } from '../../../api/attack.ts'
-import { percentText, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { median, quantile } from '../../../foundation/statistics.ts'
+import type { AttackTally } from '../../../api/control/attack.ts'
+import { median, quantile } from '../../../foundation/math/statistics.ts'
+import { percentText, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { AttackAction } from '../../faults/attack.ts'
 import { USUAL_TIMELY_SHARE } from '../../faults/attack.ts'
 import { CLOCK_MS, FEWEST_FOR_SHARE, STALL_MEDIANS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
+import { hasEventGap } from '../../history/nodes/timeline.ts'
 import { isWithin } from '../../history/spans.ts'
-import { hasEventGap } from '../../history/timeline.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { disturbsNodes, skewsClocks } from '../../model/traits.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 

@@ -1,12 +1,12 @@
 // Finds the times in which a healthy node followed the chain, but let all requests of one kind time out.
 
-import type { Operation } from '../../../api/operations.ts'
+import type { Operation } from '../../../api/workload/operations.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import type { Spell } from '../../history/spans.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { servingTimes } from '../health.ts'
 import { oneAfterAnother } from '../lasting-errors.ts'
 import { isAnswered, isUsuallyPrompt } from '../workload/errors.ts'

@@ -1,15 +1,15 @@
 // Decides whether the chain's signing window explains that a validator has left the set or lost weight (ADR 159).
 
-import { hasSignatureOf } from '../../../api/signers.ts'
-import { plural } from '../../../foundation/format.ts'
-import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
+import { hasSignatureOf } from '../../../api/observing/signers.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { type BlockFacts, keptBlocks } from '../../history/chain/blocks.ts'
+import { validatorsOfHeight } from '../../history/chain/validator-sets.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { isWithin } from '../../history/spans.ts'
-import { validatorsOfHeight } from '../../history/validator-sets.ts'
-import { highestHead } from '../../model/convergence.ts'
-import { type DowntimeRule, downtimeRuleOf } from '../../model/windows.ts'
+import { type DowntimeRule, downtimeRuleOf } from '../../model/calendar/windows.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
 import { type Answer, doubts, fails, missedLimit, passes, type Statement } from '../answer.ts'
 import { healthOf } from '../health.ts'
 

@@ -1,14 +1,19 @@
 // A chain whose own validator set leaves the running nodes without a quorum has to stand still. That is no failure, and no pass either.
 
-import { isFinalByVotes } from '../../../api/promises.ts'
-import { percentText } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import { percentText } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import {
+  holdsQuorum,
+  validatorSetsIn,
+  validatorsAt,
+  validatorsWithoutNode,
+} from '../../history/chain/validator-sets.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
-import { holdsQuorum, validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
-import { votingPower, type Weights } from '../../model/quorum.ts'
+import { votingPower, type Weights } from '../../model/chain/quorum.ts'
 import { type Answer, type CheckResult, doubts } from '../answer.ts'
 
 /** Returns a text such as `3 of 5 validators`, with their share of the weight if the weights differ. */

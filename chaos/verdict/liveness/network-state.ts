@@ -1,15 +1,15 @@
 // Describes the state of the network for the findings on a halt and on the heal. It decides nothing.
 
-import { shortHash } from '../../../api/hash.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { ancestry, headOfChain } from '../../history/blocks.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { ancestry, headOfChain } from '../../history/chain/blocks.ts'
 import { SPELL_MS } from '../../history/constants.ts'
 import { usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { whySilent } from '../../history/process-lines.ts'
+import { whySilent } from '../../history/nodes/process-lines.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { heightAt, problemTexts, type RunRound } from '../../history/rounds.ts'
-import { timelineOf } from '../../history/timeline.ts'
 import { healLimitText, outsiders } from '../../history/wording.ts'
 import {
   chainOf,
@@ -19,8 +19,8 @@ import {
   MAX_LAG_BLOCKS,
   type NodeChain,
   nodesBehind,
-} from '../../model/convergence.ts'
-import { isLasting } from '../../model/link-rules.ts'
+} from '../../model/chain/convergence.ts'
+import { isLasting } from '../../model/network/link-rules.ts'
 
 /** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
 export function stateOf(history: RunHistory, round: RunRound) {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { Chance } from '../../../foundation/chance.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { grows, hung, lateBy, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   historyWith,

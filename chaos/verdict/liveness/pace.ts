@@ -1,10 +1,11 @@
 // Finding: after the heal the chain makes blocks about as fast as before the faults.
 
-import { hasRotation } from '../../../api/promises.ts'
-import { percentText, span } from '../../../foundation/format.ts'
-import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/significance.ts'
-import { longestMeasuredMs } from '../../history/block-interval.ts'
-import { blockGaps, keptBlocks } from '../../history/blocks.ts'
+import { hasRotation } from '../../../api/testnet/promises.ts'
+import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/math/significance.ts'
+import { percentText, span } from '../../../foundation/text/format.ts'
+import { longestMeasuredMs } from '../../history/chain/block-interval.ts'
+import { blockGaps, keptBlocks } from '../../history/chain/blocks.ts'
+import { validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/chain/validator-sets.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -17,12 +18,11 @@ import {
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
-import { validatorSetsIn, validatorsAt, validatorsWithoutNode } from '../../history/validator-sets.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
-import type { TimeSpan } from '../../model/connectivity.ts'
-import { highestHead } from '../../model/convergence.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import { intervalWith, type Weights, weightIn } from '../../model/chain/quorum.ts'
 import { findLimit } from '../../model/limits.ts'
-import { intervalWith, type Weights, weightIn } from '../../model/quorum.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { type Answer, type CheckResult, doubts, excusedBy, fails, passes } from '../answer.ts'
 import { excusedTime } from '../excuses.ts'
 import { blockWithinMs } from './halt.ts'

@@ -1,10 +1,10 @@
 // A node cannot catch up when all its peers have deleted the blocks that it missed (ADR 159).
 
-import { plural } from '../../../foundation/format.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
-import { highestHead, isOneHead, MAX_LAG_BLOCKS, withoutNodes } from '../../model/convergence.ts'
-import { retainedBlocksOf } from '../../model/windows.ts'
+import { retainedBlocksOf } from '../../model/calendar/windows.ts'
+import { highestHead, isOneHead, MAX_LAG_BLOCKS, withoutNodes } from '../../model/chain/convergence.ts'
 
 /**
  * Returns why the nodes that are behind in this round could not catch up, if pruning explains all that is wrong in it. It does when

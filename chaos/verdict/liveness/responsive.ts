@@ -1,22 +1,22 @@
 // Finding: no healthy node hangs, even if it recovers. It must answer, also the requests of the workload, and take the blocks that its peers have.
 
-import { hasRotation, mayHaveLeader } from '../../../api/promises.ts'
-import { span } from '../../../foundation/format.ts'
-import { median } from '../../../foundation/statistics.ts'
-import { keptBlocks } from '../../history/blocks.ts'
+import { hasRotation, mayHaveLeader } from '../../../api/testnet/promises.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { keptBlocks } from '../../history/chain/blocks.ts'
+import { holdsQuorum, validatorsAt } from '../../history/chain/validator-sets.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { forgivenMs, lateMs, slowdownOf } from '../../history/lateness.ts'
+import { whySilent } from '../../history/nodes/process-lines.ts'
+import { type NodeTimeline, timelinesOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
-import { whySilent } from '../../history/process-lines.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
 import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../../history/spans.ts'
-import { type NodeTimeline, timelinesOf } from '../../history/timeline.ts'
-import { holdsQuorum, validatorsAt } from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
-import type { Reachability, TimeSpan } from '../../model/connectivity.ts'
-import { nodesBehind } from '../../model/convergence.ts'
+import { nodesBehind } from '../../model/chain/convergence.ts'
+import type { Reachability, TimeSpan } from '../../model/network/connectivity.ts'
 import {
   type Answer,
   type CheckResult,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ChainPromises } from '../../../api/promises.ts'
+import type { ChainPromises } from '../../../api/testnet/promises.ts'
 import {
   grows,
   hung,

@@ -1,15 +1,24 @@
 // Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
 
 import { can } from '../../../api/abilities.ts'
-import { hasRotation } from '../../../api/promises.ts'
-import { hasSignatureOf } from '../../../api/signers.ts'
-import type { Gap } from '../../../api/verdict.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { hasSignatureOf } from '../../../api/observing/signers.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import { hasRotation } from '../../../api/testnet/promises.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { askedChanges } from '../../faults/validator/asked.ts'
-import { type BlockFacts, keptBlocks } from '../../history/blocks.ts'
-import { lastCrossedAt } from '../../history/boundaries.ts'
+import { type BlockFacts, keptBlocks } from '../../history/chain/blocks.ts'
+import { lastCrossedAt } from '../../history/chain/boundaries.ts'
+import { emptySlots } from '../../history/chain/slots.ts'
+import {
+  isValidatorIn,
+  validatorSetsIn,
+  validatorSince,
+  validatorsAt,
+  validatorsOfHeight,
+  validatorsWithoutNode,
+} from '../../history/chain/validator-sets.ts'
 import {
   DOUBTED_BELOW,
   FAILS_BELOW,
@@ -22,20 +31,11 @@ import {
 } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { emptySlots } from '../../history/slots.ts'
-import {
-  isValidatorIn,
-  validatorSetsIn,
-  validatorSince,
-  validatorsAt,
-  validatorsOfHeight,
-  validatorsWithoutNode,
-} from '../../history/validator-sets.ts'
 import { moment } from '../../history/wording.ts'
-import { BOUNDARY_BLOCKS } from '../../model/calendar.ts'
-import { highestHead } from '../../model/convergence.ts'
-import { aimedAt } from '../../model/link-rules.ts'
-import { hasQuorum, type Weights, weightIn } from '../../model/quorum.ts'
+import { BOUNDARY_BLOCKS } from '../../model/calendar/calendar.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import { hasQuorum, type Weights, weightIn } from '../../model/chain/quorum.ts'
+import { aimedAt } from '../../model/network/link-rules.ts'
 import { settleMs } from '../../model/run-length.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 import type { Experiment } from '../../model/values.ts'

@@ -1,5 +1,5 @@
 // The answers go through the runner's book, as in a run.
-import { NULL_ANSWER, type QuestionTry } from '../../../api/answers.ts'
+import { NULL_ANSWER, type QuestionTry } from '../../../api/observing/answers.ts'
 import { type RecordChange, restarted, testnet } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { AnswerBook } from '../../workload/answers/book.ts'

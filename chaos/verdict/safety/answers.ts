@@ -7,16 +7,17 @@ import {
   type GivenAnswer,
   type QuestionTry,
   saysNotKept,
-} from '../../../api/answers.ts'
-import { shortHash } from '../../../api/hash.ts'
-import { mayForgetBlocks } from '../../../api/promises.ts'
-import { type Gap, MAX_EVIDENCE } from '../../../api/verdict.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import { indexWithinMs } from '../../history/head-ranges.ts'
+} from '../../../api/observing/answers.ts'
+import { type Gap, MAX_EVIDENCE } from '../../../api/results/verdict.ts'
+import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { indexWithinMs } from '../../history/chain/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { timelineOf } from '../../history/timeline.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { firstLines, moment } from '../../history/wording.ts'
+import { retainedBlocksOf } from '../../model/calendar/windows.ts'
 import {
   type AnswerDifference,
   differencesOf,
@@ -24,9 +25,8 @@ import {
   isAllowed,
   isEmptied,
   shownValues,
-} from '../../model/answer-differences.ts'
-import { MAX_LAG_BLOCKS } from '../../model/convergence.ts'
-import { retainedBlocksOf } from '../../model/windows.ts'
+} from '../../model/chain/answer-differences.ts'
+import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
 import { type Answer, type CheckResult, passes, proofsOf, type Violation } from '../answer.ts'
 import { judgeLastingErrors } from '../lasting-errors.ts'
 

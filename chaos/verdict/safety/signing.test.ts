@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe } from 'vitest'
-import type { NodeEvent } from '../../../api/observation.ts'
+import type { NodeEvent } from '../../../api/observing/observation.ts'
 import { all, type RecordChange, testnet, withoutEvents } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { parseRunRecord } from '../../journal/record-file.ts'

@@ -1,11 +1,11 @@
 // Finding: no node has proof that an honest validator signed twice.
 
-import { listed } from '../../../foundation/listed.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EventOf } from '../../history/rounds.ts'
 import { moment } from '../../history/wording.ts'
-import { highestHead } from '../../model/convergence.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 
 export function checkSigning(history: RunHistory): CheckResult {

@@ -1,9 +1,9 @@
 // Finding: nodes that have executed the same block have the same state, of which the validator set is a part.
 
-import { shortHash } from '../../../api/hash.ts'
-import type { Gap } from '../../../api/verdict.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { REPEATS } from '../../history/constants.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'

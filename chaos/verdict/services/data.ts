@@ -1,7 +1,7 @@
 // Whether the data of a service agrees with that of its node. The chain moves on between the two requests, and a sound service
 // lags, so only a difference that stays can fail a run.
 
-import { span } from '../../../foundation/format.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { REPEATS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'

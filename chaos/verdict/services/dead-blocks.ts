@@ -1,14 +1,14 @@
 // A reorg has tested a service only if the service had a block that the reorg took back.
 
-import { hashKey } from '../../../api/hash.ts'
-import type { Gap } from '../../../api/verdict.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import { hashKey } from '../../../api/values/hash.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { isReorg } from '../../faults/reorg/roles.ts'
-import { ancestry } from '../../history/blocks.ts'
+import { ancestry } from '../../history/chain/blocks.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { isWithin } from '../../history/spans.ts'
 import type { RecordedReading } from '../../journal/record.ts'
-import { aimedAt, type CompiledFault } from '../../model/link-rules.ts'
+import { aimedAt, type CompiledFault } from '../../model/network/link-rules.ts'
 import type { RunService } from '../../model/testnet-facts.ts'
 
 /** Returns a gap if the run had reorg faults, and none of them has tested the service. */

@@ -12,7 +12,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { changeAt } from '../../history/interruptions.ts'
+import { changeAt } from '../../history/nodes/interruptions.ts'
 
 const unreported =
   (from: number, to = Infinity): RecordChange =>

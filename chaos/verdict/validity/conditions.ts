@@ -1,15 +1,15 @@
 // Finding: the run was a valid test. It began in a steady state, the testnet was left alone, and it was observed until its end.
 
-import { span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { DEEP_BLOCKS, ENDING_MS, POLL_MS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { changesText, interruptionText, isDisturbance } from '../../history/interruptions.ts'
 import { lateMs } from '../../history/lateness.ts'
+import { changesText, interruptionText, isDisturbance } from '../../history/nodes/interruptions.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { usualRoundMs } from '../../history/rounds.ts'
 import { isWithin } from '../../history/spans.ts'
-import { timelineOf } from '../../history/timeline.ts'
 import { type Answer, type CheckResult, doubts, orPasses } from '../answer.ts'
 
 export function checkConditions(history: RunHistory): CheckResult {

@@ -1,12 +1,12 @@
 // Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
 
 import { can } from '../../../api/abilities.ts'
-import { span } from '../../../foundation/format.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { lateMs, latenessText, runnerStallsIn } from '../../history/lateness.ts'
-import { actsOnLinks, hitsThisTestnet, isLasting, stopsForGood } from '../../model/link-rules.ts'
+import { actsOnLinks, hitsThisTestnet, isLasting, stopsForGood } from '../../model/network/link-rules.ts'
 import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../model/run-length.ts'
 import { isMomentary } from '../../model/traits.ts'
 import { writtenName } from '../../model/values.ts'

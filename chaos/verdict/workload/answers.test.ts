@@ -1,8 +1,8 @@
 // The block mN comes at N seconds. It has the transaction tN, which pays 10 to `account` and sets `slot` to vN.
 
 import { expect, test } from 'vitest'
-import type { BugSymptom } from '../../../api/known-bugs.ts'
-import type { BlockResults, Commitments, Operation, OperationOf } from '../../../api/operations.ts'
+import type { BugSymptom } from '../../../api/testnet/known-bugs.ts'
+import type { BlockResults, Commitments, Operation, OperationOf } from '../../../api/workload/operations.ts'
 import {
   faultOn,
   grows,

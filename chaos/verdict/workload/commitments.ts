@@ -4,12 +4,12 @@
 // some block of the same format. A chain with other rules cannot achieve that for a hash. It can for `gasUsed` and
 // `logsBloom`, so the wallet restricts these two further (ADR 145).
 
-import type { BlockReading } from '../../../api/operations.ts'
-import { plural } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
+import type { BlockReading } from '../../../api/workload/operations.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { ReadBlock } from '../../history/workload-log.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { ReadBlock } from '../../history/workload/workload-log.ts'
 import type { Violation } from '../answer.ts'
 
 /** One field of a header, beside what follows from one reading of its block. */

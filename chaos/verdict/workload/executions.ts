@@ -1,15 +1,15 @@
 // Finds the executions that the final chain must not have. Only successful ones count, because a sound chain may list a
 // transaction again, or both of a conflict, and reject it when it executes the block.
 
-import { shortHash } from '../../../api/hash.ts'
-import type { OperationOf } from '../../../api/operations.ts'
-import { MAX_SHOWN_OPERATIONS } from '../../../api/verdict.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { MAX_SHOWN_OPERATIONS } from '../../../api/results/verdict.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import type { OperationOf } from '../../../api/workload/operations.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { RecordedExecution, TransactionFacts } from '../../history/workload-log.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { RecordedExecution, TransactionFacts } from '../../history/workload/workload-log.ts'
 import type { Violation } from '../answer.ts'
 
 const verbs = { ok: 'took', failed: 'refused', unknown: 'was sent' } as const

@@ -1,14 +1,14 @@
 // What became of each transaction that a node accepted and that the results of the final chain do not list.
 
-import { hashKey } from '../../../api/hash.ts'
-import type { OperationOf } from '../../../api/operations.ts'
-import { mayForgetBlocks } from '../../../api/promises.ts'
+import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
+import { hashKey } from '../../../api/values/hash.ts'
+import type { OperationOf } from '../../../api/workload/operations.ts'
 import { CLOCK_MS, INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { processEnds, timelineOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
-import { processEnds, timelineOf } from '../../history/timeline.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { TransactionFacts } from '../../history/workload-log.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { TransactionFacts } from '../../history/workload/workload-log.ts'
 import { observeMs } from '../../model/run-length.ts'
 import {
   countBlocksIn,

@@ -1,15 +1,15 @@
 // Finds lookups that missed a transaction of an unread block. Where results come from the index, one missing entry
 // makes its whole block unreadable. But a transaction was executed if one that follows it was.
 
-import { shortHash } from '../../../api/hash.ts'
-import { blockTreeOf } from '../../history/block-tree.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import { blockTreeOf } from '../../history/chain/block-tree.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
-import { timelineOf } from '../../history/timeline.ts'
 import { moment } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { ReadBlock, TransactionFacts } from '../../history/workload-log.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { ReadBlock, TransactionFacts } from '../../history/workload/workload-log.ts'
 import type { Statement } from '../answer.ts'
 import { unreadPart } from './fates.ts'
 import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'

@@ -1,11 +1,11 @@
 // What was sent to one key. It explains the reads that the recorded blocks do not, and proves reads stale.
 
-import type { OperationOf, StateChange } from '../../../api/operations.ts'
+import type { OperationOf, StateChange } from '../../../api/workload/operations.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { sumByKey } from '../../history/replay.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { TransactionFacts } from '../../history/workload-log.ts'
+import { sumByKey } from '../../history/workload/replay.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { TransactionFacts } from '../../history/workload/workload-log.ts'
 
 type Send = OperationOf<'send'>
 

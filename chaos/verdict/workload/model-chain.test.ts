@@ -1,7 +1,7 @@
 // @module-tag gate
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Operation } from '../../../api/operations.ts'
+import type { Operation } from '../../../api/workload/operations.ts'
 import { modelChainRun } from '../../../test/fixtures/chaos/model-chain.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { RunRecord } from '../../journal/record.ts'

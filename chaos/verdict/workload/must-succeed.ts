@@ -1,14 +1,14 @@
 // Finds the transactions of Trellis' own wallets that failed in their blocks, although nothing can make them fail.
 
-import { shortHash } from '../../../api/hash.ts'
-import type { OperationOf } from '../../../api/operations.ts'
-import type { Gap } from '../../../api/verdict.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import type { OperationOf } from '../../../api/workload/operations.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
-import { amountIn, sumByKey } from '../../history/replay.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { RecordedExecution, TransactionFacts } from '../../history/workload-log.ts'
+import { amountIn, sumByKey } from '../../history/workload/replay.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { RecordedExecution, TransactionFacts } from '../../history/workload/workload-log.ts'
 import type { Violation } from '../answer.ts'
 import { operationsByKind } from './tally.ts'
 

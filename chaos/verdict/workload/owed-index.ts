@@ -1,13 +1,13 @@
 // Decides for which blocks a node must serve lookups and events.
 
-import type { Operation, OperationOf } from '../../../api/operations.ts'
-import { span } from '../../../foundation/format.ts'
-import { buildsOn, type TreeBlock } from '../../history/block-tree.ts'
-import { headRangesOf, indexWithinMs } from '../../history/head-ranges.ts'
+import type { Operation, OperationOf } from '../../../api/workload/operations.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { buildsOn, type TreeBlock } from '../../history/chain/block-tree.ts'
+import { headRangesOf, indexWithinMs } from '../../history/chain/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { timelineOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
-import { timelineOf } from '../../history/timeline.ts'
 import { type Answer, missedLimit, type Statement } from '../answer.ts'
 import { operationsByKind } from './tally.ts'
 

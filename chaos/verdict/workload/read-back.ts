@@ -2,7 +2,7 @@
 
 import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { workloadOf } from '../../history/workload.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
 
 /**
  * Returns how many keys the final chain has written, and how many of them a right read has covered. `shownUpTo` has for

@@ -1,14 +1,14 @@
 // Finding: a block of the final chain has executed what was signed, fits its header, and has the same results at every
 // node and at every time.
 
-import { hashKey, shortHash } from '../../../api/hash.ts'
-import type { BlockReading } from '../../../api/operations.ts'
-import { plural } from '../../../foundation/format.ts'
+import { hashKey, shortHash } from '../../../api/values/hash.ts'
+import type { BlockReading } from '../../../api/workload/operations.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { moment, outsiders } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
-import type { ReadBlock, RecordedExecution } from '../../history/workload-log.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
+import type { ReadBlock, RecordedExecution } from '../../history/workload/workload-log.ts'
 import { type CheckResult, orPasses, proofsOf, type Violation } from '../answer.ts'
 import { judgeCommitments } from './commitments.ts'
 import { findNeedlessFailures, findUntestedTransfers } from './must-succeed.ts'

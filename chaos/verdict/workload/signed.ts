@@ -1,7 +1,7 @@
 // Compares what a block has executed with what Trellis has signed. The node's own account of a transaction proves nothing.
 
-import type { BlockResults, OperationOf } from '../../../api/operations.ts'
-import { sumByKey } from '../../history/replay.ts'
+import type { BlockResults, OperationOf } from '../../../api/workload/operations.ts'
+import { sumByKey } from '../../history/workload/replay.ts'
 
 type Send = Pick<OperationOf<'send'>, 'spends' | 'changes' | 'events' | 'cost' | 'price'>
 type Execution = BlockResults['transactions'][number]

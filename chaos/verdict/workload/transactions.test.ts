@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { BugSymptom } from '../../../api/known-bugs.ts'
-import type { LossCause } from '../../../api/promises.ts'
+import type { BugSymptom } from '../../../api/testnet/known-bugs.ts'
+import type { LossCause } from '../../../api/testnet/promises.ts'
 import { drafted, filled } from '../../../test/fixtures/chaos/drafts.ts'
 import { faultOn, grows, testFindingAfter } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {

@@ -1,13 +1,13 @@
 // Finding: the final chain executes each transaction that a node accepted, and none that it must not (ADR 112).
 
-import type { OperationOf } from '../../../api/operations.ts'
-import type { Gap } from '../../../api/verdict.ts'
-import { plural, span } from '../../../foundation/format.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import type { OperationOf } from '../../../api/workload/operations.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
 import { REPEATS } from '../../history/constants.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, timePhrasesOf } from '../../history/wording.ts'
-import { blocksByKey, workloadOf } from '../../history/workload.ts'
+import { blocksByKey, workloadOf } from '../../history/workload/workload.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { judgeSendErrors, offersTooLittle } from './errors.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'

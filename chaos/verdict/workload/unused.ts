@@ -1,7 +1,7 @@
 // The nodes and accounts that the workload could no longer use. They leave no failed operation, so the verdict names them.
 
-import type { Gap } from '../../../api/verdict.ts'
-import { plural } from '../../../foundation/format.ts'
+import type { Gap } from '../../../api/results/verdict.ts'
+import { plural } from '../../../foundation/text/format.ts'
 import { respondsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 

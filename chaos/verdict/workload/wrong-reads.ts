@@ -1,14 +1,14 @@
 // Describes a wrong read: how it differs from the right values, and which rule it breaks.
 
-import { shortHash } from '../../../api/hash.ts'
-import type { OperationOf } from '../../../api/operations.ts'
-import { plural, span } from '../../../foundation/format.ts'
-import { listed } from '../../../foundation/listed.ts'
-import type { HeadRange } from '../../history/head-ranges.ts'
+import { shortHash } from '../../../api/values/hash.ts'
+import type { OperationOf } from '../../../api/workload/operations.ts'
+import { plural, span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import type { HeadRange } from '../../history/chain/head-ranges.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { sumByKey } from '../../history/replay.ts'
 import { moment } from '../../history/wording.ts'
-import { workloadOf } from '../../history/workload.ts'
+import { sumByKey } from '../../history/workload/replay.ts'
+import { workloadOf } from '../../history/workload/workload.ts'
 import { type Answer, fails } from '../answer.ts'
 import { magnitude } from './key-writes.ts'
 

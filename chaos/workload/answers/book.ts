@@ -1,7 +1,7 @@
 // Compares each whole answer with an earlier one about the same subject, and picks what the record needs to know. Pure.
 
-import type { AnswerCheck, AnswerPair, CollectedAnswer, GivenAnswer } from '../../../api/answers.ts'
-import { differencesOf, fieldOf, isAllowed } from '../../model/answer-differences.ts'
+import type { AnswerCheck, AnswerPair, CollectedAnswer, GivenAnswer } from '../../../api/observing/answers.ts'
+import { differencesOf, fieldOf, isAllowed } from '../../model/chain/answer-differences.ts'
 
 /** The answers from the start of a run are kept to its end, so that a late change of an old block shows. */
 const MAX_CHARS = { earliest: 8 * 1_024 * 1_024, latest: 24 * 1_024 * 1_024 }

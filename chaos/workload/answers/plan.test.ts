@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { SurveyQuestion } from '../../../api/answers.ts'
-import { fastRng } from '../../../foundation/random.ts'
-import { chainOf } from '../../model/convergence.ts'
+import type { SurveyQuestion } from '../../../api/observing/answers.ts'
+import { fastRng } from '../../../foundation/math/random.ts'
+import { chainOf } from '../../model/chain/convergence.ts'
 import { SurveyPlan } from './plan.ts'
 
 /** Returns a chain whose blocks from `forkAt` on are those of another branch. */

@@ -1,9 +1,9 @@
 // Decides about which blocks one node is asked next, and which outcomes of the questions the record needs. Pure.
 
-import { MAX_SURVEYED_BLOCKS, type QuestionTry, type SurveyResult } from '../../../api/answers.ts'
+import { MAX_SURVEYED_BLOCKS, type QuestionTry, type SurveyResult } from '../../../api/observing/answers.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { type Rng, sample } from '../../../foundation/random.ts'
-import { blocksAbove, hashAt, heightAtDepth, type NodeChain } from '../../model/convergence.ts'
+import { type Rng, sample } from '../../../foundation/math/random.ts'
+import { blocksAbove, hashAt, heightAtDepth, type NodeChain } from '../../model/chain/convergence.ts'
 
 /** A call asks about so many new blocks at most. A node that has caught up gets the newest ones first. */
 const NEW_BLOCKS = 4

@@ -1,16 +1,16 @@
 // Asks every node about the same blocks, collects all that it has said about blocks, and records how its answers compare
 // with the earlier ones. It needs no transactions, and decides no verdict (ADR 142).
 
-import { MAX_ANSWER_CHECKS } from '../../../api/answers.ts'
-import type { Wallet } from '../../../api/wallet.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { fastRng } from '../../../foundation/random.ts'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
-import { indexWithinMs } from '../../history/head-ranges.ts'
+import { MAX_ANSWER_CHECKS } from '../../../api/observing/answers.ts'
+import type { Wallet } from '../../../api/workload/wallet.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { fastRng } from '../../../foundation/math/random.ts'
+import { indexWithinMs } from '../../history/chain/head-ranges.ts'
 import type { RunRound } from '../../history/rounds.ts'
 import type { JournalEntry } from '../../journal/entries.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import { highestHead } from '../../model/convergence.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
 import { reasonOf } from '../../target/reason.ts'
 import { AnswerBook } from './book.ts'
 import { type SettledChain, SurveyPlan, type SurveyScope } from './plan.ts'

@@ -1,9 +1,9 @@
 // Asks the nodes what they made of a block as soon as they seem to disagree, because a later fault may restart or wipe them.
 // It records the lowest block on which they do, and decides no verdict (ADR 166).
 
-import { pause } from '../../../foundation/pause.ts'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
-import { compareExecutions, type ExecutionAtNode, MAX_COMPARED_NODES } from '../../model/disagreement.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { compareExecutions, type ExecutionAtNode, MAX_COMPARED_NODES } from '../../model/chain/disagreement.ts'
 import type { AnswerSurveyParts } from '../answers/survey.ts'
 import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts'
 

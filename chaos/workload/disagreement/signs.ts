@@ -1,11 +1,11 @@
 // Finds the signs in a growing record that nodes may have executed a block differently. Pure.
 
-import { PANIC_ALARM } from '../../../api/alarm.ts'
-import { REFUSED_BLOCK } from '../../../api/executed-block.ts'
+import { PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { REFUSED_BLOCK } from '../../../api/observing/executed-block.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import { DEEP_BLOCKS } from '../../history/constants.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import { differencesOf, isAllowed } from '../../model/answer-differences.ts'
+import { differencesOf, isAllowed } from '../../model/chain/answer-differences.ts'
 
 /** The state roots of so many blocks are kept, which is enough for a node that syncs the chain of a run again. */
 const MAX_ROOTS = 4_096

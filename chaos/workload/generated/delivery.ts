@@ -1,6 +1,6 @@
 // Says what the answer of a node means for a signed draft. Pure.
 
-import type { SendResult } from '../../../api/operations.ts'
+import type { SendResult } from '../../../api/workload/operations.ts'
 
 /** What is known of a draft when the answer comes. */
 export interface DeliveryState {

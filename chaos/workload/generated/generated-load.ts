@@ -10,11 +10,11 @@ import type {
   GeneratorPreparation,
   OutcomeRequest,
   TransactionGenerator,
-} from '../../../api/generator.ts'
-import { type DraftResult, MAX_CALL_DRAFTS, recordedReason } from '../../../api/generator-calls.ts'
-import type { SendResult } from '../../../api/operations.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+} from '../../../api/workload/generator.ts'
+import { type DraftResult, MAX_CALL_DRAFTS, recordedReason } from '../../../api/workload/generator-calls.ts'
+import type { SendResult } from '../../../api/workload/operations.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import type { JournalEntry } from '../../journal/entries.ts'
 import type { GeneratorFacts } from '../../journal/record.ts'
 import {

@@ -1,8 +1,8 @@
 // Finds the node whose generator a run uses, and prepares that generator.
 
-import type { GeneratorOptions, GeneratorPreparation } from '../../../api/generator.ts'
-import type { WalletPreparation } from '../../../api/wallet.ts'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import type { GeneratorOptions, GeneratorPreparation } from '../../../api/workload/generator.ts'
+import type { WalletPreparation } from '../../../api/workload/wallet.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import type { GeneratorPlan } from '../../model/drafts.ts'
 import type { SendingNode } from '../sender.ts'
 import type { GeneratedLoadParts } from './generated-load.ts'

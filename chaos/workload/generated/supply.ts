@@ -1,6 +1,6 @@
 // Says what is due of one fault's order. Pure.
 
-import type { Draft } from '../../../api/generator.ts'
+import type { Draft } from '../../../api/workload/generator.ts'
 import type { DraftOrder } from '../../model/drafts.ts'
 
 /** Generated transactions that are overdue by more than this are skipped, so that no burst follows a stall. */

@@ -56,7 +56,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end -}}
 
-{{/* A regular expression for a list of patterns, by the rule of foundation/wildcard.ts. */}}
+{{/* A regular expression for a list of patterns, by the rule of foundation/text/wildcard.ts. */}}
 {{- define "trellis.wildcards" -}}
 ^({{ range $index, $pattern := . }}{{ if $index }}|{{ end }}{{ if eq $pattern "*" }}.*{{ else }}{{ regexQuoteMeta $pattern | replace "\\*" "[^/]*" }}{{ end }}{{ end }})$
 {{- end -}}

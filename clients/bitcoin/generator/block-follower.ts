@@ -1,6 +1,6 @@
 // Follows the chain of the generator's node through its reorgs. It needs no index of transactions.
 import { z } from 'zod'
-import type { BlockRef } from '../../../api/observation.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
 import { type BitcoinDialect, bitcoinHash } from '../dialect.ts'
 import { STARTING_HEIGHT } from '../preset/blocks.ts'
 import { readListedBlock } from '../queries.ts'

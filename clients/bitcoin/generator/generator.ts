@@ -1,7 +1,7 @@
 // Generates the payments of a chain that begins with Trellis' starting blocks (ADR 164).
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
-import { replacePlaceholders } from '../../../api/draft-placeholders.ts'
+import { replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
 import type {
   Draft,
   DraftOutcome,
@@ -12,7 +12,7 @@ import type {
   OutcomeRequest,
   ProposalRequest,
   TransactionGenerator,
-} from '../../../api/generator.ts'
+} from '../../../api/workload/generator.ts'
 import { FillerBacklog } from '../../generator/filling.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft } from '../../generator/ledger.ts'
 import type { BitcoinDialect } from '../dialect.ts'

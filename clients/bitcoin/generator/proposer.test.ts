@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { labelsNeededBy } from '../../../api/draft-placeholders.ts'
-import type { Draft, GeneratorOptions } from '../../../api/generator.ts'
+import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
+import type { Draft, GeneratorOptions } from '../../../api/workload/generator.ts'
 import { PaymentProposer } from './proposer.ts'
 
 /** Proposes in small steps, with gaps between the labels, so that most sequences span several proposals. */

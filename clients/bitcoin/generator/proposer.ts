@@ -1,6 +1,6 @@
 // Chooses the sequences of a run, and hands out their drafts. Pure.
-import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/generator.ts'
-import { Chance } from '../../../foundation/chance.ts'
+import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/workload/generator.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { selectTypes } from '../../generator/options.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
 import { type PaymentSequence, PLAIN_TYPE, plainScripts, sequences } from './sequences.ts'

@@ -1,7 +1,7 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
 
-import { MAX_ROSTER } from '../../../api/node-config.ts'
-import { isOlder } from '../../../foundation/versions.ts'
+import { MAX_ROSTER } from '../../../api/configs/node-config.ts'
+import { isOlder } from '../../../foundation/text/versions.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import { btcdPorts } from '../spec.ts'
 import { SIMNET_GENESIS } from './simnet.ts'

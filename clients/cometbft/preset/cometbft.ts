@@ -2,8 +2,8 @@
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
-import { MAX_ROSTER } from '../../../api/node-config.ts'
-import { isOlder } from '../../../foundation/versions.ts'
+import { MAX_ROSTER } from '../../../api/configs/node-config.ts'
+import { isOlder } from '../../../foundation/text/versions.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from '../../presets/client.ts'
 import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL, runsKvstore, USUAL_EVIDENCE_FIELDS } from '../spec.ts'
 

@@ -1,6 +1,6 @@
 // Asks the application of a node through CometBFT's `abci_query`, so the generator needs no gRPC port.
 import { z } from 'zod'
-import { tryParseJson } from '../../../foundation/json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
 import type { CometbftCalls } from '../../cometbft/calls.ts'
 import { askCometbft, limits } from '../../cometbft/rpc.ts'
 import type { Reflection } from './catalog.ts'

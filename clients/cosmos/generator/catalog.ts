@@ -1,5 +1,5 @@
 // The messages and queries of a chain, and which of them are left out. Pure.
-import type { GeneratorOptions, TransactionType } from '../../../api/generator.ts'
+import type { GeneratorOptions, TransactionType } from '../../../api/workload/generator.ts'
 import { explainUnmatched, isTypeExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
 import { ANY, type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
 import { atTopOf, isNested, type Surroundings, slotOf, type ValueSlot, within } from './slots.ts'

@@ -1,7 +1,7 @@
 // Converts between protobuf and the notation of drafts (docs/guides/transactions.md). Pure.
 import { bech32 } from '@scure/base'
 import protobuf from 'protobufjs'
-import type { Draft, DraftValue } from '../../../api/generator.ts'
+import type { Draft, DraftValue } from '../../../api/workload/generator.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { ANY, DURATION, type ProtoField, type ProtoSchema, type ProtoShape, TIMESTAMP } from './schema.ts'
 

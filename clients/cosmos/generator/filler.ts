@@ -1,6 +1,6 @@
 // Fills the fields of one message or query. Pure.
-import type { DraftValue, GeneratorOptions } from '../../../api/generator.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { givenValues } from '../../generator/options.ts'
 import { type Catalog, type ChainCall, MAX_FIELD_DEPTH, typesOfAny } from './catalog.ts'
 import { asItems, isFields, isTyped, type MessageFields, textAt } from './codec.ts'

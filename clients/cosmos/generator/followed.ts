@@ -1,6 +1,6 @@
 // Keeps generated messages away from the accounts whose balances the transfers of the workload follow. Pure.
 import { bech32 } from '@scure/base'
-import type { DraftValue } from '../../../api/generator.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
 
 const CHECKSUM_CHARS = 6
 

@@ -7,7 +7,7 @@ import type {
   OutcomeRequest,
   ProposalRequest,
   TransactionGenerator,
-} from '../../../api/generator.ts'
+} from '../../../api/workload/generator.ts'
 import type { CometbftCalls } from '../../cometbft/calls.ts'
 import { FillerBacklog } from '../../generator/filling.ts'
 import { type CosmosAccount, cosmosSigner } from '../transfer.ts'

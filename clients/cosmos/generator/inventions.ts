@@ -1,8 +1,8 @@
 // The ways to make up a value for a field, each with a weight that says how often it is tried at first. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import { bech32 } from '@scure/base'
-import type { DraftValue } from '../../../api/generator.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { isIntegerKind } from './codec.ts'
 import type { WeightedOption } from './odds.ts'
 import type { ProtoField } from './schema.ts'

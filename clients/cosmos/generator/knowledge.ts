@@ -1,6 +1,6 @@
 // What the generator has learned from the answers of the chain. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
 import type { ChainCall } from './catalog.ts'
 import { isFields, type MessageFields } from './codec.ts'

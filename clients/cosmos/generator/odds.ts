@@ -1,6 +1,6 @@
 // Learns which ways to fill a field lead to success. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 
 const MAX_TALLIES = 50_000
 /** An error that names a field counts against its choice as much as a success that did not come. */

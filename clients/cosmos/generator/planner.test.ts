@@ -1,7 +1,7 @@
 // The planner against a model of a module that it knows nothing about: an auction house, names and shared payments.
 import { expect, test } from 'vitest'
-import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
-import type { Draft, DraftValue, GeneratorOptions } from '../../../api/generator.ts'
+import { labelsNeededBy, replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
+import type { Draft, DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
 import { BANK_SEND, catalogOf, MESSAGE_INTERFACE } from './catalog.ts'
 import { asItems, isTyped, type MessageFields, ProtoCodec, textAt, valuesAt } from './codec.ts'
 import { Knowledge } from './knowledge.ts'

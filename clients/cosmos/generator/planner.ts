@@ -1,8 +1,8 @@
 // Decides which transactions, simulations and queries come next, and learns from what became of them. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
-import type { Draft, ProposalRequest } from '../../../api/generator.ts'
+import type { Draft, ProposalRequest } from '../../../api/workload/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { Chance } from '../../../foundation/chance.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
 import { BoundTries } from './bound-tries.ts'

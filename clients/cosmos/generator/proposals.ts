@@ -1,6 +1,6 @@
 // Takes messages that only governance may send through proposals, for which the operators of the validators vote.
-import type { DraftOutcome, DraftValue } from '../../../api/generator.ts'
-import { pause } from '../../../foundation/pause.ts'
+import type { DraftOutcome, DraftValue } from '../../../api/workload/generator.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import type { Application } from './application.ts'
 import { type Typed, textAt, valuesAt } from './codec.ts'
 

@@ -1,5 +1,5 @@
 // Sequences of the standard modules that random fields would seldom find. What they leave is varied like everything else. Pure.
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import type { ProtoCodec, Typed } from './codec.ts'
 import { anyAccount, type ChainOverview, randomBytes } from './inventions.ts'
 

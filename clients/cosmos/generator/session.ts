@@ -9,7 +9,7 @@ import type {
   GeneratorOptions,
   OutcomeRequest,
   ProposalRequest,
-} from '../../../api/generator.ts'
+} from '../../../api/workload/generator.ts'
 import type { CometbftTxResult } from '../../cometbft/rpc.ts'
 import { cometbftTransactionId } from '../../cometbft/transactions.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft, type PendingDraft } from '../../generator/ledger.ts'

@@ -1,6 +1,6 @@
 // The values that the messages of a transaction showed in their responses and events. Pure.
 import { TxMsgData } from 'cosmjs-types/cosmos/base/abci/v1beta1/abci'
-import { tryParseJson } from '../../../foundation/json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
 import type { ShownValues } from '../../generator/ledger.ts'
 import { type ChainEvent, eventsSchema } from '../effects.ts'
 import { COIN } from '../spec.ts'

@@ -1,5 +1,5 @@
 // What a field means, as far as its type, its options and its name tell, and which known values suit it. Pure.
-import type { DraftValue } from '../../../api/generator.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
 import { asItems, isFields, isIntegerKind, isTyped } from './codec.ts'
 import {
   ANY,

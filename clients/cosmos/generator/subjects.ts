@@ -1,7 +1,7 @@
 // The objects that transactions have made or changed, such as an order or a delegation, each with what was done to it.
 // Sequences grow on them: a message is filled from one subject, and that is preferred where the message would be news. Pure.
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import type { ChainCall } from './catalog.ts'
 import { Odds, type OddsDecision, pickWeighted } from './odds.ts'
 import { affinity, isSerial, namesSpan, qualifiedName, type ValueSlot } from './slots.ts'

@@ -2,7 +2,7 @@
 
 import { MsgTransfer } from 'cosmjs-types/ibc/applications/transfer/v1/tx'
 import pLimit from 'p-limit'
-import { type ChainVariables, MAX_BRIDGES, MAX_TRANSFERS } from '../../../api/bridge.ts'
+import { type ChainVariables, MAX_BRIDGES, MAX_TRANSFERS } from '../../../api/testnet/bridge.ts'
 import { askCometbft } from '../../cometbft/rpc.ts'
 import { feeAtPrice, requiredFee, withFeeAdvice } from '../fee.ts'
 import { type CosmosAccount, transferSigner } from '../transfer.ts'

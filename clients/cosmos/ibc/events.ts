@@ -1,7 +1,7 @@
 // Reads what a transaction did to IBC packets. Payments are taken from the events of the bank, not from what IBC says it paid. Pure.
 
 import { z } from 'zod'
-import { tryParseJson } from '../../../foundation/json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
 
 const eventsSchema = z.array(
   z.object({

@@ -9,7 +9,7 @@ import { State } from 'cosmjs-types/ibc/core/channel/v1/channel'
 import { QueryClientImpl as Channels } from 'cosmjs-types/ibc/core/channel/v1/query'
 import { QueryClientImpl as LightClients } from 'cosmjs-types/ibc/core/client/v1/query'
 import { ClientState, ConsensusState } from 'cosmjs-types/ibc/lightclients/tendermint/v1/tendermint'
-import { type BridgeState, type ChainVariables, MAX_TRANSFERS } from '../../../api/bridge.ts'
+import { type BridgeState, type ChainVariables, MAX_TRANSFERS } from '../../../api/testnet/bridge.ts'
 import { askCometbft } from '../../cometbft/rpc.ts'
 
 export const TRANSFER_PORT = 'transfer'

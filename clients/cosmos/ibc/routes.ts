@@ -1,7 +1,7 @@
 // Both directions of an IBC channel as routes. All is read from the chains, because a relayer may not know what it has skipped.
 
 import { hash } from 'node:crypto'
-import type { BridgeRoute, BridgeSettings, RouteEnds, Transfer } from '../../../api/bridge.ts'
+import type { BridgeRoute, BridgeSettings, RouteEnds, Transfer } from '../../../api/testnet/bridge.ts'
 import { IbcChain, transferAccount } from './chain.ts'
 import type { PacketStep } from './events.ts'
 import { IbcState, TRANSFER_PORT } from './queries.ts'

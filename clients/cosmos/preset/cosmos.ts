@@ -2,8 +2,8 @@
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { mergeLayers } from '../../../api/config-layers.ts'
-import type { Variations } from '../../../api/variations.ts'
+import type { Variations } from '../../../api/experiment/variations.ts'
+import { mergeLayers } from '../../../api/testnet/config-layers.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import type { CosmosSettings } from '../spec.ts'

@@ -1,6 +1,7 @@
 // What a Cosmos SDK chain with an EVM needs. The files that its `init` writes show that it has one. Pure.
-import { type ConfigLayer, mergeLayers } from '../../../api/config-layers.ts'
-import { valueAt } from '../../../api/explain.ts'
+
+import { valueAt } from '../../../api/parsing/explain.ts'
+import { type ConfigLayer, mergeLayers } from '../../../api/testnet/config-layers.ts'
 import type { CosmosGenesis } from './genesis.ts'
 
 /** The decimals of ether, which Ethereum's tools assume. */

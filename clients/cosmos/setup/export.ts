@@ -3,7 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { z } from 'zod'
-import { mergeLayers } from '../../../api/config-layers.ts'
+import { mergeLayers } from '../../../api/testnet/config-layers.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { CosmosGenesis } from './genesis.ts'
 

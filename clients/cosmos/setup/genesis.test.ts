@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import type { ConfigLayer } from '../../../api/config-layers.ts'
+import type { ConfigLayer } from '../../../api/testnet/config-layers.ts'
 import { cosmos } from '../preset/cosmos.ts'
 import { changedGenesis, gasPriceOf, withAccounts } from './genesis.ts'
 

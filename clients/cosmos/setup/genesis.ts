@@ -1,7 +1,7 @@
 // Changes the genesis that the `init` of a Cosmos SDK program wrote. Pure.
 import { z } from 'zod'
-import { type ConfigLayer, mergeLayers } from '../../../api/config-layers.ts'
-import { didYouMean, valueAt } from '../../../api/explain.ts'
+import { didYouMean, valueAt } from '../../../api/parsing/explain.ts'
+import { type ConfigLayer, mergeLayers } from '../../../api/testnet/config-layers.ts'
 import { USUAL_EVIDENCE_FIELDS } from '../../cometbft/spec.ts'
 import { SetupError } from '../../setup/error.ts'
 import { COIN, USUAL_PARAMETERS, VOTING_SECONDS } from '../spec.ts'

@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { REFUSED_BLOCK } from '../../../api/executed-block.ts'
-import type { BlockRef } from '../../../api/observation.ts'
+import { REFUSED_BLOCK } from '../../../api/observing/executed-block.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { firstWhere } from '../../../foundation/async/first-where.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { firstWhere } from '../../../foundation/first-where.ts'
 import type {
   ExecutionPort,
   Payload,

@@ -1,15 +1,15 @@
 // The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process group.
 // Exit codes: those of a node, and 3 when the client cannot be started, 1 when it has ended.
 
-import { executionConfigSchema } from '../../../api/execution-config.ts'
-import { sidecarRosterSchema } from '../../../api/sidecar-config.ts'
+import { executionConfigSchema } from '../../../api/configs/execution-config.ts'
+import { sidecarRosterSchema } from '../../../api/configs/sidecar-config.ts'
 import { adaptHeapToWorkload } from '../../../node/heap-policy.ts'
 import { restartWithTracer } from '../../../runtime/host/native.ts'
 import { runProcess } from '../../../runtime/run-process.ts'
 import { becomeSupervisor } from '../../../runtime/supervisor/become-supervisor.ts'
 import { clientReportFile } from '../../../runtime/supervisor/container.ts'
 import { reportEnd } from '../../sidecar/exit.ts'
-import { withPodAddresses } from '../../sidecar/pod-addresses.ts'
+import { withPodAddresses } from '../../sidecar/network/pod-addresses.ts'
 import { ExecutionNode } from './execution-node.ts'
 import { installNode } from './install.ts'
 
@@ -21,7 +21,7 @@ else {
   adaptHeapToWorkload()
   runProcess({
     schema: executionConfigSchema,
-    complete: async merged => (await import('../../../testnet/client-launch.ts')).launchedLayer(merged),
+    complete: async merged => (await import('../../../testnet/configs/client-launch.ts')).launchedLayer(merged),
     roster: sidecarRosterSchema,
     create: async (config, log) =>
       new ExecutionNode({

@@ -1,7 +1,7 @@
 // Repeats each call until the execution client answers it. The chain cannot skip a call, and a timeout says nothing about a block:
 // the client may be starting, or a fault may have paused both processes.
 import type { z } from 'zod'
-import { pause } from '../../../foundation/pause.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { steadyNow } from '../../../runtime/clock.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../rpc.ts'
 

@@ -1,8 +1,8 @@
 // The wallet of a node with an execution client. It names blocks as the node does: a payload has the height of the
 // block that carries it, but another hash.
 
-import type { QueryResult } from '../../../api/operations.ts'
-import type { Wallet } from '../../../api/wallet.ts'
+import type { QueryResult } from '../../../api/workload/operations.ts'
+import type { Wallet } from '../../../api/workload/wallet.ts'
 import type { ExecutionEngine } from './engine.ts'
 
 /** A block of the node, with the client's hash of its payload. */

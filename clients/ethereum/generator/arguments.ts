@@ -1,7 +1,7 @@
 // Chooses the arguments for the functions of the team's own contracts. Pure.
 
-import type { DraftValue, GeneratorOptions } from '../../../api/generator.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { givenValues } from '../../generator/options.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
 import { hexOf } from './assembly.ts'

@@ -1,7 +1,7 @@
 // The content of a draft for an EVM chain. docs/guides/transactions.md describes the fields. Pure.
 
 import { z } from 'zod'
-import type { Draft } from '../../../api/generator.ts'
+import type { Draft } from '../../../api/workload/generator.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 
 /** The types of transactions. `unprotected` is a legacy one without the chain's id, as before EIP-155. */

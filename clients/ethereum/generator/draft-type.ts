@@ -1,6 +1,6 @@
 // Decides what the `type` of a transaction or a simulation calls. Pure.
 
-import { didYouMean, nearestNames } from '../../../api/explain.ts'
+import { didYouMean, nearestNames } from '../../../api/parsing/explain.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import type { EthereumContent } from './content.ts'
 import type { OwnContracts, OwnFunction } from './own-contracts.ts'

@@ -1,8 +1,8 @@
 // Finds out what a chain has, with fixed requests that change nothing on it.
 
 import { z } from 'zod'
-import { Chance } from '../../../foundation/chance.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import type { EthereumAccounts } from '../preset/accounts.ts'
 import { EthereumError, unlessRefused } from '../rpc.ts'
 import { ethereumAmount as amount, type BatchingRpc } from '../wallet/batches.ts'

@@ -9,8 +9,8 @@ import type {
   OutcomeRequest,
   ProposalRequest,
   TransactionGenerator,
-} from '../../../api/generator.ts'
-import type { WalletPreparation } from '../../../api/wallet.ts'
+} from '../../../api/workload/generator.ts'
+import type { WalletPreparation } from '../../../api/workload/wallet.ts'
 import { FillerBacklog } from '../../generator/filling.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'

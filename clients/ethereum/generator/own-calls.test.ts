@@ -1,6 +1,6 @@
 import { parseAbi } from 'viem'
 import { expect, test } from 'vitest'
-import { Chance } from '../../../foundation/chance.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { accountRoles } from './accounts.ts'
 import { OwnCallChoice } from './own-calls.ts'
 import { OwnContracts } from './own-contracts.ts'

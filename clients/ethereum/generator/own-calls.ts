@@ -1,7 +1,7 @@
 // Chooses who calls a function of the team's own contracts, at which address, and with what. Pure.
 
-import type { Draft, GeneratorOptions } from '../../../api/generator.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Draft, GeneratorOptions } from '../../../api/workload/generator.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
 import { accountPlaceholder, accountRoles } from './accounts.ts'
 import { ArgumentChoice, type ShownDraft } from './arguments.ts'

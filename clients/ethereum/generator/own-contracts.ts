@@ -2,7 +2,7 @@
 
 import { createContract, events } from 'micro-eth-signer/abi.js'
 import { z } from 'zod'
-import type { OwnContract } from '../../../api/generator.ts'
+import type { OwnContract } from '../../../api/workload/generator.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 
 export interface AbiParameter {

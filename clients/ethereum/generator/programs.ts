@@ -6,7 +6,7 @@
 // A program calls and pays only constant addresses from `targets`, unused ones, itself and what it has created. It reads
 // COINBASE and other computed addresses, but never pays them, and never runs computed bytes as code.
 
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { type Opcode, opcodeBytes, opcodes } from './opcodes.ts'
 import { edgeNumber, randomHex, several, sizeBetween, unusedAddress } from './random-values.ts'
 

@@ -1,9 +1,9 @@
 // test/clients/ethereum-generator.test.ts sends such drafts to geth.
 
 import { expect, test } from 'vitest'
-import { labelsNeededBy, replacePlaceholders } from '../../../api/draft-placeholders.ts'
-import type { Draft, GeneratorOptions } from '../../../api/generator.ts'
-import { Chance } from '../../../foundation/chance.ts'
+import { labelsNeededBy, replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
+import type { Draft, GeneratorOptions } from '../../../api/workload/generator.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { accountRoles } from './accounts.ts'
 import { assemble } from './assembly.ts'
 import { parseEthereumContent } from './content.ts'

@@ -1,8 +1,8 @@
 // Chooses the next drafts, from the features of the chain and from what earlier drafts have left there. Pure.
 
-import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/generator.ts'
+import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/workload/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { Chance } from '../../../foundation/chance.ts'
+import { Chance } from '../../../foundation/math/chance.ts'
 import { explainUnmatched, selectTypes } from '../../generator/options.ts'
 import { TypeChoice } from '../../generator/type-choice.ts'
 import { ValuePool } from '../../generator/value-pool.ts'

@@ -1,6 +1,6 @@
 // Random bytes, and numbers at which arithmetic tends to go wrong. Pure.
 
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { hexOf } from './assembly.ts'
 
 /** Returns so many bytes in hex, without `0x`. */

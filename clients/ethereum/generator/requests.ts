@@ -1,7 +1,7 @@
 // The queries and simulations that drafts can make. Pure.
 
-import type { DraftValue } from '../../../api/generator.ts'
-import type { Chance } from '../../../foundation/chance.ts'
+import type { DraftValue } from '../../../api/workload/generator.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { hexOf } from './assembly.ts'
 import type { EthereumContent } from './content.ts'

@@ -1,6 +1,6 @@
 // The types of generated transactions, and the drafts that each consists of. Pure.
 
-import type { Chance } from '../../../foundation/chance.ts'
+import type { Chance } from '../../../foundation/math/chance.ts'
 import { type AccountRole, accountRoles } from './accounts.ts'
 import { wordsInAssembly } from './assembly.ts'
 import { AUTHORIZATION_FLAWS, type EthereumContent, FLAWS, MAX_BLOBS } from './content.ts'

@@ -10,7 +10,7 @@ import type {
   OutcomeRequest,
   ProposalRequest,
   TransactionType,
-} from '../../../api/generator.ts'
+} from '../../../api/workload/generator.ts'
 import { type DraftAttempt, DraftLedger, ImpossibleDraft, type PendingDraft } from '../../generator/ledger.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { ethereumNumber, unlessRefused } from '../rpc.ts'

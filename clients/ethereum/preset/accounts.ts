@@ -5,7 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr } from 'micro-eth-signer'
-import { MAX_GENESIS_ACCOUNTS } from '../../../api/genesis-limits.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../../../api/testnet/genesis-limits.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 
 const RUN_ACCOUNTS = Array.from({ length: 32 }, (_, index) => `account ${index}`)

@@ -2,7 +2,7 @@
 // consensus layer (clients/execution/).
 
 import { bytesToHex } from '@noble/hashes/utils.js'
-import { MAX_ROSTER } from '../../../api/node-config.ts'
+import { MAX_ROSTER } from '../../../api/configs/node-config.ts'
 import type { ClientNode, GoPreset } from '../../presets/client.ts'
 import { enodeId, nodeKey } from '../../presets/secp256k1.ts'
 import { gethExecution, gethPorts } from '../spec.ts'

@@ -2,8 +2,8 @@
 
 import { hash as digest } from 'node:crypto'
 import { RLP, type RLPInput } from 'micro-eth-signer/core/rlp.js'
-import { MAX_HASH_CHARS } from '../../../api/hash.ts'
-import type { Commitments } from '../../../api/operations.ts'
+import { MAX_HASH_CHARS } from '../../../api/values/hash.ts'
+import type { Commitments } from '../../../api/workload/operations.ts'
 import { keccak, trieRoot } from './trie-root.ts'
 
 /** An object of an answer. Its numbers may already be parsed. */

@@ -2,9 +2,9 @@
 // transaction, to the treasury. Each step follows from the state of the chain, so a later run uses what is left.
 
 import { z } from 'zod'
-import type { FundingSend } from '../../../api/operations.ts'
-import { type PreparationRequest, type WalletPreparation, withoutPermission } from '../../../api/wallet.ts'
-import { MAX_PAYERS } from '../../../api/wallet-calls.ts'
+import type { FundingSend } from '../../../api/workload/operations.ts'
+import { type PreparationRequest, type WalletPreparation, withoutPermission } from '../../../api/workload/wallet.ts'
+import { MAX_PAYERS } from '../../../api/workload/wallet-calls.ts'
 import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from '../preset/accounts.ts'
 import { unlessRefused } from '../rpc.ts'
 import type { BatchingRpc } from './batches.ts'

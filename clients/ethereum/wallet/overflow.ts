@@ -1,7 +1,7 @@
 // Notices a full mempool of geth and its forks. They answer with a hash even then.
 
 import { z } from 'zod'
-import type { SendResult } from '../../../api/operations.ts'
+import type { SendResult } from '../../../api/workload/operations.ts'
 import { scrapeClient, selectMetrics } from '../../../runtime/observe/read-metrics.ts'
 import type { BatchingRpc } from './batches.ts'
 

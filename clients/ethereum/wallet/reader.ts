@@ -3,11 +3,16 @@
 
 import { hash as digest } from 'node:crypto'
 import { z } from 'zod'
-import { hashKey } from '../../../api/hash.ts'
-import type { BlockRef } from '../../../api/observation.ts'
-import { type BlockResults, type QueryResult, type StateChange, unknownAfter } from '../../../api/operations.ts'
-import type { WalletQuery } from '../../../api/wallet.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { hashKey } from '../../../api/values/hash.ts'
+import {
+  type BlockResults,
+  type QueryResult,
+  type StateChange,
+  unknownAfter,
+} from '../../../api/workload/operations.ts'
+import type { WalletQuery } from '../../../api/workload/wallet.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import { admitsBlock } from '../../observer/commitment-budget.ts'
 import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'

@@ -3,7 +3,7 @@
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { Transaction } from 'micro-eth-signer'
 import { z } from 'zod'
-import { type SendResult, unjudgedAfter, unknownAfter } from '../../../api/operations.ts'
+import { type SendResult, unjudgedAfter, unknownAfter } from '../../../api/workload/operations.ts'
 import type { EthereumAccount } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'

@@ -3,8 +3,8 @@
 
 import { crc32 } from 'node:zlib'
 import { z } from 'zod'
-import type { BlockRef } from '../../../api/observation.ts'
-import type { SendResult } from '../../../api/operations.ts'
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import type { SendResult } from '../../../api/workload/operations.ts'
 import type {
   PreparationRequest,
   SendRequest,
@@ -12,7 +12,7 @@ import type {
   UnsentOrder,
   Wallet,
   WalletQuery,
-} from '../../../api/wallet.ts'
+} from '../../../api/workload/wallet.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
 import {

@@ -1,12 +1,18 @@
 // Tells the observers how to read nodes that a Testnet lists or selects.
 import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'
-import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/attached.ts'
-import { type ApiSettings, apiSettingsOf, mapApiFiles, mappedUrl, requestVariables } from '../../../api/client-api.ts'
-import { listedAccounts, timeoutsOf, walletRequestsOf } from '../../../api/exec.ts'
-import { fill } from '../../../api/placeholders.ts'
-import { changeSettingsOf } from '../../../api/validator-changes.ts'
-import { OWN_NODE } from '../../../foundation/own-node-word.ts'
+import {
+  type ApiSettings,
+  apiSettingsOf,
+  mapApiFiles,
+  mappedUrl,
+  requestVariables,
+} from '../../../api/client/client-api.ts'
+import { listedAccounts, timeoutsOf, walletRequestsOf } from '../../../api/client/exec.ts'
+import { fill } from '../../../api/client/placeholders.ts'
+import { changeSettingsOf } from '../../../api/experiment/validator-changes.ts'
+import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/testnet/attached.ts'
+import { OWN_NODE } from '../../../foundation/programs/own-node-word.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
 import type { ObservedNode } from '../observed-node.ts'
 

@@ -6,7 +6,7 @@ import { Log } from '../../../runtime/observe/log.ts'
 import { loadApi } from '../../families/readers.ts'
 import { AttachedObserver } from '../attached-observer.ts'
 import type { ObservedNode } from '../observed-node.ts'
-import { walletRoutes } from '../wallet-routes.ts'
+import { walletRoutes } from '../workload/wallet-routes.ts'
 import { commandsUntil } from './identify.ts'
 
 /** Without `admin`, the caller serves the returned `routes` of the wallet itself. */

@@ -3,7 +3,6 @@ import { json, Router } from 'express'
 import pLimit from 'p-limit'
 import { z } from 'zod'
 import { testnetKind } from '../../../api/check/testnet.ts'
-import { checkPlain } from '../../../api/parse.ts'
 import {
   AIM_EVERY_MS,
   AIM_LEASE_MS,
@@ -11,8 +10,9 @@ import {
   type ObserverReport,
   observerAimSchema,
   observerRoutes,
-} from '../../../api/pod-members.ts'
-import { pause } from '../../../foundation/pause.ts'
+} from '../../../api/cluster/pod-members.ts'
+import { checkPlain } from '../../../api/parsing/parse.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { isLoopbackAddress, startAdminServer } from '../../../runtime/http/admin.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import { expand } from '../../../testnet/expand.ts'

@@ -12,11 +12,11 @@ import {
   MAX_ALARM_LINES,
   MAX_ASSERTIONS,
   placeOfAlarm,
-} from '../../../api/alarm.ts'
-import { HOST_FOLDER } from '../../../api/host-folder.ts'
-import { IMAGE_ENV_VARIABLE } from '../../../api/pod-layout.ts'
-import { tryParseJson } from '../../../foundation/json.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+} from '../../../api/client/alarm.ts'
+import { IMAGE_ENV_VARIABLE } from '../../../api/cluster/pod-layout.ts'
+import { HOST_FOLDER } from '../../../api/configs/host-folder.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import type { Events } from '../../../runtime/observe/events.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { AssertionFile } from './assertion-file.ts'

@@ -1,7 +1,7 @@
 // Reads the file to which the SDKs of Antithesis write a client's assertions: one JSON object a line.
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { z } from 'zod'
-import { tryParseJson } from '../../../foundation/json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
 
 /** The same file gets the client's guidance and events, of which there can be any amount. */
 const MAX_READ_BYTES = 16 << 20

@@ -1,6 +1,6 @@
 // Finds the reports of defects in one output stream of a process, and gathers the lines of each.
-import { PANIC_ALARM } from '../../../api/alarm.ts'
-import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/alarm-patterns.ts'
+import { PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/text/alarm-patterns.ts'
 import { type AlarmRule, findAlarm } from './rules.ts'
 
 /** The start of a line that is searched. */

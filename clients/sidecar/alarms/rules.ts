@@ -1,7 +1,7 @@
 // The built-in patterns of alarms, with the changes of `exec.alarms`.
-import { type AlarmSettings, builtInAlarms, TRANSACTION_PANIC_ALARM } from '../../../api/alarm.ts'
-import { alarmPatterns } from '../../../foundation/alarm-patterns.ts'
-import { linearPattern } from '../../../foundation/linear-pattern.ts'
+import { type AlarmSettings, builtInAlarms, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { alarmPatterns } from '../../../foundation/text/alarm-patterns.ts'
+import { linearPattern } from '../../../foundation/text/linear-pattern.ts'
 
 export interface AlarmRule {
   /** A line that matches one of these begins a report. */

@@ -1,10 +1,10 @@
 // Compares the answer of a service with that of its node. The order of fields does not count, nor that of rows, which
 // are the items of an answer that is a list. The order of other lists does, such as the topics of an event. Pure.
 import { createHash } from 'node:crypto'
-import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/service.ts'
-import { isLargeInteger } from '../../../foundation/exact-json.ts'
-import { plural } from '../../../foundation/format.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/testnet/service.ts'
+import { isLargeInteger } from '../../../foundation/json/exact-json.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 
 /** Two values and a path fit into a text of a reading. */
 const MAX_SHOWN_CHARS = 140

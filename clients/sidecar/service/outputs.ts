@@ -4,10 +4,10 @@ import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { ChainParameters } from '../../../api/access.ts'
-import { MAX_PARAMETER_CHARS, MAX_PARAMETERS } from '../../../api/read-node.ts'
-import { OUTPUTS_FILE } from '../../../api/service.ts'
-import { parseExactJson, withLargeAsText } from '../../../foundation/exact-json.ts'
-import { tryParseJson } from '../../../foundation/json.ts'
+import { MAX_PARAMETER_CHARS, MAX_PARAMETERS } from '../../../api/observing/read-node.ts'
+import { OUTPUTS_FILE } from '../../../api/testnet/service.ts'
+import { parseExactJson, withLargeAsText } from '../../../foundation/json/exact-json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
 
 const MAX_BYTES = 65_536
 

@@ -1,18 +1,19 @@
 // Reads the progress of a service, and compares its data with that of a node. It judges nothing.
-import { hashKey, MAX_HASH_CHARS } from '../../../api/hash.ts'
-import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/read-node.ts'
+
+import type { ServiceConfig, SidecarConfig } from '../../../api/configs/sidecar-config.ts'
+import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/observing/read-node.ts'
 import {
   isPinned,
   MAX_READING_CHARS,
   progressFields,
   type ReadingFailure,
   type ServiceReading,
-} from '../../../api/service.ts'
-import type { ServiceConfig, SidecarConfig } from '../../../api/sidecar-config.ts'
-import { parseExactJson } from '../../../foundation/exact-json.ts'
-import { requestText } from '../../../foundation/http-request.ts'
-import { tryParseJson } from '../../../foundation/json.ts'
-import { truncated } from '../../../foundation/truncated.ts'
+} from '../../../api/testnet/service.ts'
+import { hashKey, MAX_HASH_CHARS } from '../../../api/values/hash.ts'
+import { parseExactJson } from '../../../foundation/json/exact-json.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
+import { requestText } from '../../../foundation/net/http-request.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
 import { type CheckedServer, requestsTo, requestValue } from '../../checks/user-requests.ts'
 import { requestErrorText } from '../../generic/api-requests.ts'
 import { commandRunner } from '../../generic/exec-commands.ts'

@@ -5,10 +5,10 @@ import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
-import { dumpNote, MAX_DUMP_CHARS, threadText } from '../../../api/thread-dump.ts'
-import { requestText } from '../../../foundation/http-request.ts'
-import { tryParseJson } from '../../../foundation/json.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { dumpNote, MAX_DUMP_CHARS, threadText } from '../../../api/observing/thread-dump.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
+import { requestText } from '../../../foundation/net/http-request.ts'
 
 const MAX_FRAMES = 100
 const MAX_WORKERS = 64

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import { finished } from 'node:stream/promises'
 import { json, Router } from 'express'
-import { THREADS_ROUTE } from '../../../api/thread-dump.ts'
+import { THREADS_ROUTE } from '../../../api/observing/thread-dump.ts'
 import type { DumpedClient } from './dump.ts'
 
 export class ThreadsRoute {

@@ -4,8 +4,8 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
 import { basename } from 'node:path'
-import { IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../../api/thread-dump.ts'
-import { readProcFile, threadsOf } from '../../../foundation/process-usage.ts'
+import { IN_KERNEL, threadText, UNKNOWN_PLACE } from '../../../api/observing/thread-dump.ts'
+import { readProcFile, threadsOf } from '../../../foundation/process/process-usage.ts'
 import type { SocketEntry } from '../../../runtime/network/socket-table.ts'
 
 export type Runtime = 'go' | 'jvm' | 'node'

@@ -2,9 +2,9 @@
 // stopped through their API, so its settings need no change.
 
 import type Dockerode from 'dockerode'
-import { noProcess } from '../../../api/node-action.ts'
-import { UNKNOWN_PID } from '../../../api/observation.ts'
-import { monotonicNow } from '../../../foundation/alarm.ts'
+import { noProcess } from '../../../api/control/node-action.ts'
+import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
+import { monotonicNow } from '../../../foundation/async/alarm.ts'
 import { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import { unlessMissing } from '../engine.ts'
 import type { HoldKind } from './protocol.ts'

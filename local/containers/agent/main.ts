@@ -1,6 +1,6 @@
 // The program of the agent's container. With `--remove NAME` it runs on the user's machine instead, after a supervisor was killed
 // while it started that container. An agent that was created and never started cannot remove itself.
-import { pause } from '../../../foundation/pause.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { connectEngine } from '../engine.ts'
 
 const MAX_TRIES = 20

@@ -4,7 +4,7 @@
 
 import type { Socket } from 'node:net'
 import { type Duplex, finished } from 'node:stream'
-import type { NodeAction } from '../../../api/node-action.ts'
+import type { NodeAction } from '../../../api/control/node-action.ts'
 import type { LinkedTestnet } from '../../network/links.ts'
 import type { LinkCalls } from '../../network/protocol.ts'
 
@@ -49,7 +49,7 @@ export interface NetworkEntry {
   readonly published: readonly number[]
   /** Why no rule may be written in its network. */
   readonly refusal: string | undefined
-  /** If present, it gets the gate of runtime/network/gate.ts. */
+  /** If present, it gets the gate of runtime/network/nftables/gate.ts. */
   readonly gate: GateTerms | undefined
   /** The ports on its loopback that lead to other testnets. */
   readonly relayPorts?: readonly number[] | undefined

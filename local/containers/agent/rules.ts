@@ -2,14 +2,14 @@
 import { rmSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
 import pLimit from 'p-limit'
-import { dropsEverything, type LinkRow } from '../../../api/link.ts'
-import { span } from '../../../foundation/format.ts'
-import type { Agent, AgentOptions } from '../../../runtime/network/agent.ts'
+import { dropsEverything, type LinkRow } from '../../../api/control/link.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { slowLinks } from '../../../runtime/network/delay-line/line-delays.ts'
+import { type MachineLine, PodDelays } from '../../../runtime/network/delay-line/pod-delays.ts'
 import type { LeaseRequest, RunClaim } from '../../../runtime/network/experiment-rows.ts'
-import { gateScript } from '../../../runtime/network/gate.ts'
 import { readDeviceAddresses, runIp, toolsIn } from '../../../runtime/network/kernel.ts'
-import { slowLinks } from '../../../runtime/network/line-delays.ts'
-import { type MachineLine, PodDelays } from '../../../runtime/network/pod-delays.ts'
+import type { KernelLinks, KernelLinksOptions } from '../../../runtime/network/kernel-links.ts'
+import { gateScript } from '../../../runtime/network/nftables/gate.ts'
 import type { PartReport, Report } from '../../../runtime/network/protocol.ts'
 import type { RowHolder } from '../../network/links.ts'
 import type { EnteredNetwork } from './network.ts'
@@ -38,14 +38,14 @@ export class ContainerRules implements RowHolder {
   readonly #all: ReadonlyMap<string, ContainerRules>
   readonly #rows = new Map<string, KeptRow>()
   readonly #inOrder = pLimit(1)
-  #kernel: { readonly agent: Agent; readonly delays: readonly PodDelays[] } | undefined
+  #kernel: { readonly agent: KernelLinks; readonly delays: readonly PodDelays[] } | undefined
   #idleTimer: NodeJS.Timeout | undefined
   /** The addresses stay while the container is down, because it usually gets them again. */
   #hosts: readonly string[] = []
   /** It is absent while the container is down. */
   network: EnteredNetwork | undefined
   /** It is set before the first row. */
-  setup: { readonly options: AgentOptions; readonly line: MachineLine | undefined } | undefined
+  setup: { readonly options: KernelLinksOptions; readonly line: MachineLine | undefined } | undefined
 
   constructor(node: string, all: ReadonlyMap<string, ContainerRules>) {
     this.#node = node
@@ -226,8 +226,8 @@ export class ContainerRules implements RowHolder {
       void (await Promise.all(delays.map(each => this.#unlessEnded(work(each)))))
     await forAll(each => each.close(true))
     // It is loaded on demand, so that a testnet starts sooner.
-    const { Agent } = await import('../../../runtime/network/agent.ts')
-    const agent = await Agent.start({
+    const { KernelLinks } = await import('../../../runtime/network/kernel-links.ts')
+    const agent = await KernelLinks.start({
       ...options,
       namespace: file,
       stateFile: `/tmp/${token}`,

@@ -3,9 +3,9 @@ import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
-import type { Exec } from '../../../foundation/exec.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { RunningCommand } from '../../../foundation/running-command.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import type { Exec } from '../../../foundation/process/exec.ts'
+import { RunningCommand } from '../../../foundation/process/running-command.ts'
 
 const EXIT_CODE_WITHIN_MS = 5_000
 const POLL_MS = 50

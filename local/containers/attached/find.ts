@@ -1,7 +1,7 @@
 // Finds the containers that a Testnet selects. It only reads.
-import { formatPath } from '../../../api/errors.ts'
-import { didYouMean } from '../../../api/explain.ts'
-import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
+import { formatPath } from '../../../api/parsing/errors.ts'
+import { didYouMean } from '../../../api/parsing/explain.ts'
+import type { Testnet, TestnetGroup } from '../../../api/testnet/testnet.ts'
 import { withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
 import { connectEngine, type Engine } from '../engine.ts'

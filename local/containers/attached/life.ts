@@ -1,10 +1,10 @@
 // Decides from the engine's events who has ended or paused a container: a fault, a person, the engine, or nobody. Pure.
 
-import type { ProcessExit } from '../../../api/node-exit.ts'
-import { memoryExit } from '../../../api/out-of-memory.ts'
-import { changeAt } from '../../../chaos/history/interruptions.ts'
+import { memoryExit } from '../../../api/control/out-of-memory.ts'
+import type { ProcessExit } from '../../../api/observing/node-exit.ts'
+import { changeAt } from '../../../chaos/history/nodes/interruptions.ts'
 import type { Interruption } from '../../../chaos/journal/record.ts'
-import { MAX_RECORDED_EXITS } from '../../record.ts'
+import { MAX_RECORDED_EXITS } from '../../state/record.ts'
 
 /** An end within this time of somebody's signal is its consequence. */
 const SIGNAL_EXPLAINS_MS = 60_000

@@ -1,19 +1,25 @@
 // A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 118).
 
 import { constants } from 'node:os'
-import { ASSERTION_ALARM } from '../../../api/alarm.ts'
-import type { ActionOptions, NodeAction, ProcessAct } from '../../../api/node-action.ts'
-import { describeExit, exitLine, LAST_WORDS_LINES, type ProcessExit, type stopSignals } from '../../../api/node-exit.ts'
-import { UNKNOWN_PID } from '../../../api/observation.ts'
-import type { TestnetGroup } from '../../../api/testnet.ts'
+import { ASSERTION_ALARM } from '../../../api/client/alarm.ts'
+import type { ActionOptions, NodeAction, ProcessAct } from '../../../api/control/node-action.ts'
+import {
+  describeExit,
+  exitLine,
+  LAST_WORDS_LINES,
+  type ProcessExit,
+  type stopSignals,
+} from '../../../api/observing/node-exit.ts'
+import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
+import type { TestnetGroup } from '../../../api/testnet/testnet.ts'
 import { Alarms } from '../../../clients/sidecar/alarms/alarms.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { alarmSettingsOf } from '../../../testnet/client-config.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
-import { appendToLog, boundLog, sizeOf, tailLog } from '../../log-file.ts'
-import { MAX_RECORDED_EXITS } from '../../record.ts'
-import { nodeDataFolder, nodeLogFile } from '../../state-folder.ts'
+import { appendToLog, boundLog, sizeOf, tailLog } from '../../state/log-file.ts'
+import { MAX_RECORDED_EXITS } from '../../state/record.ts'
+import { nodeDataFolder, nodeLogFile } from '../../state/state-folder.ts'
 import type { HoldKind } from '../agent/protocol.ts'
 import type { EngineEventDetails } from '../agent.ts'
 import { unlessMissing } from '../engine.ts'

@@ -1,9 +1,9 @@
 // Divides the containers of one Compose project among the Testnets that name it (ADR 125). Pure.
-import { didYouMean } from '../../../api/explain.ts'
-import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/several-testnets.ts'
-import type { Testnet } from '../../../api/testnet.ts'
+import { didYouMean } from '../../../api/parsing/explain.ts'
+import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
-import { listed } from '../../../foundation/listed.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { type ComposeMember, dialsMember, needsMember } from './model.ts'
 import { type ComposeProblem, inService, reset } from './problems.ts'
 

@@ -1,5 +1,5 @@
 // Drops the settings of a Compose project that would tie its private copy to the user's machine, and that the copy does not need. Pure.
-import { listed } from '../../../foundation/listed.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import type { ComposeModel, ComposeService } from './model.ts'
 
 /** The engine's own network, in which the user's other containers run too. */

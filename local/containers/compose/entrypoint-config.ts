@@ -1,9 +1,9 @@
 // Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 116). Pure.
-import { timeoutsOf } from '../../../api/exec.ts'
-import { type SidecarConfig, sidecarConfigSchema } from '../../../api/sidecar-config.ts'
+import { timeoutsOf } from '../../../api/client/exec.ts'
+import { type SidecarConfig, sidecarConfigSchema } from '../../../api/configs/sidecar-config.ts'
 import { describeApi } from '../../../clients/families/specs.ts'
 import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
-import { alarmSettingsOf } from '../../../testnet/client-config.ts'
+import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
 interface WrittenEntrypoint

@@ -1,6 +1,6 @@
 // A Compose project as `compose config` prints it, and the containers that it starts. Fields that are not declared here
 // are passed on unchanged. Pure.
-import { secretsIn } from '../../../foundation/secret-fields.ts'
+import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
 
 export interface ComposeMount {

@@ -1,6 +1,6 @@
 // Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
 import { posix } from 'node:path'
-import type { TestnetGroup } from '../../../api/testnet.ts'
+import type { TestnetGroup } from '../../../api/testnet/testnet.ts'
 import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths } from './model.ts'
 import { type ComposeProblem, inService, refuseProject } from './problems.ts'
 

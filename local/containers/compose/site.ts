@@ -4,24 +4,24 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { timeoutsOf } from '../../../api/exec.ts'
-import type { OtherBuild } from '../../../api/node-action.ts'
-import { POD_PORTS } from '../../../api/pod-layout.ts'
-import { SUPERVISOR_PORT } from '../../../api/pod-supervisor.ts'
-import { isAmongScripts, isPathWord } from '../../../api/scripts.ts'
-import { sharingProject } from '../../../api/several-testnets.ts'
-import type { Testnet } from '../../../api/testnet.ts'
+import { timeoutsOf } from '../../../api/client/exec.ts'
+import { POD_PORTS } from '../../../api/cluster/pod-layout.ts'
+import { SUPERVISOR_PORT } from '../../../api/cluster/pod-supervisor.ts'
+import type { OtherBuild } from '../../../api/control/node-action.ts'
+import { isAmongScripts, isPathWord } from '../../../api/testnet/scripts.ts'
+import { sharingProject } from '../../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import { readyPollMs } from '../../../runtime/readiness.ts'
 import { selectedPorts } from '../../../testnet/attached.ts'
-import { scriptPlace } from '../../../testnet/container-layout.ts'
+import { scriptPlace } from '../../../testnet/containers/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { LocalError } from '../../errors.ts'
 import { memberNames, neighboursOf } from '../../network/neighbours.ts'
-import { readyTimeoutMs } from '../../ready-timeout.ts'
-import { type NodeRecord, restoresFailure } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
+import { readyTimeoutMs } from '../../start/ready-timeout.ts'
+import { type NodeRecord, restoresFailure } from '../../state/record.ts'
 import {
   engineFolder,
   nodeConfigFile,
@@ -30,14 +30,14 @@ import {
   readJson,
   testnetFolder,
   writeFileWhole,
-} from '../../state-folder.ts'
-import { programOutput } from '../../supervised-node.ts'
+} from '../../state/state-folder.ts'
+import { programOutput } from '../../supervisor/local-node.ts'
 import { withAddedFiles } from '../added-files.ts'
 import type { GateTerms } from '../agent/protocol.ts'
+import { ContainerHandle } from '../container-handle.ts'
 import { EngineSession } from '../engine-session.ts'
 import { readSmallFile } from '../files.ts'
 import { ensureImage } from '../pull.ts'
-import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
 import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
 import { composeMachine, putState } from './data.ts'
@@ -76,7 +76,7 @@ export function composeSite(options: SiteOptions): NodeSite {
   /** This file exists once the setup services have made the data. */
   const layoutFile = join(engineFolder(folder), 'mounts.json')
   const kept = readJson(layoutFile) as DataLayout | undefined
-  const handles = new Map<string, SupervisedContainer>()
+  const handles = new Map<string, ContainerHandle>()
   /** The members whose containers were replaced, with the other build if they have one. */
   const builds = new Map<string, OtherBuild | undefined>()
   const hosts: Record<string, string> = {}
@@ -336,7 +336,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         isNoted = true
         warn(`the service ${node.name} ${failure.reason}; the start does not wait for it`)
       }
-      const handle = new SupervisedContainer(
+      const handle = new ContainerHandle(
         session,
         node,
         { ...reports, container, exits },

@@ -1,6 +1,6 @@
 // Starts a private copy of a Compose project, with fresh data or with those that an earlier start has left.
 import { randomBytes } from 'node:crypto'
-import { listed } from '../../../foundation/listed.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'

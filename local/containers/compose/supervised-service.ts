@@ -1,10 +1,10 @@
 // Puts the supervisor around the entrypoint of a service. Pure.
 
 import type { ImageInspectInfo } from 'dockerode'
-import { SUPERVISOR_BYTES } from '../../../api/out-of-memory.ts'
-import { TOOLS_FOLDER } from '../../../api/pod-layout.ts'
+import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
+import { SUPERVISOR_BYTES } from '../../../api/control/out-of-memory.ts'
 import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
-import { containerStart } from '../../../testnet/container-start.ts'
+import { containerStart } from '../../../testnet/containers/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
 import { containerStopSignal } from '../inspected.ts'
 import { NODE_OF_CONTAINER_LABEL } from '../labels.ts'

@@ -1,8 +1,8 @@
 // The network of a testnet with images. Clients store the addresses of their peers, so a node keeps its own through every restart.
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
-import { HOSTS_PER_RANGE } from '../../addresses.ts'
-import { engineFolder, readJson, writeFileWhole } from '../../state-folder.ts'
+import { HOSTS_PER_RANGE } from '../../start/addresses.ts'
+import { engineFolder, readJson, writeFileWhole } from '../../state/state-folder.ts'
 import type { EngineSession } from '../engine-session.ts'
 
 const MAX_ATTEMPTS = 16

@@ -4,10 +4,10 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
 import type { ContainerCreateOptions } from 'dockerode'
 import pLimit from 'p-limit'
-import type { OtherBuild } from '../../../api/node-action.ts'
-import { POD_PORTS } from '../../../api/pod-layout.ts'
-import type { SidecarConfig } from '../../../api/sidecar-config.ts'
-import type { Testnet } from '../../../api/testnet.ts'
+import { POD_PORTS } from '../../../api/cluster/pod-layout.ts'
+import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
+import type { OtherBuild } from '../../../api/control/node-action.ts'
+import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { readSetupArchive, writeSetupArchive } from '../../../clients/setup/archive.ts'
 import {
   compressSetup,
@@ -16,27 +16,27 @@ import {
   SETUP_ROUTE,
   storedSetup,
 } from '../../../clients/setup/stored.ts'
-import { requestText } from '../../../foundation/http-request.ts'
-import { pause } from '../../../foundation/pause.ts'
-import { withBuild } from '../../../testnet/client-arguments.ts'
-import { launchedLayer } from '../../../testnet/client-launch.ts'
-import { peerPortsOf } from '../../../testnet/direct.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { requestText } from '../../../foundation/net/http-request.ts'
+import { withBuild } from '../../../testnet/configs/client-arguments.ts'
+import { launchedLayer } from '../../../testnet/configs/client-launch.ts'
+import { containerConfigs } from '../../../testnet/configs/pod-configs.ts'
+import { groupImage, processImages } from '../../../testnet/containers/images.ts'
 import { expand } from '../../../testnet/expand.ts'
-import { groupImage, processImages } from '../../../testnet/images.ts'
-import { containerConfigs } from '../../../testnet/pod-configs.ts'
+import { peerPortsOf } from '../../../testnet/network/direct.ts'
 import { processGroupsOf } from '../../../testnet/services.ts'
-import type { NodeReports, SupervisedHandle } from '../../node-handle.ts'
 import { relayedTestnet } from '../../other-testnets/plan.ts'
-import type { NodeRecord } from '../../record.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
-import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state-folder.ts'
+import type { NodeRecord } from '../../state/record.ts'
+import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state/state-folder.ts'
+import type { NodeReports, SupervisedHandle } from '../../supervisor/node-handle.ts'
 import { withAddedFiles } from '../added-files.ts'
+import { ContainerHandle } from '../container-handle.ts'
 import { unlessMissing } from '../engine.ts'
 import { EngineSession } from '../engine-session.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
 import { NODE_OF_CONTAINER_LABEL } from '../labels.ts'
 import { ensureImage } from '../pull.ts'
-import { SupervisedContainer } from '../supervised.ts'
 import { engineFailure } from '../testnet-engine.ts'
 import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
 import { createNodeNetwork } from './network.ts'
@@ -54,7 +54,7 @@ export class ImageSite implements NodeSite {
   /** The name of the network, with which those of the containers begin. */
   readonly #network: string
   readonly #adminToken = randomBytes(32).toString('hex')
-  readonly #handles = new Map<string, SupervisedContainer>()
+  readonly #handles = new Map<string, ContainerHandle>()
   #hosts: Record<string, string> = {}
   #configs = new Map<string, Config>()
   /** The compressed files of the setup, once it has run. */
@@ -81,7 +81,7 @@ export class ImageSite implements NodeSite {
   }
 
   handle(node: NodeRecord, reports: NodeReports): SupervisedHandle {
-    const handle = new SupervisedContainer(this.#session, node, reports, {
+    const handle = new ContainerHandle(this.#session, node, reports, {
       recreate: build => this.#createNode(node, build),
       prepare: id => this.#startProcesses(node, id),
       beforeStart: id => this.#bringSetup(node, id),

@@ -1,6 +1,6 @@
 // Node discovery: every node gossips its own address from time to time, and nodes that receive it connect to it.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
-import type { Rng } from '../../../foundation/random.ts'
+import type { Rng } from '../../../foundation/math/random.ts'
 import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { openRecord } from '../address-record.ts'
 

@@ -1,7 +1,8 @@
 // Gossips blocks, transactions, addresses, and votes that are not broadcast: runs node/gossip/infection.ts over the network.
 // The node offers an item to others once it has found the item and everything it depends on valid.
-import type { Rng } from '../../../foundation/random.ts'
-import { RateLimiter } from '../../../foundation/rate-limiter.ts'
+
+import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
+import type { Rng } from '../../../foundation/math/random.ts'
 import { blockHash, decodeBlock, type Hash } from '../../chain/index.ts'
 import {
   type InfectionEffect,

@@ -1,8 +1,8 @@
 // The connected peers. A node that dials us is dialled back, and is a peer once each side has its own connection.
 
-import { isShared } from '../../../foundation/address-host.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { isShared } from '../../../foundation/net/address-host.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import { backoffMs } from '../../peers/backoff.ts'
 import { gone, isSymmetryOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'

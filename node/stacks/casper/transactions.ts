@@ -1,6 +1,6 @@
 // Fetches the transactions of gossiped blocks that the pool lacks, and serves them to peers.
 
-import { RateLimiter } from '../../../foundation/rate-limiter.ts'
+import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
 import { blockHash, decodeBlock, encodeTransaction, type Hash, toHex } from '../../chain/index.ts'
 import { type PeerId, RequestFailed, RequestRefused, type StackEvents, type StackView } from '../../port/stack.ts'
 import { MAX_RATED_PEERS } from '../limits.ts'

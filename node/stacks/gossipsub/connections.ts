@@ -1,7 +1,7 @@
 // The connected peers: one connection per peer. Reports changes to the node.
 
 import type { Connection } from '@libp2p/interface'
-import { hostOf } from '../../../foundation/address-host.ts'
+import { hostOf } from '../../../foundation/net/address-host.ts'
 import type { PeerId, PeerInfo, StackEvents } from '../../port/stack.ts'
 import { smoothedLatency } from '../keep-alive.ts'
 import { replacesFirst } from '../second-connection.ts'

@@ -1,5 +1,5 @@
 // Protocol and topic names of the gossipsub stack, and the addresses it listens on.
-import type { NodeConfig } from '../../../api/node-config.ts'
+import type { NodeConfig } from '../../../api/configs/node-config.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import type { Method, Topic } from '../../port/stack.ts'
 import type { StackOptions } from '../options.ts'

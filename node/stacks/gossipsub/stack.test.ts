@@ -1,6 +1,6 @@
 // @module-tag gate
 import { afterEach, describe, expect, test } from 'vitest'
-import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/testnet/stacks.ts'
 import {
   collect,
   GENESIS_HASH,

@@ -1,6 +1,6 @@
 // Finds nodes by lookups, as CasperLabs does: for our own id at every new peer, which finds our neighbours, and for artificial
 // keys in ranges where the table has few nodes. The node decides which to dial; the table contains only connected nodes.
-import { type Rng, sample } from '../../../foundation/random.ts'
+import { type Rng, sample } from '../../../foundation/math/random.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import { type Challenge, commonPrefix, KademliaTable, type NodeId } from '../../peers/kademlia-table.ts'
 import { EAGER_INTERVAL_MS, SearchPace } from '../../peers/search-pace.ts'

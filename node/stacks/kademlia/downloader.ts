@@ -1,7 +1,7 @@
 // Runs node/sync/dag/downloads.ts over the links: fetches blocks, has the node import them, and relays announced ones.
 import { status } from '@grpc/grpc-js'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import type { Rng } from '../../../foundation/random.ts'
+import type { Rng } from '../../../foundation/math/random.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { type DownloadEffect, type DownloadEvent, Downloads, type Judgement } from '../../sync/dag/downloads.ts'

@@ -2,7 +2,7 @@
 // durable peer id. Source: CasperLabs' specification, "Node Discovery".
 
 import { keccak_256 } from '@noble/hashes/sha3.js'
-import { withNatMark } from '../../../api/nat-address.ts'
+import { withNatMark } from '../../../api/configs/nat-address.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import type { NodeId } from '../../peers/kademlia-table.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'

@@ -1,8 +1,8 @@
 // Links to peers. A gRPC connection carries calls in one direction only, so a node that calls us is called back. A link consists of
 // both connections, and ends when either of them ends. A node that cannot be called back is not a peer.
 import { status } from '@grpc/grpc-js'
-import type { NetworkOf } from '../../../api/node-config.ts'
-import { isShared } from '../../../foundation/address-host.ts'
+import type { NetworkOf } from '../../../api/configs/node-config.ts'
+import { isShared } from '../../../foundation/net/address-host.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import type { RawConnection, Wire } from '../../../runtime/wire/wire.ts'
 import { type PeerAddress, type PeerId, type PeerInfo, RequestFailed, type RequestOptions } from '../../port/stack.ts'

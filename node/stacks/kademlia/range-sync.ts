@@ -1,7 +1,7 @@
 // Syncs a long gap in ranges of heights, from the last final block up: one SyncDAG pass would have to store all of it.
 // Each range is downloaded only if another peer has the same history.
-import { pause } from '../../../foundation/pause.ts'
-import { type Rng, sample } from '../../../foundation/random.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { type Rng, sample } from '../../../foundation/math/random.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents } from '../../port/stack.ts'
 import type { Connector } from './connect.ts'

@@ -1,5 +1,5 @@
 // Runs BlockGossip over the links, and detects peers that do not fetch and relay what they called new.
-import type { Rng } from '../../../foundation/random.ts'
+import type { Rng } from '../../../foundation/math/random.ts'
 import type { Hash } from '../../chain/index.ts'
 import { blockGossip, type GossipEffect, type Relay, stepGossip } from '../../gossip/block-gossip.ts'
 import { type Lie, Promises } from '../../gossip/promises.ts'

@@ -1,6 +1,6 @@
 // Keeps the node's DAG in sync with its peers: requests the tips of every new peer, and of a random one every few
 // seconds, which finds the blocks that gossip missed. Source: CasperLabs' specification, "Syncing the DAG".
-import { type Rng, sample } from '../../../foundation/random.ts'
+import { type Rng, sample } from '../../../foundation/math/random.ts'
 import type { Checkpoint, Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents, SyncProgress } from '../../port/stack.ts'
 import { Announcements } from './announcements.ts'

@@ -1,7 +1,7 @@
 // Sends messages to one peer: urgent messages overtake others, and messages for a slow peer wait in a bounded queue.
 
 import type { WebSocket } from 'ws'
-import { unlessAborted } from '../../../foundation/unless-aborted.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { type Lane, type LaneLimits, Outbox } from '../../gossip/outbox.ts'
 import type { Traffic } from '../traffic.ts'
 import { MAX_IN_FLIGHT_BYTES, STALLED_AFTER_MS } from './limits.ts'

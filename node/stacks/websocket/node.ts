@@ -1,7 +1,7 @@
 // A node of the websocket network. It implements the interface of node/port/stack.ts with its own public operations.
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
-import { sample } from '../../../foundation/random.ts'
+import { sample } from '../../../foundation/math/random.ts'
 import { announcedAddress, withoutPeer } from '../../../runtime/wire/addresses.ts'
 import { SearchPace } from '../../peers/search-pace.ts'
 import {

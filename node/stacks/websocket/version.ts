@@ -1,7 +1,7 @@
 // VERSION: describes a node, and negotiates what two nodes have in common.
 
-import type { NodeConfig } from '../../../api/node-config.ts'
-import { isProducer } from '../../../api/roles.ts'
+import type { NodeConfig } from '../../../api/configs/node-config.ts'
+import { isProducer } from '../../../api/testnet/roles.ts'
 import { type Method, methods, type Topic, topics } from '../../port/stack.ts'
 import { type MessageOf, textOf } from './messages.ts'
 

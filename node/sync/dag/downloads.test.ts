@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { Rng } from '../../../foundation/random.ts'
+import type { Rng } from '../../../foundation/math/random.ts'
 import {
   type DownloadEffect,
   type DownloadEvent,

@@ -6,7 +6,7 @@
 // sources is dropped with its descendants, and the next announcement may schedule it again.
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { type Rng, sample } from '../../../foundation/random.ts'
+import { type Rng, sample } from '../../../foundation/math/random.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { BlockSummary } from './summary.ts'

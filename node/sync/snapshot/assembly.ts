@@ -13,8 +13,8 @@ import {
   type State,
   toHex,
 } from '../../chain/index.ts'
-import { SNAPSHOT_HEADERS } from '../../chain/snapshot.ts'
-import { StateAssembly, type SubtreeRef } from '../../chain/state-chunks.ts'
+import { SNAPSHOT_HEADERS } from '../../chain/state/snapshot.ts'
+import { StateAssembly, type SubtreeRef } from '../../chain/state/state-chunks.ts'
 import { recordOf } from '../../chain/tree.ts'
 import { MAX_HEADERS_PER_ANSWER } from '../bounds.ts'
 import { decodeStateChunk } from './messages.ts'

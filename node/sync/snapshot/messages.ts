@@ -8,10 +8,10 @@ import {
   UintNumberType,
   UnionType,
 } from '@chainsafe/ssz'
-import { MAX_PROOF_SIBLINGS } from '../../chain/account-proof.ts'
 import { fromHex, toHex } from '../../chain/hex.ts'
 import { DecodeError, decode } from '../../chain/ssz.ts'
-import { MAX_CHUNK_ACCOUNTS, type StateChunk, type SubtreePath } from '../../chain/state-chunks.ts'
+import { MAX_PROOF_SIBLINGS } from '../../chain/state/account-proof.ts'
+import { MAX_CHUNK_ACCOUNTS, type StateChunk, type SubtreePath } from '../../chain/state/state-chunks.ts'
 import type { Hash } from '../../chain/types.ts'
 import { exact } from '../messages.ts'
 

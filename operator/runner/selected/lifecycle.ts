@@ -1,17 +1,17 @@
 // Kills, pauses and restarts the nodes in pods that others have made, through the net agents (ADR 120). A kubelet restarts a
 // container when it likes. So a killed node is frozen for the duration of its fault, and gets SIGKILL at the end.
 
-import type { ProcessAct } from '../../../api/node-action.ts'
-import { UNKNOWN_PID } from '../../../api/observation.ts'
-import { milliseconds } from '../../../api/units.ts'
+import type { ProcessAct } from '../../../api/control/node-action.ts'
+import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
+import { milliseconds } from '../../../api/values/units.ts'
 import type { AgentClient } from '../../../chaos/injector/agent-client.ts'
 import { LEASE_MS, RENEW_MS } from '../../../chaos/model/run-length.ts'
 import { reasonOf } from '../../../chaos/target/reason.ts'
-import { pause } from '../../../foundation/pause.ts'
+import { pause } from '../../../foundation/async/pause.ts'
 import type { ContainerOrder } from '../../../runtime/network/protocol.ts'
 import { NodeHold } from '../../../runtime/supervisor/hold.ts'
-import { nodeContainer } from '../../testnet/pods.ts'
-import { CONTAINER_STARTS_WITHIN_MS, type PodNode, type PodNodeOptions } from '../pod-node.ts'
+import { nodeContainer } from '../../testnet/observing/pods.ts'
+import { CONTAINER_STARTS_WITHIN_MS, type PodNode, type PodNodeOptions } from '../pods/pod-node.ts'
 import { dataAfter } from './pod-facts.ts'
 import type { AskedEnd, SelectedPods } from './pods.ts'
 

@@ -1,8 +1,8 @@
 // Notes when another container of a selected pod does not run, because the node may depend on it. Pure.
 import type { Interruption } from '../../../chaos/journal/record.ts'
 import type { Pod } from '../../runtime/resource.ts'
-import { type ContainerStatus, containersOf } from '../../testnet/pods.ts'
-import { reasonAt } from '../pod-history.ts'
+import { type ContainerStatus, containersOf } from '../../testnet/observing/pods.ts'
+import { reasonAt } from '../pods/pod-history.ts'
 
 const lastEndOf = (status: ContainerStatus | undefined) => status?.state?.terminated ?? status?.lastState?.terminated
 

@@ -1,11 +1,11 @@
 // What the spec and the status of a pod that others have made mean for a run. Pure.
 
 import type { Lacks } from '../../../api/abilities.ts'
-import type { ProcessExit } from '../../../api/node-exit.ts'
-import { memoryExit } from '../../../api/out-of-memory.ts'
+import { memoryExit } from '../../../api/control/out-of-memory.ts'
+import type { ProcessExit } from '../../../api/observing/node-exit.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Pod, Service } from '../../runtime/resource.ts'
-import type { ContainerEnd } from '../pod-history.ts'
+import type { ContainerEnd } from '../pods/pod-history.ts'
 
 /** Returns the pod with only the container of its node, under the name that it has in our pods. The functions below take this. */
 export function asNodePod(pod: Pod, container: string | undefined): Pod {

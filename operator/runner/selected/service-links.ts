@@ -2,8 +2,8 @@
 // also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That suffices for
 // a cut, whose rules are at both ends, but any other fault would miss one direction.
 
-import { type LinkRow, openLink } from '../../../api/link.ts'
-import type { FaultStatus } from '../../../api/observation.ts'
+import { type LinkRow, openLink } from '../../../api/control/link.ts'
+import type { FaultStatus } from '../../../api/observing/observation.ts'
 
 export interface ServiceRoute {
   readonly name: string

@@ -1,10 +1,10 @@
 // Six nodes in three regions with a table of delays, and two pairs that stand aside, as a script for the virtual machine:
 // what the compilers print is applied there, and round trips are measured before, during and after.
-import type { Link, LinkRow } from '../../../api/link.ts'
-import { compileNft, emptyTable } from '../../../runtime/network/nft-script.ts'
+import type { Link, LinkRow } from '../../../api/control/link.ts'
+import { compileNft, emptyTable } from '../../../runtime/network/nftables/nft-script.ts'
 import type { ActiveRow } from '../../../runtime/network/parts.ts'
 import { noNumbers, planKernel } from '../../../runtime/network/plan.ts'
-import { compileTc } from '../../../runtime/network/tc-commands.ts'
+import { compileTc } from '../../../runtime/network/traffic-control/tc-commands.ts'
 import { runInVm } from './boot.ts'
 import type { VmParts } from './parts.ts'
 

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { cacheFolder } from '../../../foundation/cache-folder.ts'
+import { cacheFolder } from '../../../foundation/programs/cache-folder.ts'
 import { apt, canInstall, install, unpack } from '../../../tools/debian-packages.ts'
 
 const execute = promisify(execFile)

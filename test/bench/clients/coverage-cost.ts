@@ -1,7 +1,7 @@
 // The CPU time that coverage adds to CometBFT. Two testnets have the same run side by side, and one of them has coverage.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { experimentFile } from '../../clients/experiment.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine } from '../../local/command-line.ts'

@@ -3,11 +3,11 @@
 
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { figureOf } from '../../../chaos/report/outcome.ts'
 import { isOnlyOverloaded } from '../../../chaos/verdict/overload.ts'
 import { cometbft } from '../../../clients/cometbft/preset/cometbft.ts'
-import { goProgram } from '../../../foundation/go-tool.ts'
+import { goProgram } from '../../../foundation/programs/go-tool.ts'
 import { commandLine } from '../../local/command-line.ts'
 import { largestSize, type SizeTrial } from '../ladder.ts'
 import type { Bench, Row } from '../row.ts'

@@ -1,8 +1,8 @@
 // Four validators of each client and of each of our stacks, cut into halves: the times that the verdicts report.
 import { setTimeout as delay } from 'node:timers/promises'
-import { clientNames } from '../../../api/protocols.ts'
-import { type StackName, stacks } from '../../../api/stacks.ts'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
+import { clientNames } from '../../../api/testnet/protocols.ts'
+import { type StackName, stacks } from '../../../api/testnet/stacks.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { type CommandLine, experimentYaml } from '../../local/command-line.ts'
 import { type Bench, type BenchOptions, median, percentile, type Row } from '../row.ts'

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { processTree, readCpuTime, readProcFile } from '../../../foundation/process-usage.ts'
+import { processTree, readCpuTime, readProcFile } from '../../../foundation/process/process-usage.ts'
 
 /** The CPU time of the processes of each CometBFT node, also of those that end or start meanwhile. */
 export class NodeCpuTimes {

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { processTree } from '../../../foundation/process-usage.ts'
+import { processTree } from '../../../foundation/process/process-usage.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine } from '../../local/command-line.ts'
 import { cpuSeconds, proportionalMiB } from '../process-usage.ts'

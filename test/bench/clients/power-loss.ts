@@ -2,8 +2,8 @@
 // `cpu`: what the watch on writes costs CometBFT under load. Of four equal validators, two are watched.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { nativeBuild } from '../../../foundation/native-program.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
+import { nativeBuild } from '../../../foundation/programs/native-program.ts'
 import { experimentFile, withoutWaiting } from '../../clients/experiment.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { commandLine } from '../../local/command-line.ts'

@@ -1,6 +1,7 @@
 // From `up` to a growing chain of four CometBFT validators: empty, by producing 1,000 blocks, and from a file that has them.
-import { askNodes } from '../../../local/ask-nodes.ts'
-import { chooseTestnet } from '../../../local/testnets.ts'
+
+import { chooseTestnet } from '../../../local/state/testnets.ts'
+import { askNodes } from '../../../local/supervisor/ask-nodes.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { until } from '../../cluster/until.ts'
 import { commandLine } from '../../local/command-line.ts'

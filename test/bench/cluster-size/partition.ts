@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { testnetDocument } from '../../../api/testnet.ts'
+import { testnetDocument } from '../../../api/testnet/testnet.ts'
 import { nodeOfPod, testnetObject } from '../../../operator/build/names.ts'
 import { EXPERIMENT_LABEL } from '../../../operator/chaos/names.ts'
 import { experiments } from '../../../operator/chaos/stored-experiment.ts'

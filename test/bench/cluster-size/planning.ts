@@ -2,7 +2,7 @@
 // they have all their objects and no pods.
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
-import { Informer } from '../../../operator/runtime/informer.ts'
+import { Informer } from '../../../operator/runtime/informers/informer.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
 import { testnets } from '../../../operator/testnet/stored-testnet.ts'
 import { until } from '../../cluster/until.ts'

@@ -1,8 +1,8 @@
 // Real validators of CometBFT in pods on two kubelets of this machine, with a partition.
 import { loadavg } from 'node:os'
 import { clients } from '../../../clients/families/presets.ts'
-import { cacheFolder } from '../../../foundation/cache-folder.ts'
-import { goProgram } from '../../../foundation/go-tool.ts'
+import { cacheFolder } from '../../../foundation/programs/cache-folder.ts'
+import { goProgram } from '../../../foundation/programs/go-tool.ts'
 import { down, up } from '../../cluster/cluster.ts'
 import { asEnvironment } from '../../cluster/given.ts'
 import { prepared } from '../../cluster/preparation.ts'

@@ -1,6 +1,6 @@
 // The link rows of a stub. A node's own table indexes each row by host and by id, which one process cannot do for 500 nodes in time.
-import type { LinkRow } from '../../../api/link.ts'
-import type { FaultStatus } from '../../../api/observation.ts'
+import type { LinkRow } from '../../../api/control/link.ts'
+import type { FaultStatus } from '../../../api/observing/observation.ts'
 import type { NodeControl } from '../../../runtime/http/view.ts'
 
 /** So many of the cut peers have had traffic, in each direction. */

@@ -2,9 +2,9 @@
 // from the clock: a block is made when its producer reaches more than two thirds of the validators, and all that it reaches get it.
 import { hash } from 'node:crypto'
 import { Registry } from 'prom-client'
-import type { BlockRef, NodeStatus } from '../../../api/observation.ts'
-import { unsignedField, validatorPositions } from '../../../api/signers.ts'
-import type { RunningServer } from '../../../foundation/http-listener.ts'
+import type { BlockRef, NodeStatus } from '../../../api/observing/observation.ts'
+import { unsignedField, validatorPositions } from '../../../api/observing/signers.ts'
+import type { RunningServer } from '../../../foundation/net/http-listener.ts'
 import { startAdminServer } from '../../../runtime/http/admin.ts'
 import { startPublicServer } from '../../../runtime/http/public.ts'
 import type { BlockDetail, NodeControl, NodeReader } from '../../../runtime/http/view.ts'

@@ -1,5 +1,5 @@
 // A line of the table that counts runs by their results.
-import type { Result } from '../../../api/verdict.ts'
+import type { Result } from '../../../api/results/verdict.ts'
 import type { Row } from '../row.ts'
 
 export type CountedAs = Result | "the client's own failures" | 'without a verdict'

@@ -2,8 +2,8 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../../../foundation/cache-folder.ts'
 import { createOnce } from '../../../foundation/exclusively.ts'
+import { cacheFolder } from '../../../foundation/programs/cache-folder.ts'
 
 const MAX_INSTALL_MS = 10 * 60_000
 const versions = { anvil: '1.7.1', hardhat: '3.18.0' }

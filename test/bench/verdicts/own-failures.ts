@@ -1,5 +1,5 @@
 // Runs in which a real client really fails. Add one only after the logs of its nodes have shown what happened.
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 
 interface OwnFailure {
   readonly client: string

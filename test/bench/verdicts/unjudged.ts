@@ -1,5 +1,5 @@
 // The share of the workload's answers that the judge could call neither right nor wrong.
-import type { Finding } from '../../../api/verdict.ts'
+import type { Finding } from '../../../api/results/verdict.ts'
 import type { Row } from '../row.ts'
 
 const MAX_PERCENT = 5

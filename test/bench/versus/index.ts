@@ -1,5 +1,5 @@
 // Trellis beside other projects and beside an older build of itself, in turns on the same cores.
-import { stacks } from '../../../api/stacks.ts'
+import { stacks } from '../../../api/testnet/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'

@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path'
 import { z } from 'zod'
 import { $ } from 'zx'
 import { cometbft } from '../../../clients/cometbft/preset/cometbft.ts'
-import { cacheFolder } from '../../../foundation/cache-folder.ts'
-import { goProgram } from '../../../foundation/go-tool.ts'
+import { cacheFolder } from '../../../foundation/programs/cache-folder.ts'
+import { goProgram } from '../../../foundation/programs/go-tool.ts'
 import { LOAD_MS, type LoadedBlock } from '../load-rule.ts'
 
 const sources = join(import.meta.dirname, '../peers')

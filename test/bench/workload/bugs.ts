@@ -1,6 +1,7 @@
 // Bugs that only the workload can find: planted ones, and those of unchanged clients. No run has a check of the user's.
-import type { KnownBug } from '../../../api/known-bugs.ts'
-import type { Verdict } from '../../../api/verdict.ts'
+
+import type { Verdict } from '../../../api/results/verdict.ts'
+import type { KnownBug } from '../../../api/testnet/known-bugs.ts'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../../chaos/journal/record-file.ts'
 import { judge } from '../../../chaos/verdict/judge.ts'

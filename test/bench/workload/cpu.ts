@@ -1,6 +1,6 @@
 // The CPU time of a transaction on four CometBFT nodes, against the build that only sent it. Needs Linux.
 import { join } from 'node:path'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { hasClient } from '../../clients/testnet.ts'

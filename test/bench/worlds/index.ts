@@ -1,7 +1,7 @@
 // Compares processes, images, a Compose file and attached containers, in an engine of its own; ENGINE=podman chooses rootless Podman.
 // `--only` selects among cometbft/EXPERIMENT/WAY, planted/BUG/WAY, start/WAY and killed/WAY. `--trials` sets the rounds of the last two.
 import { clients } from '../../../clients/families/presets.ts'
-import { goProgram } from '../../../foundation/go-tool.ts'
+import { goProgram } from '../../../foundation/programs/go-tool.ts'
 import { toolkitImage } from '../../../local/containers/toolkit.ts'
 import { chosenEngine, startEngine } from '../../containers/engines.ts'
 import { requireFound } from '../../containers/images.ts'

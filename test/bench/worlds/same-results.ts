@@ -1,6 +1,6 @@
 // Runs ten shortened experiments of the library on CometBFT, and ten planted bugs, in each way.
 import pLimit from 'p-limit'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import type { TestEngine } from '../../containers/engines.ts'
 import { bugs } from '../../mutants/bugs.ts'
 import { experimentOf } from '../../mutants/trial.ts'

@@ -1,5 +1,5 @@
 // Measures the time from the command to the first block of four CometBFT validators. The engine has all images already.
-import { chooseTestnet } from '../../../local/testnets.ts'
+import { chooseTestnet } from '../../../local/state/testnets.ts'
 import { until } from '../../cluster/until.ts'
 import type { TestEngine } from '../../containers/engines.ts'
 import { against, type BenchOptions, median, type Row } from '../row.ts'

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { copyFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { cacheFolder } from '../../../foundation/cache-folder.ts'
 import { createOnce } from '../../../foundation/exclusively.ts'
+import { cacheFolder } from '../../../foundation/programs/cache-folder.ts'
 import { pythonWith } from '../../support/python-library.ts'
 
 /** Each takes less than a minute on two idle cores. */

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../../api/pod-members.ts'
+import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../../api/cluster/pod-members.ts'
 import { VERSION_ANNOTATION } from '../../../chaos/experiment/schema.ts'
 import { resource, resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'

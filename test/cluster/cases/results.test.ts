@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { SearchReport } from '../../../api/search.ts'
+import type { SearchReport } from '../../../api/results/search.ts'
 import { resource } from '../../../operator/runtime/resource.ts'
 import { buildCommandImage } from '../../../tools/images.ts'
 import { findExample } from '../../guide-examples.ts'

@@ -2,7 +2,7 @@
 // @module-tag full
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Verdict } from '../../../api/verdict.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
 import { installed } from '../chart.ts'
 import { Experiments } from '../experiments.ts'
 import { miners, TestNamespace } from '../testnets.ts'

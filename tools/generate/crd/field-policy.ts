@@ -1,6 +1,6 @@
 // Generates the admission policy that completes a definition. A field that is either a name or an object has no type in the
 // schema, so the API server keeps unknown fields below it, and the definition's rules cannot read it. A policy can.
-import type { PolicyValidation } from '../../../api/check/rules.ts'
+import type { PolicyValidation } from '../../../api/check/cluster/rules.ts'
 import { KEEPS_UNKNOWN, type Schema } from './structural.ts'
 
 /** Returns a validation for each object in a union below `spec`, which refuses its unknown fields. */

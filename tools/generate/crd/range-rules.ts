@@ -1,5 +1,5 @@
-// The ranges of units (api/units.ts) in CEL.
-import type { UnitName, UnitRange } from '../../../api/units.ts'
+// The ranges of units (api/values/units.ts) in CEL.
+import type { UnitName, UnitRange } from '../../../api/values/units.ts'
 
 interface Unit {
   /** A value of `self` that compares with `bound`, both CEL. */

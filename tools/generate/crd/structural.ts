@@ -1,7 +1,7 @@
 // Converts zod's JSON Schema to the structural OpenAPI v3 schema that an API server accepts.
-import type { KindRules, Rule } from '../../../api/check/rules.ts'
-import { SHORT_FORMS } from '../../../api/protocols.ts'
-import { RANGE, type UnitRange } from '../../../api/units.ts'
+import type { KindRules, Rule } from '../../../api/check/cluster/rules.ts'
+import { SHORT_FORMS } from '../../../api/testnet/protocols.ts'
+import { RANGE, type UnitRange } from '../../../api/values/units.ts'
 import { rangeRules, type Validation } from './range-rules.ts'
 
 export interface Schema {

@@ -1,7 +1,7 @@
 // Two halves and one node in between that still hears both (Jepsen's bridge).
 
-import { type Rng, shuffled } from '../../../../foundation/random.ts'
-import { type Grudge, grudgeBetween } from '../../../model/grudge.ts'
+import { type Rng, shuffled } from '../../../../foundation/math/random.ts'
+import { type Grudge, grudgeBetween } from '../../../model/network/grudge.ts'
 
 /** The bridge is the first node of the second half, as in jepsen.nemesis. */
 export function bridge(nodes: readonly string[], rng: Rng): Grudge {

@@ -1,8 +1,8 @@
 // The shapes of partitions by name: selected nodes -> grudge.
 
-import { type Rng, sampleInOrder } from '../../../../foundation/random.ts'
-import type { Cut, Direction } from '../../../model/grudge.ts'
-import { grudgeBetween } from '../../../model/grudge.ts'
+import { type Rng, sampleInOrder } from '../../../../foundation/math/random.ts'
+import type { Cut, Direction } from '../../../model/network/grudge.ts'
+import { grudgeBetween } from '../../../model/network/grudge.ts'
 import type { SelectableNode } from '../../../model/select.ts'
 import { bridge } from './bridge.ts'
 import { halves, randomHalves } from './halves.ts'

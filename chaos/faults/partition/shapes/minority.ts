@@ -1,6 +1,6 @@
 // A few nodes against all the others.
 
-import { type Rng, sampleInOrder } from '../../../../foundation/random.ts'
+import { type Rng, sampleInOrder } from '../../../../foundation/math/random.ts'
 
 /** The largest number of nodes strictly below a third: what Byzantine fault tolerance survives. */
 export const minoritySize = (count: number): number => Math.ceil(count / 3) - 1

@@ -1,5 +1,5 @@
 // Tells which of the many bugs of one run would have failed it alone.
-import type { AnswerPair } from '../../../../api/answers.ts'
+import type { AnswerPair } from '../../../../api/observing/answers.ts'
 import { judge } from '../../../../chaos/verdict/judge.ts'
 import { PROXIED_NODE, type ProxiedRun } from './proxied-run.ts'
 import { errorText, type Hit } from './tamperer.ts'

@@ -1,6 +1,7 @@
 // Changes one value in a JSON answer, without knowing what it means.
-import type { Chance } from '../../../../foundation/chance.ts'
-import { exactInteger, isLargeInteger, type LargeInteger } from '../../../../foundation/exact-json.ts'
+
+import { exactInteger, isLargeInteger, type LargeInteger } from '../../../../foundation/json/exact-json.ts'
+import type { Chance } from '../../../../foundation/math/chance.ts'
 
 type Value = string | number | boolean | LargeInteger
 

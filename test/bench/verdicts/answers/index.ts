@@ -5,9 +5,9 @@
 //   SEED=TEXT       draws other bugs.
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { Chance } from '../../../../foundation/chance.ts'
-import { shuffled } from '../../../../foundation/random.ts'
-import { abridged } from '../../../../foundation/truncated.ts'
+import { Chance } from '../../../../foundation/math/chance.ts'
+import { shuffled } from '../../../../foundation/math/random.ts'
+import { abridged } from '../../../../foundation/text/truncated.ts'
 import { temporaryRoot } from '../../../local/testnet-folder.ts'
 import type { Bench, Row } from '../../row.ts'
 import { untilInterrupted } from '../commands.ts'

@@ -5,7 +5,7 @@ import http, { type IncomingMessage, type ServerResponse } from 'node:http'
 import https from 'node:https'
 import { text } from 'node:stream/consumers'
 import { WebSocket, WebSocketServer } from 'ws'
-import { parseExactJson } from '../../../../foundation/exact-json.ts'
+import { parseExactJson } from '../../../../foundation/json/exact-json.ts'
 import type { Call, HiddenNode } from './hidden-nodes.ts'
 import type { Tamperer } from './tamperer.ts'
 

@@ -1,5 +1,5 @@
 // Decides which answers the proxy changes, and logs what passes it.
-import { Chance } from '../../../../foundation/chance.ts'
+import { Chance } from '../../../../foundation/math/chance.ts'
 import { fieldAt, leavesOf, otherValue } from './fields.ts'
 import type { Call, HiddenNode } from './hidden-nodes.ts'
 

@@ -4,7 +4,7 @@ import { cp, mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $ } from 'zx'
-import { runGo } from '../../../../foundation/go-tool.ts'
+import { runGo } from '../../../../foundation/programs/go-tool.ts'
 import { BUILD_FLAGS, writeMarketSources } from '../../../clients/marketd.ts'
 import { marketBugs } from '../bugs.ts'
 

@@ -1,0 +1,53 @@
+// Finds unknown and misplaced placeholders in the texts of a client.
+import { OWN_NODE } from '../../../foundation/programs/own-node-word.ts'
+import { isRepeating, placeholdersIn } from '../../client/placeholders.ts'
+import type { Path, RuleViolation } from '../../parsing/errors.ts'
+import { nearestOf } from '../../parsing/explain.ts'
+
+/** Returns a violation for each placeholder in the texts of the document that is not among `known`, or cannot repeat where it is. */
+export function checkTexts(path: Path, document: unknown, known: readonly string[]): RuleViolation[] {
+  if (typeof document === 'object' && document !== null)
+    return Object.entries(document).flatMap(([part, each]) =>
+      checkTexts([...path, Array.isArray(document) ? Number(part) : part], each, known),
+    )
+  if (document === OWN_NODE && path.at(-1) === 0 && path.at(-2) !== 'args') return []
+  const names = [...new Set(placeholdersIn(document))]
+  const unknown = names.filter(name => !known.includes(name))
+  if (unknown.length === 0) return checkRepetition(path, String(document), names.filter(isRepeating))
+  return unknown.map(name => ({
+    path,
+    message: `contains {${name}}, which is not a placeholder`,
+    fix: fixOf(name, known),
+  }))
+}
+
+function checkRepetition(path: Path, text: string, [name, second]: readonly string[]): RuleViolation[] {
+  if (name === undefined) return []
+  if (second !== undefined) return [{ path, message: `contains both {${name}} and {${second}}`, fix: 'keep one' }]
+  if (typeof path.at(-1) === 'number' && /^\S+( \S+)?$/.test(text)) return []
+  const joined = name.replace(/^\w+/, '$&s')
+  const message = `contains {${name}}, which repeats an item of a list: one word, or a flag and its value`
+  return [{ path, message, fix: `write \`'--flag {${name}}'\` as an item, or {${joined}} for all of them with commas` }]
+}
+
+/** `p2p_port`, `portP2p` and `port.p2p` have the same words. */
+const wordsOf = (name: string): string =>
+  name
+    .split(/[._-]|(?<=[a-z])(?=[A-Z])/)
+    .map(word => word.toLowerCase())
+    .sort()
+    .join('.')
+
+function fixOf(name: string, known: readonly string[]): string {
+  if (`{${name}}` === OWN_NODE)
+    return 'it is Node.js only as the first word of a command; the name of the node is {name}'
+  const all = (names: readonly string[]): string => `{${names.join('}, {')}}`
+  // Every short name is near `id`.
+  const similar = name.length > 'id'.length + 1 ? nearestOf(name.toLowerCase(), known) : undefined
+  const near = known.find(each => wordsOf(each) === wordsOf(name)) ?? similar
+  const ports = known.filter(each => each.startsWith('port.'))
+  if (name.startsWith('port.') && ports.length > 0)
+    return `write ${near ? `{${near}}` : `one of ${all(ports)}`}, or add \`${name.slice('port.'.length)}\` to \`exec.ports\``
+  const literal = `for the braces themselves write {{${name}}}`
+  return near ? `did you mean {${near}}? Otherwise, ${literal}` : `write one of ${all(known)}; ${literal}`
+}

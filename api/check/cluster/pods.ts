@@ -1,0 +1,29 @@
+// The observer of a selected pod runs in the node image and only sends requests to that pod.
+import { apiSettingsOf } from '../../client/client-api.ts'
+import type { RuleViolation } from '../../parsing/errors.ts'
+import { valueAt } from '../../parsing/explain.ts'
+import type { TestnetGroup } from '../../testnet/testnet.ts'
+
+const commands = ['status', 'watch', 'submit', 'lookup', 'read'] as const
+const files = [['cookieFile'], ['tls', 'ca'], ['tls', 'cert'], ['tls', 'key']]
+
+export function checkPodReading({ pods, client }: TestnetGroup): RuleViolation[] {
+  if (!pods) return []
+  const exec = client?.exec ?? {}
+  return [
+    ...commands
+      .filter(field => Array.isArray(exec[field]))
+      .map(field => ({
+        path: ['client', 'exec', field],
+        message: 'is a command, and the observers of pods run none',
+        fix: 'describe the request instead (docs/guides/json-apis.md)',
+      })),
+    ...files
+      .filter(path => valueAt(apiSettingsOf(exec.api), path))
+      .map(path => ({
+        path: ['client', 'exec', 'api', ...path],
+        message: 'is a file, and the observers of pods have none',
+        fix: 'use `api.headers`, a password in `api.url`, or `api.tls.verify: false`',
+      })),
+  ]
+}

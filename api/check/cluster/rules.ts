@@ -1,0 +1,45 @@
+// Rules between fields as an API server can judge them: CEL (https://kubernetes.io/docs/reference/using-api/cel/) in the
+// custom resource definitions. An API server refuses rules whose cost it cannot bound, and they cannot read a field that has
+// several forms, such as `client`.
+import { producerRoles } from '../../testnet/roles.ts'
+
+export interface Rule {
+  /** Where `self` is: `spec`, `spec.groups[]`. */
+  readonly path: string
+  readonly rule: string
+  readonly message: string
+  /** The field that the message is about, relative to `path`: `.weight`. */
+  readonly fieldPath?: string
+}
+
+/** Returns CEL that is true when the field and its parents are present. */
+export const isGiven = (object: string, field: string): string => {
+  const names = field.split('.')
+  return names.map((_, index) => `has(${object}.${names.slice(0, index + 1).join('.')})`).join(' && ')
+}
+
+/** Returns CEL that is true when the group produces blocks. An API server stores the role as it was written. */
+export const isProducerInCel = (group: string): string =>
+  `(${producerRoles.map(role => `${group}.role == '${role}'`).join(' || ')})`
+
+/** A rule of an admission policy, which can read all of `object`. Both fields are CEL. */
+export interface PolicyValidation {
+  readonly expression: string
+  readonly messageExpression: string
+}
+
+export interface KindRules {
+  readonly rules: readonly Rule[]
+  /** The rules that read a field with several forms. */
+  readonly validations?: readonly PolicyValidation[]
+  /** The paths of the objects and lists of objects that a rule refuses in a cluster. The definition omits their fields. */
+  readonly localFields?: readonly string[]
+  /** Whether the API server leaves the defaults to the parser, apart from those of fields that a rule reads without `has`. */
+  readonly omitsDefaults?: boolean
+  /** The fix for each list that was removed, by its path. An API server would silently drop a field that it does not know. */
+  readonly formerFields?: ReadonlyMap<string, string>
+  /**
+   * Key fields of list items, none for a list of texts: duplicates are refused, and server-side apply can own single items.
+   */
+  readonly listKeys: Readonly<Record<string, readonly string[]>>
+}

@@ -1,0 +1,64 @@
+// The rules of a Testnet for the API server: what cannot change, which nodes of others it may select, and what only a cluster
+// needs. The operator checks all other rules with the functions of this folder, and reports them in a condition (ADR 139).
+
+import { familyRules } from '../../../clients/families/specs.ts'
+import { ONLY_PODS } from '../../cluster/pod-members.ts'
+import { protocolRules } from '../clients/protocol.ts'
+import { serviceRules } from '../clients/services.ts'
+import { resolvedValidations } from '../resolved.ts'
+import type { KindRules, Rule } from './rules.ts'
+import { unchangeableRules } from './unchangeable.ts'
+
+const localFields = [
+  { path: 'spec', field: 'compose' },
+  ...['nodes', 'commands', 'containers'].map(field => ({ path: 'spec.groups[]', field })),
+]
+
+const SELECTS = 'has(self.groups[0].pods)'
+
+const selectionRules: readonly Rule[] = [
+  ...localFields.map(({ path, field }) => ({
+    path,
+    rule: `!has(self.${field})`,
+    message: `${ONLY_PODS.message}: ${ONLY_PODS.fix}`,
+    fieldPath: `.${field}`,
+  })),
+  {
+    path: 'spec.groups[].pods',
+    rule: 'size(self.labels) > 0',
+    message: 'would select every pod: name at least one label',
+    fieldPath: '.labels',
+  },
+  {
+    path: 'spec',
+    rule: `self.groups.all(g, has(g.pods) == ${SELECTS})`,
+    message: 'either all groups have `pods`, or none',
+    fieldPath: '.groups',
+  },
+  {
+    path: 'spec',
+    rule: `${SELECTS} == has(oldSelf.groups[0].pods)`,
+    message: '`pods` cannot be added or removed: create a new testnet',
+    fieldPath: '.groups',
+  },
+  {
+    path: 'spec',
+    rule: `!${SELECTS} || self.chain.?protocol.orValue('') == 'exec'`,
+    message: 'must be exec with `pods`: write that, or apply what `trellis plan FILE --resolved` prints',
+    fieldPath: '.chain.protocol',
+  },
+]
+
+export const testnetRules: KindRules = {
+  rules: [...selectionRules, ...protocolRules, ...serviceRules, ...familyRules, ...unchangeableRules],
+  validations: resolvedValidations,
+  localFields: localFields.map(({ path, field }) => `${path}.${field}`),
+  listKeys: {
+    'spec.groups': ['name'],
+    'spec.groups[].overrides': ['index'],
+    'spec.services': ['name'],
+    'spec.network.regions': ['name'],
+    'spec.chain.genesis.accounts': ['address'],
+    'status.conditions': ['type'],
+  },
+}

@@ -1,0 +1,270 @@
+// The kind Preset, and how the presets that a Testnet names become part of it (docs/guides/write-a-preset.md). sdk/presets.ts reads the files.
+import { z } from 'zod'
+import { type Variations, withPresetVariations } from '../experiment/variations.ts'
+import { formatPath, type Path, type Problem, type RuleViolation } from '../parsing/errors.ts'
+import { valueAt } from '../parsing/explain.ts'
+import { documentHeader, objectName } from '../parsing/metadata.ts'
+import type { Kind, Resolution } from '../parsing/parse.ts'
+import { isPresetFile } from '../testnet/protocols.ts'
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** The fields of its parts are checked in the Testnet, which may complete them. */
+const presetSchema = z.strictObject({
+  ...documentHeader('Preset', objectName(63, 'besu')),
+  spec: z.strictObject({
+    chain: z.looseObject({}).default({}),
+    client: z.looseObject({}).default({}),
+    service: z.looseObject({}).optional(),
+    variations: z.looseObject({}).default({}),
+  }),
+})
+export const presetKind: Kind<z.infer<typeof presetSchema>> = { kind: 'Preset', schema: presetSchema }
+
+export interface PresetLayer {
+  readonly chain: Fields
+  readonly client: Fields
+  readonly service?: Fields | undefined
+  readonly variations: Fields
+  /** Present in a layer that `chain.periods: short` has made of an alternative. */
+  readonly isShort?: true
+  /** Returns the violation with its place in the preset's file. */
+  problem(violation: RuleViolation): Problem
+}
+/** Returns the preset that `from` names, after those that it builds on, or why there is none. */
+export type PresetReader = (from: string) => PresetLayer[] | Pick<RuleViolation, 'message' | 'fix'>
+
+/** Returns the preset file that a `client` names, the field that names it, and its other fields; undefined if it names none. */
+export function splitClient(client: unknown): { from: string; field: Path; rest: Fields } | undefined {
+  if (isPresetFile(client)) return { from: client, field: [], rest: {} }
+  if (!isFields(client)) return undefined
+  const without = (name: string): Fields => Object.fromEntries(Object.entries(client).filter(([key]) => key !== name))
+  if (isPresetFile(client.preset)) return { from: client.preset, field: ['preset'], rest: without('preset') }
+  return typeof client.from === 'string' ? { from: client.from, field: ['from'], rest: without('from') } : undefined
+}
+
+/** Returns a Testnet as it is written, with the fields of its presets below its own. */
+export function resolvePresets(written: object, read: PresetReader): Resolution {
+  const ofClients = resolveClients(written, read)
+  const spec = valueAt(ofClients.plain, ['spec'])
+  if (!isFields(spec) || !Array.isArray(spec.services)) return ofClients
+  const violations = [...ofClients.violations]
+  const uses = new Map<unknown, { readonly service: Fields; readonly layers: PresetLayer[] }>()
+  const services = spec.services.map((whole: unknown, index) => {
+    if (!isFields(whole) || typeof whole.from !== 'string') return whole
+    const { from, ...service } = whole
+    const layers = read(from)
+    const preset = Array.isArray(layers) ? layers.at(-1)!.service : undefined
+    if (Array.isArray(layers)) uses.set(index, { service, layers })
+    const why = Array.isArray(layers)
+      ? { message: 'describes no `service`', fix: 'name the preset of a service' }
+      : layers
+    if (!preset) violations.push({ path: ['spec', 'services', index, 'from'], ...why })
+    return override(preset ?? {}, service)
+  })
+  return {
+    plain: { ...(ofClients.plain as object), spec: { ...spec, services } },
+    violations,
+    problem(violation) {
+      const [, part, index, ...path] = violation.path
+      const use = part === 'services' ? uses.get(index) : undefined
+      if (!use) return ofClients.problem(violation)
+      return inPreset({ ...violation, path: ['spec', 'service', ...path] }, 1, { service: use.service }, use.layers)
+    },
+  }
+}
+
+function resolveClients(written: object, read: PresetReader): Resolution {
+  const testnet = withAttachedDefaults(written)
+  const [ownChain = {}, groups] = ['chain', 'groups'].map(field => valueAt(testnet, ['spec', field]))
+  const unchanged = { plain: testnet, violations: [], problem: () => undefined }
+  if (!Array.isArray(groups) || !isFields(ownChain)) return unchanged
+  const violations: RuleViolation[] = []
+  const mayWrite = valueAt(testnet, ['spec', 'compose']) !== undefined
+  const uses = groups.flatMap((group: unknown, index) => {
+    const own = splitClient(valueAt(group, ['client']))
+    if (!own) return []
+    const whole = read(own.from)
+    const path = ['spec', 'groups', index, 'client', ...own.field]
+    const used = Array.isArray(whole) && listsNodes(group) ? whole.map(it => readingPart(it, mayWrite)) : whole
+    const layers = Array.isArray(used) && ownChain.periods === 'short' ? withShortPeriods(used) : used
+    if ('from' in own.rest || (own.field[0] === 'from' && 'preset' in own.rest))
+      violations.push({ path, message: 'a client has either `preset` or `from`', fix: 'remove one of them' })
+    if (!Array.isArray(layers)) violations.push({ path, ...layers })
+    return Array.isArray(layers)
+      ? [{ index, path, layers, from: own.from, client: own.rest, chain: chainOf(layers) }]
+      : []
+  })
+  if (uses.length === 0) return { ...unchanged, violations }
+
+  // The presets have taken their short periods, so the field has done its work.
+  const isShortened = uses.some(({ layers }) => layers.some(({ isShort }) => isShort))
+  const { periods: __, ...withoutPeriods } = ownChain
+  const chain = override(...uses.map(use => use.chain), isShortened ? withoutPeriods : ownChain)
+  for (const use of uses) violations.push(...checkChain(use.chain, ownChain, chain, use.path))
+  const resolved = groups.map((group: Fields, index) => {
+    const use = uses.find(each => each.index === index)
+    return use
+      ? { ...group, client: [...use.layers.map(({ client }) => client), use.client].reduce(overrideClient) }
+      : group
+  })
+  const { chain: _, ...spec } = valueAt(testnet, ['spec']) as Fields
+  const { variations: ownVariations = {} } = spec
+  // The settings of one client mean nothing to another.
+  const isOneClient = uses.length === groups.length && uses.every(({ from }) => from === uses[0]!.from)
+  const offered = uses.flatMap(use => use.layers.map(layer => layer.variations))
+  const ofPreset = Object.entries(Object.assign({}, ...offered)).filter(
+    ([name, entry]) => entry !== false && (isOneClient || valueAt(ownVariations, [name]) === false),
+  )
+  const variations = isFields(ownVariations)
+    ? withPresetVariations(ownVariations as Variations, Object.fromEntries(ofPreset) as Variations, {
+        chain: ownChain,
+        groups,
+      })
+    : ownVariations
+  return {
+    plain: { ...testnet, spec: { chain, ...spec, groups: resolved, ...(ofPreset.length > 0 && { variations }) } },
+    violations,
+    problem(violation) {
+      const [, part, index, field] = violation.path
+      if (part === 'chain' || part === 'variations')
+        return inPreset(
+          violation,
+          1,
+          { chain: ownChain, variations: ownVariations },
+          uses.flatMap(use => use.layers),
+        )
+      const use = part === 'groups' && field === 'client' ? uses.find(each => each.index === index) : undefined
+      return use && inPreset(violation, 3, { client: use.client }, use.layers)
+    },
+  }
+}
+
+/** Adds a layer for each alternative that is named `short` and has a calendar. A search then leaves its variation alone. */
+function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
+  const offered = new Map(
+    layers.flatMap(layer => Object.entries(layer.variations).map(([name, entry]) => [name, { entry, layer }] as const)),
+  )
+  const short = [...offered].flatMap(([name, { entry, layer }]): PresetLayer[] => {
+    const [chain, client = {}] = ['chain', 'client'].map(field => valueAt(entry, ['oneOf', 'short', field]))
+    if (!isFields(chain) || !chain.calendar || !isFields(client)) return []
+    const problem = ({ path: [, ...path], ...violation }: RuleViolation): Problem =>
+      layer.problem({ ...violation, path: ['spec', 'variations', name, 'oneOf', 'short', ...path] })
+    return [{ chain, client, variations: { [name]: false }, isShort: true, problem }]
+  })
+  return [...layers, ...short]
+}
+
+const listsNodes = (group: unknown): boolean => ['nodes', 'containers', 'pods'].some(field => valueAt(group, [field]))
+
+/** Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them. */
+function withAttachedDefaults(testnet: object): object {
+  const spec = valueAt(testnet, ['spec'])
+  if (!isFields(spec) || !Array.isArray(spec.groups) || !spec.groups.some(listsNodes)) return testnet
+  const groups = spec.groups.map(group =>
+    Array.isArray(group?.nodes) ? { count: group.nodes.length || 1, ...group } : group,
+  )
+  return { ...testnet, spec: override({ chain: { protocol: 'exec' } }, { ...spec, groups }) }
+}
+
+/** Returns what a preset says about reading a node. Only the testnet's own file may let Trellis write to one that runs. */
+function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer, mayWrite: boolean): PresetLayer {
+  const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
+  const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
+  const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
+  // A preset that changes the set knows its members by the names that it has given them.
+  const changesSet = isFields(client.exec) && client.exec.validators !== undefined
+  const head =
+    isFields(api) && isFields(api.head)
+      ? given({ ...api.head, ...(changesSet && { validators: undefined }) })
+      : undefined
+  const exec = given({
+    api: isFields(api) ? given({ ...api, url, head, startingBlocks: undefined }) : api,
+    status,
+    watch,
+  })
+  // Commands would need the preset's own programs and files.
+  if (mayWrite && isFields(submit)) Object.assign(exec, given({ submit, lookup, read }))
+  // Such a lottery is the one that Trellis holds when it asks for the blocks.
+  const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
+  // Fresh reads are a promise about its `exec.read`.
+  const kept = isFields(promises)
+    ? given({ ...promises, ...(!exec.read && { freshReads: undefined }), ...(isOurs && { blocks: 'unknown' }) })
+    : promises
+  return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
+}
+
+/** Later layers win. Objects are merged field by field, `null` removes a field, and any other value replaces it. */
+const override = (...layers: readonly Fields[]): Fields => layers.reduce(overrideWith)
+
+function overrideWith(below: Fields, above: Fields): Fields {
+  const fields = Object.entries({ ...below, ...above }).flatMap(([field, value]) => {
+    if (!Object.hasOwn(below, field) || !Object.hasOwn(above, field)) return [[field, value]]
+    if (value === null) return []
+    const old = below[field]
+    return [[field, isFields(old) && isFields(value) ? overrideWith(old, value) : value]]
+  })
+  return Object.fromEntries(fields)
+}
+
+/** `args` and `exec.keep` name what is added to a preset. A testnet must not drop the signing state of its preset by keeping a log. */
+export function overrideClient(below: Fields, above: Fields): Fields {
+  const [args, keep] = [['args'], ['exec', 'keep']].map(path => {
+    const lists = [below, above].map(layer => valueAt(layer, path))
+    return lists.every(Array.isArray) ? lists.flat() : undefined
+  })
+  return override(below, above, { ...(args && { args }), ...(keep && { exec: { keep } }) })
+}
+
+function chainOf(layers: readonly PresetLayer[]): Fields {
+  const chain = override(...layers.map(layer => layer.chain))
+  return { protocol: chain.execution === undefined ? 'exec' : 'trellis', ...chain }
+}
+
+/** A testnet has one chain. Its file decides between presets that differ, but cannot give a preset another protocol. */
+function checkChain(ofPreset: Fields, own: Fields, merged: Fields, path: Path): RuleViolation[] {
+  if (own.protocol !== undefined && own.protocol !== ofPreset.protocol)
+    return [
+      {
+        path: ['spec', 'chain', 'protocol'],
+        message: `the preset has \`protocol: ${ofPreset.protocol}\``,
+        fix: 'remove this line',
+      },
+    ]
+  const differences = (at: Path, value: unknown): RuleViolation[] => {
+    if (valueAt(own, at) === null) return []
+    if (isFields(value)) return Object.entries(value).flatMap(([field, each]) => differences([...at, field], each))
+    const [its, other] = [value, valueAt(merged, at)].map(each => JSON.stringify(each))
+    if (valueAt(own, at) !== undefined || its === other) return []
+    const field = formatPath(['chain', ...at])
+    return [
+      {
+        path,
+        message: `its \`${field}\` is ${its}, and that of another preset is ${other}`,
+        fix: `set \`spec.${field}\``,
+      },
+    ]
+  }
+  return differences([], ofPreset)
+}
+
+/** Returns the violation at its place in the last layer that has most of its path; undefined if that is the Testnet. */
+function inPreset(
+  violation: RuleViolation,
+  skipped: number,
+  own: Fields,
+  layers: readonly PresetLayer[],
+): Problem | undefined {
+  const path = violation.path.slice(skipped)
+  const depthIn = (parts: object): number =>
+    path.findLastIndex((_, end) => valueAt(parts, path.slice(0, end + 1)) !== undefined)
+  const deepest = Math.max(...layers.map(depthIn))
+  if (depthIn(own) >= deepest) return undefined
+  const message = violation.message.replace(formatPath(violation.path.slice(0, skipped)), 'spec')
+  return layers
+    .findLast(layer => depthIn(layer) === deepest)!
+    .problem({ ...violation, message, path: ['spec', ...path] })
+}
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -1,0 +1,48 @@
+// The snapshots that clients serve when a group has `sync: snapshot`, and the blocks that they keep.
+
+import { describeProtocol, executionSpecs } from '../../clients/families/specs.ts'
+import { settingIn } from '../../clients/spec/setting-in.ts'
+import { clientWithPeriods, type PeriodsSpec } from '../testnet/preset-calendar.ts'
+import type { Protocol } from '../testnet/protocols.ts'
+import { protocols } from '../testnet/protocols.ts'
+import { type Testnet, topologyOf } from '../testnet/testnet.ts'
+
+const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
+
+/** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
+export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: PeriodsSpec): boolean =>
+  stateSyncProtocols.includes(protocol) && groups.some(({ sync }) => sync === 'snapshot')
+
+/** Returns the height of the testnet's first snapshot, which is also the longest wait for the next; undefined if it has none. */
+export function firstSnapshotHeight(spec: PeriodsSpec): number | undefined {
+  if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot'))
+    return executionSpecs[spec.chain.execution].firstSnapshotHeight
+  if (!hasStateSync(spec)) return undefined
+  const { snapshotInterval } = describeProtocol(spec.chain?.protocol)
+  const intervals = spec.groups.map(({ client }) => snapshotInterval!(clientWithPeriods(spec, client))).filter(Boolean)
+  return intervals.length > 0 ? Math.min(...intervals) : undefined
+}
+
+const prunes = (spec: PeriodsSpec, client: unknown): boolean =>
+  Number(settingIn(clientWithPeriods(spec, client), 'retain-blocks')) > 0
+
+/** Whether some nodes are configured to delete old blocks. */
+export const prunesBlocks = (spec: PeriodsSpec): boolean =>
+  Boolean(describeProtocol(spec.chain?.protocol).canPrune) && spec.groups.some(({ client }) => prunes(spec, client))
+
+/**
+ * Returns the nodes from which any other can catch up, where some clients prune blocks or start from snapshots; otherwise undefined.
+ * Such a node is a peer of all and prunes nothing. It may have begun at a snapshot only if no node needs the first block.
+ */
+export function blockKeepers(spec: Testnet['spec']): string[] | undefined {
+  const { groups } = spec
+  if (!hasStateSync(spec) && !prunesBlocks(spec)) return undefined
+  if (topologyOf(spec).shape !== 'full' || groups.some(({ peers }) => peers)) return []
+  const needsFirstBlock = groups.some(({ sync }) => sync !== 'snapshot')
+  return groups
+    .filter(
+      ({ joins, twinOf, client, sync }) =>
+        !joins && !twinOf && !prunes(spec, client) && !(sync === 'snapshot' && needsFirstBlock),
+    )
+    .flatMap(({ name, count }) => Array.from({ length: count }, (_, index) => `${name}-${index}`))
+}

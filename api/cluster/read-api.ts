@@ -1,0 +1,76 @@
+// The types of the operator's read API, which the command and the dashboard use.
+//   GET /v1/build                                          { build }, the id of the operator's build
+//   GET /v1/testnets                                       TestnetView[]
+//   GET /v1/namespaces/:namespace/testnets/:name           TestnetView
+//   GET /v1/namespaces/:namespace/testnets/:name/nodes     NodeView[]
+//   GET /v1/namespaces/:namespace/testnets/:name/heads     Branch[] (branch.ts)
+//   GET /v1/namespaces/:namespace/testnets/:name/nodes/:node/peers    PeerStatus[]
+//   GET /v1/namespaces/:namespace/testnets/:name/events    server-sent events; first the whole state, then changes:
+//     `testnet` TestnetView, `nodes` NodeView[] that are new or changed, `gone` names of removed nodes, `deleted`
+//     when the testnet is deleted, then the end. With `?node=miner-0,miner-1` or `?node=all`, 64 at most, also `node` NodeEvent
+//     with the field `node`. A comment as heartbeat every 15 s
+// Errors are {error, help}.
+import type { NodeStatus } from '../observing/observation.ts'
+import type { TestnetStatus } from './status.ts'
+
+export interface TestnetView {
+  readonly namespace: string
+  readonly name: string
+  /** Milliseconds since the epoch. */
+  readonly createdAt: number
+  readonly status: TestnetStatus
+  /** When the operator last queried the nodes; null before the first round. */
+  readonly observedAt: number | null
+}
+
+/**
+ * not-joined: its group joins later, `reason` says when. starting: the pod is not ready. waiting: it crashed and will be
+ * restarted. unable: its client runs and answers, but does not work. failed: it cannot run. silent: it runs and does not answer.
+ */
+export type NodeViewState =
+  | 'not-joined'
+  | 'pending'
+  | 'starting'
+  | 'ready'
+  | 'unable'
+  | 'waiting'
+  | 'failed'
+  | 'stopped'
+  | 'silent'
+
+export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' | 'consensus'> {
+  readonly name: string
+  readonly role: string
+  readonly group: string
+  readonly region: string
+  readonly state: NodeViewState
+  /** The chain's validator set. It is long, so only one of the nodes with the highest head has it. */
+  readonly validators?: NonNullable<NodeStatus['validators']>
+  readonly height: number | null
+  readonly head: string | null
+  /** The age of its head when it answered, by its own clock; absent before its first block. */
+  readonly headAgeMs?: number
+  /** How far its clocks have jumped ahead; absent if they never have. */
+  readonly aheadMs?: number
+  readonly finalized: number | null
+  readonly inbound: number | null
+  readonly outbound: number | null
+  /** Present for a node that reports to be behind NAT. */
+  readonly reachable?: false
+  readonly pool: number | null
+  readonly reorgs: number | null
+  readonly deepestReorg: number | null
+  /** Mesh peers by topic. */
+  readonly meshes: Readonly<Record<string, number>> | null
+  readonly sync: NodeStatus['sync'] | null
+  /** Milliseconds since the epoch, the node's clock. */
+  readonly startedAt: number | null
+  readonly restarts: number
+  readonly peerId: string
+  /** URL of its HTTP API; empty before it has an address. */
+  readonly url: string
+  readonly pod: string
+  readonly machine: string
+  /** Why it is not ready. */
+  readonly reason: string
+}

@@ -1,0 +1,67 @@
+// The user's own commands: steps among the faults, and those of checks (docs/guides/own-checks.md).
+import { z } from 'zod'
+import type { Rule } from '../check/cluster/rules.ts'
+import { image } from '../cluster/pod-settings.ts'
+import { duration, milliseconds } from '../values/units.ts'
+
+export const MAX_OUTPUT_CHARS = 4_096
+
+export const commandFields = {
+  command: z
+    .array(z.string().max(16_384))
+    .min(1)
+    .max(64)
+    .meta({ examples: [['./deploy.sh']] })
+    .describe(
+      'The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file.',
+    ),
+  image: image.optional().describe('On Kubernetes, where it is required: the container image in which it runs.'),
+  timeout: duration({ min: '100ms', max: '1h' })
+    .default('60s')
+    .describe('After this time the command and all its processes are killed, and the run is inconclusive.'),
+}
+
+/** Returns the rule by which an API server refuses a command at this path that has no image. */
+export const needsImage = (path: string): Rule => ({
+  path,
+  rule: 'has(self.image)',
+  message: 'is missing: in a cluster, name the image in which the command runs',
+  fieldPath: '.image',
+})
+
+export interface UserCommand {
+  readonly command: readonly string[]
+  readonly image?: string | undefined
+  readonly timeoutMs: number
+}
+
+export const resolveCommand = ({
+  command,
+  image,
+  timeout,
+}: z.infer<z.ZodObject<typeof commandFields>>): UserCommand => ({
+  command,
+  ...(image !== undefined && { image }),
+  timeoutMs: milliseconds(timeout),
+})
+
+/** One run of a step, in the record. It is stored before the command starts. */
+export const commandRunSchema = z.object({
+  name: z.string().max(253),
+  /** The node behind TRELLIS_RPC_URL. */
+  node: z.string().max(253),
+  /** null when it has not started. */
+  startedAt: z.number().nullable(),
+  /** null while it runs. */
+  endedAt: z.number().nullable(),
+  /** Present when it ended by itself. */
+  exitCode: z.int().optional(),
+  /** Otherwise what happened to it, such as `was killed after its timeout of 5 s`. */
+  problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+  /** The end of its standard output and error, without keys. */
+  output: z.string().max(MAX_OUTPUT_CHARS),
+})
+export type CommandRun = z.infer<typeof commandRunSchema>
+
+/** As in `git bisect run`, the exit code 125 of a check means "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
+export const CANNOT_TELL = 125

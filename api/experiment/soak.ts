@@ -1,0 +1,49 @@
+// A soak test: the field of an experiment that asks for one, and what its verdict says besides the findings (ADR 158).
+
+import { z } from 'zod'
+import { duration } from '../values/units.ts'
+
+export const soakSchema = z.strictObject({
+  for: duration({ min: '10s', max: '168h' }).describe('How long the chain is kept under load, such as `8h`.'),
+})
+
+export type DriftFigure = 'memory' | 'openFiles' | 'diskPerBlock' | 'blockTime' | 'restartTime' | 'syncPerBlock'
+
+/** `at`: milliseconds since the start of the soak. `value`: the mean of so many `rounds`, in bytes, milliseconds or files. */
+export interface DriftPoint {
+  readonly at: number
+  readonly value: number
+  readonly rounds: number
+}
+
+/** How one figure has developed during a soak. */
+export interface Drift {
+  readonly figure: DriftFigure
+  /** Absent for a figure of the whole chain. */
+  readonly node?: string | undefined
+  /** `grows`: it has grown markedly, and still does. `rose`: it is markedly higher than at the start, but no longer grows surely. */
+  readonly course: 'grows' | 'rose' | 'steady' | 'fell' | 'too-few-rounds'
+  /** The usual value in the first rounds, and in the last. */
+  readonly first: number
+  readonly last: number
+  /** The change in an hour after the first third of the soak, with its 95 % confidence interval. Absent with too few rounds. */
+  readonly perHour?: { readonly slope: number; readonly low: number; readonly high: number } | undefined
+  readonly points: readonly DriftPoint[]
+}
+
+export interface SoakSummary {
+  /** Whether this is only the verdict so far. */
+  readonly isRunning: boolean
+  /** Milliseconds since the epoch. */
+  readonly startedAt: number
+  readonly elapsedMs: number
+  readonly plannedMs: number
+  readonly rounds: { readonly passed: number; readonly failed: number; readonly inconclusive: number }
+  /** The node that the faults hit. */
+  readonly spareNode?: string | undefined
+  /** For each fault that was tried, the number of its rounds that had a clear result. */
+  readonly faults: Readonly<Record<string, number>>
+  readonly drift: readonly Drift[]
+  /** The folder of the round that decided a soak which has not passed, relative to that of the soak. */
+  readonly decidingRound?: string | undefined
+}

@@ -1,0 +1,169 @@
+// Puts the values that `spec.variations` lists into a document. All their combinations are its matrix.
+import { formatPath, type Path, type RuleViolation } from '../parsing/errors.ts'
+import { didYouMean, valueAt } from '../parsing/explain.ts'
+import { checkPlain, type Kind } from '../parsing/parse.ts'
+import { fieldsAt, schemaAt } from '../parsing/schema-walk.ts'
+import type { Variations, VariedValue } from './variations.ts'
+
+/** Names listed in a message at most. */
+const MAX_LISTED = 16
+
+/** One value of one entry. */
+export interface Assignment {
+  readonly field: string
+  readonly value: VariedValue
+  /** Path of the value in its document. */
+  readonly path: Path
+}
+
+/** Returns the values of each varied field. The fields are sorted, because neither Helm nor an API server keeps their order. */
+export const variedFields = (variations: Variations = {}): Assignment[][] =>
+  Object.entries(variations)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([field, values]) =>
+      Array.isArray(values)
+        ? [values.map((value, index) => ({ field, value, path: ['spec', 'variations', field, index] }))]
+        : [],
+    )
+
+export const countCombinations = (variations?: Variations): number =>
+  variedFields(variations).reduce((count, values) => count * values.length, 1)
+
+/** Returns every combination, with one assignment for each field. The values of the last field change fastest. */
+export const combinationsOf = (variations: Variations): Assignment[][] =>
+  variedFields(variations).reduce<Assignment[][]>(
+    (before, values) => before.flatMap(assignments => values.map(value => [...assignments, value])),
+    [[]],
+  )
+
+/** Prefix of fields of the Testnet's spec. */
+export const TESTNET = 'testnet.'
+/** The violation for such a field when all runs share one testnet. */
+export const onlyOwnTestnets = {
+  message: 'is a field of the Testnet, so every run needs its own testnet',
+  fix: 'run it with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`',
+}
+export const isOfTestnet = ({ field }: Pick<Assignment, 'field'>): boolean => field.startsWith(TESTNET)
+
+/** The values by their fields. */
+export const valuesOf = (assignments: readonly Assignment[]): Record<string, VariedValue> =>
+  Object.fromEntries(assignments.map(({ field, value }) => [field, value]))
+
+/** `faults.far.duration 10s, testnet.network.stack casper` */
+export const assignmentsText = (assignments: readonly Assignment[]): string =>
+  assignments.map(({ field, value }) => `${field} ${value}`).join(', ')
+
+export type Varied<T> = { readonly value: T } | { readonly violations: readonly RuleViolation[] }
+
+/**
+ * The document with the values, checked. Violations name their place in the document, or in the matrix where the matrix
+ * names an unknown field. `prefix`: what the matrix writes before fields of this document.
+ */
+export function vary<T extends object>(
+  kind: Kind<T>,
+  document: T,
+  assignments: readonly Assignment[],
+  prefix = '',
+): Varied<T> {
+  const varied = withValues(kind, document, assignments, prefix)
+  return 'value' in varied ? checkPlain(kind, varied.value) : varied
+}
+
+/** The same without the check of the result, and so without defaults. */
+export function withValues<Written>(
+  kind: Kind<unknown>,
+  document: Written,
+  assignments: readonly Assignment[],
+  prefix = '',
+): Varied<Written> {
+  const violations: RuleViolation[] = []
+  let varied: unknown = document
+  for (const { field, value, path } of assignments) {
+    const found = locate(kind, document, field.slice(prefix.length))
+    if ('at' in found) varied = withValue(varied, found.at, fitting(schemaAt(kind.schema, found.at), value))
+    else violations.push({ ...found, path: path.slice(0, -1), atKey: true })
+  }
+  return violations.length > 0 ? { violations } : { value: varied as Written }
+}
+
+/** The violation at the place of the matrix value that causes it; undefined when no single value does. */
+export function atItsValue(
+  violation: RuleViolation,
+  document: unknown,
+  assignments: readonly Assignment[],
+  prefix = '',
+): RuleViolation | undefined {
+  const names = violation.path.map((part, index) =>
+    typeof part === 'number' ? (nameOf(valueAt(document, violation.path.slice(0, index + 1))) ?? part) : part,
+  )
+  const place = `${prefix}${names.slice(1).join('.')}.`
+  const assignment = assignments.find(({ field }) => place.startsWith(`${field}.`))
+  return (
+    assignment && { path: assignment.path, message: `${assignment.field}: ${violation.message}`, fix: violation.fix }
+  )
+}
+
+type Missing = Omit<RuleViolation, 'path'>
+
+/** The place of a field that a matrix names by a path below `spec`, items of lists by their names. */
+function locate({ schema }: Kind<unknown>, document: unknown, field: string): { readonly at: Path } | Missing {
+  const isList = (at: Path): boolean => schemaAt(schema, [...at, 0]) !== undefined
+  let at: Path = ['spec']
+  for (const part of field.split('.')) {
+    const here = formatPath(at)
+    if (isList(at)) {
+      const items = (valueAt(document, at) ?? []) as readonly unknown[]
+      const index = items.findIndex(item => nameOf(item) === part)
+      if (index < 0) {
+        const names = items.flatMap(item => nameOf(item) ?? [])
+        return missing(`\`${here}\` has no item named \`${part}\``, part, names)
+      }
+      if (items.findLastIndex(item => nameOf(item) === part) > index)
+        return {
+          message: `\`${here}\` has several items named \`${part}\``,
+          fix: 'give one a `name`, and write that here',
+        }
+      at = [...at, index]
+    } else {
+      const fields = fieldsAt(schema, at)
+      if (!fields.includes(part)) return missing(`\`${here}\` has no field \`${part}\``, part, fields)
+      at = [...at, part]
+    }
+  }
+  const fields = fieldsAt(schema, at)
+  if (fields.length === 0 && !isList(at)) return { at }
+  return {
+    message: `\`${field}\` holds ${fields.length > 0 ? 'fields' : 'a list'}, and only single values can vary`,
+    fix: fields.length > 0 ? `name one of them: ${listed(fields)}` : 'vary another field',
+  }
+}
+
+const missing = (message: string, name: string, names: readonly string[]): Missing => ({
+  message,
+  fix: didYouMean(name, names) ?? (names.length > 0 ? `it has ${listed(names)}` : 'vary another field'),
+})
+
+const listed = (names: readonly string[]): string =>
+  `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ', ...' : ''}`
+
+/** A limit without a name goes by its figure. */
+function nameOf(item: unknown): string | undefined {
+  const { figure, name = figure } = (item ?? {}) as { figure?: unknown; name?: unknown }
+  return typeof name === 'string' ? name : undefined
+}
+
+/** A matrix holds `true` and `0.5` as text: the value as the schema of its field wants it. */
+function fitting(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
+  if (typeof value !== 'string' || schema?.safeParse(value).success) return value
+  const plain = value === 'true' || value === 'false' ? value === 'true' : Number(value)
+  return schema?.safeParse(plain).success ? plain : value
+}
+
+/** A copy with the value at that path; missing parents are added. */
+function withValue(document: unknown, [part, ...rest]: Path, value: unknown): unknown {
+  if (part === undefined) return value
+  if (Array.isArray(document))
+    return document.map((item, index) => (index === part ? withValue(item, rest, value) : item))
+  const fields = document as Readonly<Record<string, unknown>> | undefined
+  return { ...fields, [part]: withValue(fields?.[part], rest, value) }
+}

@@ -1,0 +1,48 @@
+// The compact forms of a node's answers and of link rows, with which one runner can follow a thousand nodes (ADR 88). Each says
+// exactly what the plain form says. With the header, a node answers:
+//
+//   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or `consensus.missing` is
+//                     replaced by its digest, and GET /v1/lists/DIGEST returns it.
+//   GET /v1/events    as packed lines, whose statuses name their lists in the same way.
+//   /v1/faults        without the counters of links that had no traffic.
+//
+// PUT /v1/faults/:id also takes a `PackedRow`, and POST /v1/faults/:id/lease gives a row in force another end.
+import { z } from 'zod'
+import type { LinkClass } from '../control/link.ts'
+
+export const COMPACT_HEADER = 'trellis-compact'
+/** A list with up to so many items is sent as it is. */
+export const MAX_SHORT_LIST = 16
+
+const endsAt = z.int().positive()
+export const rowLeaseSchema = z.strictObject({ endsAt })
+
+export const packedRowSchema = z.strictObject({
+  id: z.string(),
+  endsAt,
+  /** The JSON of `withoutPeerIds`, packed. */
+  packed: z.string(),
+  /** The digest of `peerIdsText`. The node fills in the ids that it knows, and refuses the row unless they have this digest. */
+  peerIds: z.string(),
+})
+export type PackedRow = z.infer<typeof packedRowSchema>
+
+const texts = z.array(z.string())
+export const namedClassesSchema = z.array(z.looseObject({ names: texts, hosts: texts }))
+
+/** Returns whether classes are long enough to be packed. One that cuts a process off has a port, and is short. */
+export function isWorthPacking(classes: readonly LinkClass[]): boolean {
+  const peers = classes.flatMap(each => each.peers)
+  return peers.length > MAX_SHORT_LIST && peers.every(({ port }) => port === undefined)
+}
+
+/** Returns the classes with a list of names and one of hosts, which compress better than pairs. */
+export const withoutPeerIds = (classes: readonly LinkClass[]): z.infer<typeof namedClassesSchema> =>
+  classes.map(({ peers, ...rest }) => ({
+    ...rest,
+    names: peers.map(({ name }) => name),
+    hosts: peers.map(({ host }) => host),
+  }))
+
+export const peerIdsText = (classes: readonly { readonly peers: readonly { readonly peerId: string }[] }[]): string =>
+  classes.map(({ peers }) => peers.map(({ peerId }) => peerId).join()).join(' ')

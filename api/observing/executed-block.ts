@@ -1,0 +1,41 @@
+// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree (ADR 166).
+
+import { z } from 'zod'
+import { MAX_HASH_CHARS } from '../values/hash.ts'
+
+export const MAX_FIELD_CHARS = 200
+export const MAX_STORES = 128
+const MAX_TRANSACTIONS = 100_000
+/** A node has one block at a height, and may have refused a few others. */
+export const MAX_EXECUTED_BLOCKS = 4
+
+/** A node says this, followed by the height and the reason, when its execution client has refused a block. */
+export const REFUSED_BLOCK = 'refused block'
+
+const hash = z.string().max(MAX_HASH_CHARS)
+const text = z.string().max(MAX_FIELD_CHARS)
+/** Values by a name for people, such as `` `gas_used` ``. Those that say most about a difference come first. */
+const fields = z.record(text, text)
+
+export const executedBlockSchema = z.object({
+  hash,
+  height: z.int().min(0),
+  /** The node holds the block to be invalid. */
+  isRefused: z.literal(true).optional(),
+  /** The root of the state after it. This and the rest are absent where the node does not tell. */
+  root: hash.optional(),
+  /** The root of each part of that state. */
+  stores: z.record(text, hash).optional(),
+  transactions: z
+    .array(z.object({ id: hash, fields }))
+    .max(MAX_TRANSACTIONS)
+    .optional(),
+  /** What the block has done outside its transactions. */
+  fields: fields.optional(),
+})
+export type ExecutedBlock = z.infer<typeof executedBlockSchema>
+export type ExecutedFields = z.infer<typeof fields>
+
+/** Without a height, it asks for the last block that the node has executed or refused. */
+export const executedRequestSchema = z.object({ height: z.int().min(1).optional() })
+export type ExecutedRequest = z.infer<typeof executedRequestSchema>

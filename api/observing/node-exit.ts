@@ -1,0 +1,150 @@
+// The end of a process of a node: who asked for it, which signals it got, how long it took, and its last words.
+import { z } from 'zod'
+import { endText, withoutUsage } from '../../foundation/process/process-end.ts'
+import { span } from '../../foundation/text/format.ts'
+import { truncated } from '../../foundation/text/truncated.ts'
+import { lastWords, readJsonLogLine } from './json-log.ts'
+
+const MAX_REASON_CHARS = 400
+const MAX_OUTPUT = { lines: 5, chars: 500 }
+/** Shells and the JVM end with 128 plus the number of the signal, and some programs treat SIGTERM like SIGINT. */
+const CLEAN_ENDS = new Set([0, 130, 143, 'SIGINT', 'SIGTERM'])
+/** The signals with which a client can be asked to shut down. */
+export const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const
+
+export const exitSchema = z.object({
+  /** Milliseconds since the epoch. */
+  at: z.number().min(0),
+  /** Its name in `exec.processes`; absent for the main process unless it ended alone, and for all processes of the node together. */
+  process: z.string().max(63).optional(),
+  /** Absent when nobody asked Trellis for the end. */
+  askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
+  /** It ended by itself while a fault kept another process of its node from it. The sidecar starts it again. */
+  isConsequence: z.literal(true).optional(),
+  /** A client was ended because its sidecar or its tracer had failed. */
+  isDefect: z.literal(true).optional(),
+  /** It was killed for memory, but not under its own limit, so its end is an interruption (out-of-memory.ts). */
+  isOfMachine: z.literal(true).optional(),
+  /** The signals that Trellis sent to it, in order. */
+  sent: z
+    .array(z.enum([...stopSignals, 'SIGKILL']))
+    .max(2)
+    .optional(),
+  /** The time since the first of them, in milliseconds. */
+  tookMs: z.number().min(0).optional(),
+  /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
+  code: z.int().nullable(),
+  /** Present when `exec.cleanExitCodes` lists the code, or the code is 1 and the client had not answered yet. */
+  hasCleanCode: z.literal(true).optional(),
+  /** The signal that ended it. */
+  signal: z.string().max(16).optional(),
+  /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
+  reason: z.string().overwrite(all => truncated(all, MAX_REASON_CHARS)),
+  /** The last lines that it wrote. */
+  output: z.string().max(MAX_OUTPUT.chars).optional(),
+})
+export type ProcessExit = z.infer<typeof exitSchema>
+
+/** Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be killed. */
+export const isCrash = (exit: ProcessExit): boolean =>
+  (exit.askedBy === undefined && !exit.isConsequence) || hasFailedToStop(exit)
+
+/** LeakSanitizer replaces the exit code of a traced process, so nobody knows whether its shutdown was clean. */
+export const isMaskedByLeakCheck = ({ askedBy, sent, output = '' }: ProcessExit): boolean =>
+  askedBy !== undefined && !sent?.includes('SIGKILL') && output.includes('LeakSanitizer does not work under ptrace')
+
+/** Returns the signal that asked the process to shut down; undefined when it was only killed, or got no signal. */
+export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')
+
+function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<ProcessExit, 'reason'>): boolean {
+  const asked = stopSignalOf({ sent })
+  const isClean = hasCleanCode || signal === asked || CLEAN_ENDS.has(signal ?? code ?? '')
+  return asked !== undefined && (sent.includes('SIGKILL') || !isClean)
+}
+
+/** Returns the crashes in the record of a run or of a node. */
+export const crashesOf = <Exit extends ProcessExit>({ exits = [] }: { readonly exits?: readonly Exit[] | undefined }) =>
+  exits.filter(isCrash)
+
+interface SeenEnd
+  extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code' | 'hasCleanCode' | 'isDefect'> {
+  readonly signal: string | null
+  /** The end of what it wrote. */
+  readonly output: string
+  /** The text from which its last words are taken, if not `output`. */
+  readonly words?: string
+  /** The field with the time limit for its shutdown. */
+  readonly limit?: string
+}
+
+/** Returns the entry for an end. The reason quotes the last words unless the process ended as requested. */
+export function describeExit({ output, words = output, limit, sent = [], tookMs = 0, ...end }: SeenEnd): ProcessExit {
+  const facts = { ...end, signal: end.signal ?? undefined, ...(sent.length > 0 && { sent, tookMs }) }
+  const how = endText(end.code, end.signal, sent.length === 0 || hasFailedToStop(facts) ? words : '')
+  const asked = stopSignalOf({ sent })
+  const story = !asked
+    ? how
+    : sent.includes('SIGKILL')
+      ? `still ran ${span(tookMs)} after ${asked}${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
+      : `got ${asked}, and ${span(tookMs)} later ${how}`
+  const last = withoutUsage(output.trimEnd().split('\n')).slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
+  const reason = truncated(`${end.process ? `process ${end.process} ` : ''}${story}`, MAX_REASON_CHARS)
+  return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
+}
+
+/** Returns the time from the first signal until the end of a process, which is empty without a signal. */
+export const shutdownOf = ({ at, tookMs = 0 }: Pick<ProcessExit, 'at' | 'tookMs'>) => ({
+  from: at - tookMs,
+  to: at,
+})
+
+/** A request to end a node. `at` is the time of its first signal. */
+export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
+  readonly askedBy: NonNullable<ProcessExit['askedBy']>
+}
+
+/** Returns the signals of a request, and the time from the first until the end. */
+export const signalsOf = (request: EndRequest | undefined, endedAt: number) =>
+  request && { sent: request.sent, tookMs: Math.round(Math.max(0, endedAt - request.at)) }
+
+/** How the processes of a client ended. `error` says why, unless they were asked to. */
+export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
+export type ClientReport = z.infer<typeof clientReportSchema>
+
+/** The reason of a crash is searched in this many last lines of the log. */
+export const LAST_WORDS_LINES = 50
+
+/** Returns the line in the log of a node that has ended. */
+export const exitLine = (node: string, { reason }: ProcessExit, askedBy?: EndRequest['askedBy']): string =>
+  `${node} ${reason}${askedBy ? ` (the ${askedBy} had asked for its end)` : ''}`
+
+/** Returns the ends of a client's processes if they are known, and otherwise explains that of the node from its log. */
+export function readExits(
+  {
+    client,
+    ...end
+  }: Pick<SeenEnd, 'at' | 'code' | 'signal' | 'isDefect'> & { readonly client?: ClientReport | undefined },
+  lines: readonly string[],
+  request?: EndRequest,
+): ProcessExit[] {
+  // A client with an error had ended before the request came.
+  const asked = request && !client?.error && { askedBy: request.askedBy }
+  if (client?.exits.length) return client.exits.map(exit => ({ ...asked, ...exit }))
+  const logged = lines.flatMap(line => readJsonLogLine(line) ?? [])
+  const output = lines.join('\n')
+  const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
+  // A process that was killed had no time to say why, and its last error is about something else.
+  const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
+  return [{ ...asked, ...describeExit({ ...end, ...signalsOf(request, end.at), output, words }) }]
+}
+
+/** Kubernetes gives a pod as long. */
+export const USUAL_STOP_TIMEOUT_MS = 30_000
+
+/** Tells whether a program has ended, and nothing has ever stopped it. */
+export const hasEndedByItself = (exits: readonly ProcessExit[]): boolean =>
+  exits.length > 0 && exits.every(({ sent, askedBy }) => !sent && !askedBy)
+
+/** Tells whether these are the ends of a one-off task: nothing has stopped it, and its last try has succeeded. */
+export const hasFinishedTask = (exits: readonly ProcessExit[]): boolean =>
+  hasEndedByItself(exits) && exits.at(-1)?.code === 0 && exits.every(({ code }) => code !== null)

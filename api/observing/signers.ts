@@ -1,0 +1,36 @@
+// Which validators have signed a block. A node often lacks a third of the signatures, so in a large testnet an event has one bit for
+// each validator in the place of their keys. Pure.
+import type { Genesis } from '../configs/node-config.ts'
+import type { ValidatorReports } from './observation.ts'
+
+/** A testnet with up to so many validators lists keys. */
+export const MAX_LISTED_VALIDATORS = 32
+const BITS_PER_DIGIT = 4
+
+type Unsigned = Pick<ValidatorReports, 'unsigned' | 'unsignedBits'>
+
+/** Returns the position of each validator by its key. */
+export const validatorPositions = ({ validators }: Pick<Genesis, 'validators'>): Map<string, number> =>
+  new Map(validators.map(({ publicKey }, at) => [publicKey, at]))
+
+/** Returns the field of an event for these keys. */
+export function unsignedField(unsigned: readonly string[], positions: ReadonlyMap<string, number>): Unsigned {
+  if (positions.size <= MAX_LISTED_VALIDATORS || !unsigned.every(key => positions.has(key))) return { unsigned }
+  const digits = new Array<number>(Math.ceil(positions.size / BITS_PER_DIGIT)).fill(0)
+  for (const at of unsigned.map(key => positions.get(key)!))
+    digits[Math.floor(at / BITS_PER_DIGIT)]! |= 1 << (at % BITS_PER_DIGIT)
+  return { unsignedBits: digits.map(digit => digit.toString(16)).join('') }
+}
+
+/** Returns whether the reporting node has the validator's signature of the block; undefined when the report does not say. */
+export function hasSignatureOf(
+  { unsigned, unsignedBits }: Unsigned,
+  { validator, validatorIndex: at }: { validator?: string | undefined; validatorIndex?: number | undefined },
+): boolean | undefined {
+  if (unsigned) return !unsigned.includes(validator ?? '')
+  if (unsignedBits === undefined) return undefined
+  // An event lists keys when a validator that is not in the genesis has not signed.
+  if (at === undefined) return true
+  const digit = Number.parseInt(unsignedBits[Math.floor(at / BITS_PER_DIGIT)] ?? '', 16)
+  return Number.isNaN(digit) ? undefined : (digit & (1 << (at % BITS_PER_DIGIT))) === 0
+}

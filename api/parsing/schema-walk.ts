@@ -1,0 +1,69 @@
+// Follows a path of a document through a zod schema: the valid fields there, and the description of a value.
+import { z } from 'zod'
+import { RANGE, type UnitRange } from '../values/units.ts'
+import type { Path } from './errors.ts'
+
+/** Nested wrappers such as optional and default, more than any kind has. */
+const MAX_WRAPPERS = 8
+
+/** The schema without optional, default and the like. */
+function unwrapped(schema: z.ZodType | undefined): z.ZodType | undefined {
+  let inner = schema
+  for (let n = 0; n < MAX_WRAPPERS; n++) {
+    if (
+      inner instanceof z.ZodOptional ||
+      inner instanceof z.ZodDefault ||
+      inner instanceof z.ZodPrefault ||
+      inner instanceof z.ZodNullable
+    ) {
+      inner = inner.unwrap() as z.ZodType
+    } else if (inner instanceof z.ZodPipe) {
+      // The pipe comes from `transform` or from z.preprocess.
+      inner = (inner.out instanceof z.ZodTransform ? inner.in : inner.out) as z.ZodType
+    } else if (inner instanceof z.ZodUnion && inner.options.at(-1) instanceof z.ZodObject) {
+      // A short form, or fields.
+      inner = inner.options.at(-1) as z.ZodType
+    } else break
+  }
+  return inner
+}
+
+/** The schema of the field at `path`; undefined when there is no such field. */
+export function schemaAt(schema: z.ZodType, path: Path): z.ZodType | undefined {
+  let at: z.ZodType | undefined = schema
+  for (const part of path) {
+    const inner: z.ZodType | undefined = unwrapped(at)
+    if (inner instanceof z.ZodObject) at = inner.shape[String(part)] as z.ZodType | undefined
+    else if (inner instanceof z.ZodArray) at = inner.element as z.ZodType
+    else if (inner instanceof z.ZodRecord) at = inner.valueType as z.ZodType
+    else return undefined
+  }
+  return at
+}
+
+/** Names of the valid fields at `path`; empty when the value is not an object. */
+export function fieldsAt(schema: z.ZodType, path: Path): string[] {
+  const inner = unwrapped(schemaAt(schema, path))
+  return inner instanceof z.ZodObject ? Object.keys(inner.shape) : []
+}
+
+interface Description {
+  /** What the value is, such as `a duration`. */
+  readonly title: string | undefined
+  /** Examples, as a person writes them. */
+  readonly examples: readonly string[]
+  readonly unit: UnitRange['unit'] | undefined
+}
+
+/** The description of the value at `path` from the schema's metadata. */
+export function describedAt(schema: z.ZodType, path: Path): Description {
+  const at = schemaAt(schema, path)
+  const inner = unwrapped(at)
+  const { title, examples, [RANGE]: range } = { ...inner?.meta(), ...at?.meta() }
+  const written = Array.isArray(examples) ? examples : inner instanceof z.ZodEnum ? inner.options : []
+  return {
+    title,
+    examples: written.map(example => (typeof example === 'string' ? example : JSON.stringify(example))),
+    unit: (range as UnitRange | undefined)?.unit,
+  }
+}

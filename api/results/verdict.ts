@@ -1,0 +1,340 @@
+// The verdict on a recorded run.
+
+import type { SoakSummary } from '../experiment/soak.ts'
+import type { CoverageSummary } from '../observing/coverage.ts'
+import type { Operation } from '../workload/operations.ts'
+import type { Waits } from './traffic.ts'
+
+/** In the order of the report. */
+export const findingIds = [
+  'fork',
+  'state',
+  'signing',
+  'results',
+  'answers',
+  'reads',
+  'durability',
+  'history',
+  'transactions',
+  'lookups',
+  'crash',
+  'alarms',
+  'halt',
+  'responsive',
+  'healed',
+  'finalizing',
+  'validators',
+  'pace',
+  'attack',
+  'limits',
+  'conditions',
+  'effect',
+] as const
+export type FindingId = (typeof findingIds)[number]
+
+/** `limits` has the user's own limits and checks, and `validity` says whether the run was a valid test. */
+export type FindingGroup = 'safety' | 'durability' | 'liveness' | 'limits' | 'validity'
+
+/**
+ * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed or raised an alarm. `promise`: a limit
+ * of the experiment or of the chain was not kept. `comparison`: a statistical test shows that the chain is worse than before the faults.
+ */
+const grounds = ['proof', 'promise', 'comparison'] as const
+export type Ground = (typeof grounds)[number]
+
+/** Why a finding is unknown (docs/guides/run-inconclusive.md). */
+export const doubtKinds = [
+  'late-machine',
+  'no-peers',
+  'pruned',
+  'no-quorum',
+  'too-short',
+  'missing-data',
+  'untested',
+  'no-effect',
+  'not-lifted',
+  'no-steady-state',
+  'failed-command',
+  'changed-testnet',
+  'service-ended',
+  'interrupted',
+  'aborted',
+  'internal-error',
+] as const
+export type Doubt = (typeof doubtKinds)[number]
+
+export const causeKinds = [...grounds, ...doubtKinds] as const
+export type FindingCause = Ground | Doubt
+
+export interface Finding {
+  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`; `bridge-NAME`; `continuity`, `drift` and `rounds` in a soak. */
+  readonly id:
+    | FindingId
+    | 'workload'
+    | 'continuity'
+    | 'drift'
+    | 'rounds'
+    | `own-${number}`
+    | `${'step' | 'check' | 'service' | 'bridge'}-${string}`
+  readonly group: FindingGroup
+  readonly title: string
+  /** What was measured, for people. Of a finding that has not passed, it is one sentence, and `evidence` has the rest. */
+  readonly value: string
+  /** The limit, for people. */
+  readonly limit: string
+  /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
+  readonly passed: boolean | null
+  /** What a pass rests on, such as 4 of the unit `restart`. The count is never 0. `unjudged` counts the other answers, which proved nothing. */
+  readonly checked?: { readonly count: number; readonly unit: string; readonly unjudged?: number }
+  /** Absent when it has passed. */
+  readonly cause?: FindingCause
+  /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */
+  readonly at?: number
+  /** For a loss, the end of the process before `at`. Proofs are ordered by this. */
+  readonly causedAt?: number
+  /** The nodes whose logs may show the cause. Absent when it has passed, or is about the whole network. */
+  readonly nodes?: readonly string[]
+  /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
+  readonly figures: Readonly<Record<string, number>>
+  /** At most MAX_EVIDENCE lines: the observations that decided. */
+  readonly evidence: readonly string[]
+  /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. Absent when it has passed. */
+  readonly operations?: readonly Operation[]
+  /** The labels of the generated transactions that most likely caused a failure. Absent without any. */
+  readonly drafts?: readonly number[]
+  /** The height of the block that the nodes have executed in different ways, if that explains the failure. */
+  readonly disputedBlock?: number
+  /** The end of what the command of a step or a check printed, if anything. */
+  readonly output?: string
+}
+
+/** Something that the judge noticed, and that decides nothing. */
+export interface Remark {
+  /** The check that made it, which may have no finding in this run. */
+  readonly id: Finding['id']
+  readonly text: string
+}
+
+/** Why a check could not test its promise, or a part of it. */
+export interface Gap {
+  /** Completes "it is not tested:". */
+  readonly reason: string
+  /** What to change, in the imperative. */
+  readonly fix: string
+  /** false where the chain does not make the promise. */
+  readonly isPromised?: boolean
+}
+
+export interface JudgedGap extends Omit<Gap, 'isPromised'> {
+  /** The check, whose id is also the name of the promise. */
+  readonly id: Finding['id']
+  /**
+   * `blocking`: the run cannot pass. `accepted`: it can, because of `promises.acceptGaps`. `not-promised`: the chain
+   * does not make the promise. `no-fault`: no fault of the run tests it.
+   */
+  readonly status: 'blocking' | 'accepted' | 'not-promised' | 'no-fault'
+}
+
+/** Failures that a bug in `promises.knownBugs` explains. `versions` are those that the nodes reported. */
+export interface KnownFind {
+  readonly symptom: string
+  readonly versions: readonly string[]
+  readonly issue: string
+  /** The check that met it. */
+  readonly id: Finding['id']
+  readonly nodes: readonly string[]
+  /** A sentence for each failure, at most MAX_EVIDENCE. */
+  readonly evidence: readonly string[]
+}
+
+export const MAX_EVIDENCE = 16
+export const MAX_SHOWN_OPERATIONS = 8
+/** The most lines in `Verdict.processes`. The record has the others. */
+export const MAX_PROCESS_LINES = 64
+
+/** Figures of one phase of the run. */
+export interface PhaseFigures {
+  readonly name: string
+  readonly ms: number
+  /** Heights finalized; null where it was not measured. */
+  readonly finalized: number | null
+  /** Largest distance of a running node from the highest head, in blocks. */
+  readonly lag: number | null
+  /** Growth of the highest chain; 1 is one block every interval of the testnet. */
+  readonly blockRate: number | null
+  /** Blocks that each validator produced, on all branches, and the mean `transactions` of those that stayed; null without any. */
+  readonly producers:
+    | readonly { readonly node: string; readonly blocks: number; readonly transactions: number | null }[]
+    | null
+  /** Longest time without a new block on any node. */
+  readonly longestPauseMs: number | null
+  /** Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots. */
+  readonly finalityLag: number | null
+  /** Present where that is in slots. */
+  readonly finalityLagUnit?: 'slot'
+  /** Slots without a block on the final chain; null for chains without slots. */
+  readonly missedSlots: number | null
+  /** The rate in the blocks of the final chain; null when no block of the run had transactions. */
+  readonly transactionsPerSecond: number | null
+  /** The share of the transactions sent in the phase that got a refusal or no answer. */
+  readonly errorRate: number | null
+  /** The time until those that were sent in the phase were in a block of the final chain, and until that was final. */
+  readonly inclusion: Waits | null
+  readonly finality: Waits | null
+  /** The usage of each node that reported it; empty in a simulated run. */
+  readonly usage: readonly NodeUsageFigures[]
+}
+
+export interface NodeUsageFigures {
+  readonly node: string
+  /** The most in the phase. */
+  readonly memoryBytes: number
+  readonly diskBytes: number
+  readonly openFiles?: number | undefined
+  readonly sockets?: number | undefined
+  readonly threads?: number | undefined
+  /** Mean CPU time; 1 is one core. */
+  readonly cpuShare: number | null
+}
+
+/** Nodes that a fault hit; for partitions also the groups of nodes that could still reach each other. */
+export interface FaultTargets {
+  readonly fault: string
+  /** The name in the file of the fault that this one repeats. */
+  readonly repetitionOf?: string
+  readonly nodes: readonly string[]
+  readonly sides: readonly (readonly string[])[]
+}
+
+/** A `sometimes` or a `reachable` in the code of the clients. */
+export interface AssertionState {
+  readonly message: string
+  readonly isReached: boolean
+  /** A node that has reached it, and when. That may be before the run, because a process reports only the first time. */
+  readonly node?: string
+  readonly at?: number
+}
+
+/** What a run has met of a period or a fork in the chain's calendar. */
+export interface CalendarReport {
+  readonly name: string
+  /** How often the chain crossed a boundary of it during the run. */
+  readonly crossings: number
+  /** The last of those, for people; absent without any. */
+  readonly last?: string
+  /** Its next boundary after the last fault, for people, if the run did not reach that. */
+  readonly unreached?: string
+}
+
+/** What nodes that changed their release have shown of the two builds. */
+export interface ReleaseReport {
+  readonly nodes: readonly string[]
+  /** The different versions that each of them reported, in order; at most MAX_EVIDENCE. */
+  readonly versions: readonly string[]
+  /** How the digests of their programs, scripts or images compare; absent when they are unknown. */
+  readonly programs?: 'same' | 'different'
+}
+
+/** What came of one type of generated transactions. Those that were nested in others count too. */
+export interface ExercisedType {
+  readonly name: string
+  readonly sent: number
+  readonly succeeded: number
+  /** The most frequent reason for which one did not succeed, also in a simulation. */
+  readonly usualError?: string
+  /** Present if none was to be generated. */
+  readonly whyLeftOut?: string
+}
+
+/** The worst first. */
+const results = ['failed', 'inconclusive', 'passed'] as const
+export type Result = (typeof results)[number]
+export const worst = (...given: readonly Result[]): Result => results.find(result => given.includes(result)) ?? 'passed'
+
+export interface Verdict {
+  readonly experiment: string
+  readonly testnet: string
+  readonly result: Result
+  /** One plain sentence on what happened, with which every report begins. */
+  readonly reason: string
+  /** The finding that decided, and why; absent when the run has passed. */
+  readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined
+  /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
+  readonly fidelity: 'kernel' | 'userspace' | 'simulated' | 'commands'
+  /** The seed and hash of a simulated run, as in its record. */
+  readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
+  /** What ran, with its digest and the nodes, services and commands that used it. `image` is the name of an image, or the absolute path of a program. */
+  readonly images?:
+    | readonly { readonly image: string; readonly digest: string; readonly users: readonly string[] }[]
+    | undefined
+  readonly targets: readonly FaultTargets[]
+  /** The ends of processes and the starts of clients during the run, in order, for people; absent without any. */
+  readonly processes?: readonly string[] | undefined
+  /** By message; absent when the clients have named none. */
+  readonly assertions?: readonly AssertionState[] | undefined
+  /** The figures before, during and after the faults. */
+  readonly phases: readonly PhaseFigures[]
+  readonly findings: readonly Finding[]
+  /** What the run could not test; absent without any. None of these has a finding that passed or failed. */
+  readonly gaps?: readonly JudgedGap[] | undefined
+  /** The nodes that join too late for the run, each with a sentence that says so; absent without any. */
+  readonly untestedNodes?: readonly { readonly node: string; readonly text: string }[] | undefined
+  /** Absent when the chain's calendar had no boundary during the run or after it. */
+  readonly calendar?: readonly CalendarReport[] | undefined
+  /** Absent when no node has changed to another of the Testnet's `releases`. */
+  readonly releases?: readonly ReleaseReport[] | undefined
+  /** All types that the generator knows; absent unless a fault has generated transactions. */
+  readonly exercised?: readonly ExercisedType[] | undefined
+  /** How much of the clients' own code has run; absent unless the testnet has `chaos.coverage`. */
+  readonly coverage?: CoverageSummary | undefined
+  /** The user's accounts from which Trellis has spent, for people; absent without any. */
+  readonly payers?: readonly string[] | undefined
+  /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
+  readonly known?: readonly KnownFind[] | undefined
+  readonly remarks: readonly Remark[]
+  /** Present for a soak test, whose findings are those of all its rounds. */
+  readonly soak?: SoakSummary | undefined
+}
+
+/** The runs of a matrix or of a folder, for comparison. */
+export interface Comparison {
+  readonly experiment: string
+  readonly testnet: string
+  /** The worst of the runs; inconclusive when all passed and some combinations were not run. */
+  readonly result: Result
+  readonly combinations: number
+  readonly runs: readonly ComparedRun[]
+  /** The portable experiments of a folder that do not fit the testnet, and so were not run. */
+  readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
+  /** The options of the command that decide what its runs are, such as `--simulated`. */
+  readonly options?: readonly string[]
+  /** Present when these runs are one part of a suite. */
+  readonly shard?: Shard
+  /** The values of the runs that `--rerun` has left out. */
+  readonly passedBefore?: readonly ComparedRun['values'][]
+}
+
+export interface Shard {
+  /** Shards are counted from 1. */
+  readonly number: number
+  readonly of: number
+  /** A digest of the runs of the whole suite, and their number. */
+  readonly suite: string
+  readonly suiteRuns: number
+}
+
+export interface ComparedRun {
+  /** Its place in the whole suite, from 1. Default: its place among these runs. */
+  readonly number?: number
+  /** The values of this run, by the fields of the matrix. */
+  readonly values: Readonly<Record<string, string | number>>
+  readonly seconds: number
+  readonly verdict: Verdict
+  /** The path of its HTML report. In a file it is relative to that file. */
+  readonly report?: string
+  /** The reason of an earlier attempt, which was inconclusive beside more runs. */
+  readonly repeatedAfter?: string
+}
+
+/** Exit codes of the command; 3 is usage or environment. */
+export const exitCodes: Readonly<Record<Result, number>> = { passed: 0, failed: 1, inconclusive: 2 }

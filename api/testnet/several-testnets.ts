@@ -1,0 +1,125 @@
+// The Testnets of one file, and which of them need each other (ADR 125). Pure.
+
+import { z } from 'zod'
+import { dependencyOrder } from '../../foundation/dependency-order.ts'
+import { toVariables } from '../access.ts'
+import type { Testnet } from './testnet.ts'
+
+/** A node or a service of another testnet, as `TESTNET/NAME` names it. */
+export interface ForeignName {
+  readonly testnet: string
+  readonly name: string
+}
+
+const texts = z.record(z.string(), z.string())
+/** A node or a service of a testnet that runs. `variables` are those of `trellis env` that are no URLs. */
+export const usedProcessSchema = z.object({ testnet: z.string(), name: z.string(), variables: texts, endpoints: texts })
+export type UsedProcess = z.infer<typeof usedProcessSchema>
+
+const address = z.object({ host: z.string(), port: z.int() })
+/** It carries each connection from `at`, where the programs dial, to a port of another testnet. */
+export const testnetRelaySchema = z.object({ testnet: z.string(), at: address, to: address })
+export type TestnetRelay = z.infer<typeof testnetRelaySchema>
+/** The path of the link rows of those relays, on the administration port of a pod. */
+export const RELAY_ROWS_ROUTE = '/v1/relay-rows'
+
+/** Returns the names that have a testnet. */
+export const foreignNamesIn = (names: string | readonly string[] = []): ForeignName[] =>
+  [names].flat().flatMap(text => {
+    const [, testnet, name] = /^([^/]*)\/(.*)$/.exec(text) ?? []
+    return testnet === undefined ? [] : { testnet, name: name! }
+  })
+
+/** `by`: the service that uses it; absent where the chain depends on it. */
+export type ForeignUse = ForeignName & { readonly by?: string }
+
+/** Returns all that the nodes and services of a testnet use of others. */
+export const foreignUses = ({ spec }: Pick<Testnet, 'spec'>): ForeignUse[] => [
+  ...foreignNamesIn(spec.dependsOn),
+  ...(spec.compose?.others ?? spec.services ?? []).flatMap(({ name, uses }) =>
+    foreignNamesIn(uses).map(use => ({ ...use, by: name })),
+  ),
+]
+
+/** Returns the names of the testnets that this one uses. */
+export const neededTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
+  ...new Set(foreignUses(testnet).map(use => use.testnet)),
+]
+
+/** Returns the names of the testnets that this one uses, or that are at an end of its bridges. */
+export const namedTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
+  ...new Set([
+    ...neededTestnets(testnet),
+    ...(testnet.spec.bridges ?? []).flatMap(({ from = [], to = [] }) => [from, to].flat()),
+  ]),
+]
+
+/**
+ * Returns the others that the testnet names, or that name it, directly or not, sorted by name. A cluster has no files, so there these
+ * belong together. The specs need to have passed only the API server's schema.
+ */
+export function linkedTestnets<
+  Document extends { readonly metadata: { readonly name: string }; readonly spec?: unknown },
+>(all: readonly Document[], name: string): Document[] {
+  const links = all.map(({ metadata, spec }) => [metadata.name, ...namedTestnets({ spec: Object(spec) })])
+  const found = new Set([name])
+  for (const each of found) for (const other of links.filter(link => link.includes(each)).flat()) found.add(other)
+  found.delete(name)
+  return all
+    .filter(({ metadata }) => found.has(metadata.name))
+    .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name))
+}
+
+/** Returns the names of the testnets that must run before this one starts. Within a project, Compose keeps the order. */
+export function startsAfter({ metadata, spec }: Testnet): string[] {
+  const first = spec.compose?.startedBy
+  return first ? [first].filter(name => name !== metadata.name) : neededTestnets({ spec })
+}
+
+/** Returns the other testnets of its Compose project. */
+export const sharingProject = ({ spec: { compose }, others = [] }: Testnet): Testnet[] =>
+  others.filter(({ spec }) => compose?.startedBy && spec.compose?.startedBy === compose.startedBy)
+
+/** Returns the names of these testnets in the order in which they start, and a cycle that prevents it. */
+export const orderTestnets = (all: readonly Testnet[]) =>
+  dependencyOrder(new Map(all.map(each => [each.metadata.name, startsAfter(each)])))
+
+/** Returns the testnet and then the others of its file, each by itself. */
+export const testnetsIn = <Document extends { readonly others?: readonly Document[] | undefined }>({
+  others = [],
+  ...first
+}: Document): Document[] => [first as Document, ...others]
+
+/** Returns the named testnet with the rest as its others. The first takes that place if none has the name. */
+export function joinTestnets<Document extends { readonly metadata: { readonly name: string } } = Testnet>(
+  all: readonly Document[],
+  name?: string,
+): Document {
+  const first = all.find(({ metadata }) => metadata.name === name) ?? all[0]!
+  return all.length > 1 ? { ...first, others: all.filter(each => each !== first) } : first
+}
+
+/** Returns the testnet without the others of its file. */
+export const withoutOthers = <Document extends { readonly others?: unknown }>({
+  others: _,
+  ...own
+}: Document): Document => own as Document
+
+/** Returns the bridges of all testnets of a file, each with both its ends. */
+export const bridgesOf = (testnet: Testnet) =>
+  testnetsIn(testnet).flatMap(({ metadata: { name }, spec }) =>
+    (spec.bridges ?? []).map(bridge => ({ ...bridge, from: bridge.from ?? name, to: bridge.to ?? name })),
+  )
+
+/** Returns variables under the names that other testnets know: TRELLIS_RPC_URL of `hub` is TRELLIS_HUB_RPC_URL. */
+export const variablesOfOther = (testnet: string, variables: Readonly<Record<string, string>>) =>
+  toVariables(
+    `${testnet} `,
+    Object.fromEntries(Object.entries(variables).map(([name, value]) => [name.replace(/^TRELLIS_/, ''), value])),
+  )
+
+/** Tells whether a placeholder names a variable of a testnet on which this one depends. */
+export const isOfDependency = (placeholder: string, { dependsOn }: Testnet['spec']): boolean =>
+  foreignNamesIn(dependsOn).some(({ testnet }) =>
+    placeholder.startsWith(Object.keys(variablesOfOther(testnet, { '': '' }))[0]!),
+  )

@@ -1,0 +1,22 @@
+// The team's own workload: a program that prints one line for each of its operations (docs/guides/workload.md).
+import { z } from 'zod'
+import { commandFields, MAX_OUTPUT_CHARS } from '../experiment/commands.ts'
+import { duration } from '../values/units.ts'
+
+export const ownWorkloadFields = z.strictObject({
+  ...commandFields,
+  timeout: duration({ min: '100ms', max: '1h' })
+    .default('60s')
+    .describe('How long the run waits for its first operation, and for its first one after the faults.'),
+})
+
+/** How it went, in the record. */
+export const ownWorkloadRunSchema = z.object({
+  /** The number of its operations. Absent until it has ended. */
+  operations: z.int().min(0).optional(),
+  endedAt: z.number().optional(),
+  /** Why the run cannot pass, such as `ended with exit code 1 before the end of the run`. */
+  problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+  /** The end of its other output, without keys. */
+  output: z.string().max(MAX_OUTPUT_CHARS).optional(),
+})

@@ -1,0 +1,100 @@
+// Measures the mean time between blocks, and compares it with the one that the testnet's file declares. Pure.
+
+import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
+import { span } from '../../../foundation/text/format.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { blocksAbove, isOneHead, type SampleRound } from '../../model/chain/convergence.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+
+/** The scatter of fewer waits for a new head says nothing. */
+export const LEAST_WAITS = 8
+/** A declared interval may be off by this factor. The judge allows for that much, and a busy machine can cause it. */
+const TOLERATED_FACTOR = 1.5
+/** Chance explains a difference less often than this. It is that small because the comparison is repeated with each block. */
+const BY_CHANCE = 1e-6
+/** The same in standard errors. These are estimated from few waits, so it takes more of them than for a normal distribution. */
+const CERTAIN_ERRORS = 7
+/** The same for the evenness of waits. It is smaller still, because the rounds make waits look more even than they are. */
+const EVEN_BY_CHANCE = 1e-8
+
+export interface MeasuredInterval {
+  readonly meanMs: number
+  /** The standard error of the mean, as a share of it. */
+  readonly error: number
+  readonly blocks: number
+  /** How often a new head was seen. Several blocks may come between two rounds. */
+  readonly waits: number
+  /** Nothing is promised, and the waits are not too even for a lottery. A small `error` may then be chance. */
+  readonly mayBeLottery: boolean
+}
+
+/**
+ * Measures the interval by when the rounds show new heads, from the first round with one head on. The times in the blocks play no part,
+ * because they may mean anything. Returns undefined before the second new head.
+ */
+export function measureInterval(
+  rounds: readonly SampleRound[],
+  { blocks: schedule }: Pick<TestnetFacts, 'blocks'>,
+): MeasuredInterval | undefined {
+  const start = rounds.findIndex(isOneHead)
+  const heads: { readonly at: number; readonly blocks: number }[] = []
+  let height: number | undefined
+  for (const { views } of start < 0 ? [] : rounds.slice(start)) {
+    const [lead] = views.toSorted((a, b) => b.height - a.height || a.seenAt - b.seenAt)
+    if (!lead || lead.height <= (height ?? -1)) continue
+    if (height !== undefined) heads.push({ at: lead.seenAt, blocks: blocksAbove(lead, height) })
+    height = lead.height
+  }
+  const waits = heads.slice(1).map(({ at, blocks }, before) => ({ ms: at - heads[before]!.at, blocks }))
+  const ms = waits.reduce((sum, wait) => sum + wait.ms, 0)
+  const blocks = waits.reduce((sum, wait) => sum + wait.blocks, 0)
+  if (ms <= 0) return undefined
+  const meanMs = ms / blocks
+  const scatter = Math.sqrt(waits.reduce((sum, wait) => sum + (wait.ms - wait.blocks * meanMs) ** 2, 0)) / ms
+  // A few blocks of a lottery can look regular by chance.
+  const isRandom = schedule === 'lottery' || waits.length < LEAST_WAITS
+  // In a lottery, the shortest of n waits is above a share s of their mean with the probability (1 - s)^(n - 1).
+  const shortest = blocks === waits.length ? Math.min(...waits.map(wait => wait.ms)) / meanMs : 0
+  const mayBeLottery = schedule === 'unknown' && (1 - shortest) ** (blocks - 1) > EVEN_BY_CHANCE
+  return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length, mayBeLottery }
+}
+
+/** Whether the measurement is too far from the declared interval, which may still be chance. */
+export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boolean =>
+  Math.max(meanMs / declaredMs, declaredMs / meanMs) > TOLERATED_FACTOR
+
+/** Returns how the chain contradicts the declared interval, with the fix; undefined when it does not, or chance explains it. */
+export function contradictionOf(measured: MeasuredInterval, declaredMs: number): string | undefined {
+  const { meanMs, error, blocks, waits, mayBeLottery } = measured
+  if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
+  const due = (blocks * meanMs) / declaredMs
+  const isCertain =
+    poissonAtMost(blocks, due) < BY_CHANCE ||
+    poissonAtLeast(blocks, due) < BY_CHANCE ||
+    (!mayBeLottery && Math.abs(Math.log(meanMs / declaredMs)) > CERTAIN_ERRORS * error)
+  if (!isCertain) return undefined
+  return `spec.chain.blockInterval is ${span(declaredMs)}, but the chain made a block every ${span(meanMs)} (${blocks} blocks in ${span(blocks * meanMs)}): write \`blockInterval: ${Math.round(Number(meanMs.toPrecision(2)))}ms\`, or leave it out and Trellis measures it`
+}
+
+/** Returns the longest interval that a run may have to work with, where it has this time for its steady state. */
+export const longestIntervalMs = (
+  { blockIntervalMs, blockIntervalFrom }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalFrom'>,
+  steadyMs: number,
+): number => (blockIntervalFrom === 'measurement' ? Math.max(blockIntervalMs, steadyMs / LEAST_WAITS) : blockIntervalMs)
+
+/** Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals are exact. */
+export const longestMeasuredMs = ({
+  blockIntervalMs,
+  blockIntervalError = 0,
+}: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
+  blockIntervalMs * Math.exp(3 * blockIntervalError)
+
+/** Some node reports some block sooner than this, also on a busy machine. */
+const OLD_TIME_MS = 4_000
+
+/** Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a new block. */
+export function blockTimeLagMs({ events, testnet }: RunRecord): number | undefined {
+  const ages = events.flatMap(({ event }) => (event.kind === 'block' ? event.delayMs : []))
+  const least = ages.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
+  return ages.length >= LEAST_WAITS && least >= Math.max(OLD_TIME_MS, testnet.blockIntervalMs) ? least : undefined
+}

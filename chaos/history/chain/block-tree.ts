@@ -1,0 +1,77 @@
+// The blocks of all branches as one tree, from samples, events and the workload's readings.
+
+import { hashKey } from '../../../api/values/hash.ts'
+import { oncePerHistory } from '../once.ts'
+import { lastIndexUpTo } from '../spans.ts'
+import { workloadOf } from '../workload/workload.ts'
+import type { ReadBlock } from '../workload/workload-log.ts'
+
+export interface TreeBlock {
+  readonly height: number
+  /** Undefined if no node gave them. */
+  readonly results?: ReadBlock | undefined
+  parent?: TreeBlock
+  /** Its highest descendant, or itself. Blocks with the same tip form a branch. */
+  tip: TreeBlock
+  /** The block at which its branch leaves a longer one. */
+  fork?: TreeBlock | undefined
+}
+
+interface Level {
+  readonly height: number
+  /** The newest block of each branch at this height. It is a lower one where the branch skips the height. */
+  readonly blocks: TreeBlock[]
+}
+
+/** Returns the index of the last entry that is not above the height, or -1. The entries are ordered by height. */
+export const indexAtHeight = (entries: readonly { readonly height: number }[], height: number): number =>
+  lastIndexUpTo(entries, entry => entry.height, height)
+
+export const blockTreeOf = oncePerHistory(history => {
+  const read = workloadOf(history).log.blocks
+  const byHash = new Map<string, TreeBlock>()
+  // A sidecar has a placeholder for a genesis that its client does not name, so all hashes of height 0 mean one block.
+  const genesis = leaf(0)
+  const add = (hash: string, height: number): TreeBlock =>
+    byHash.getOrInsertComputed(hashKey(hash), key => (height > 0 ? leaf(height, read.get(key)) : genesis))
+  const find = (hash: string): TreeBlock | undefined => byHash.get(hashKey(hash))
+  for (const { hash, height } of read.values()) add(hash, height)
+  for (const [hash, height] of history.blocks.heights) add(hash, height)
+  for (const [hash, parent] of [...history.blocks.parents, ...read.values().map(it => [it.hash, it.parent] as const)]) {
+    const block = find(hash)!
+    const below = add(parent, block.height - 1)
+    if (below.height < block.height) block.parent = below
+  }
+
+  const blocks = [...new Set(byHash.values())].sort((a, b) => a.height - b.height)
+  for (const { parent, tip } of blocks.toReversed()) if (parent && tip.height > parent.tip.height) parent.tip = tip
+  const levels = [...Map.groupBy(blocks, it => it.height)].map(([height, blocks]): Level => ({ height, blocks }))
+  /** Returns the heights that have blocks, above `low` and up to `high`. */
+  const between = (low: number, high: number): Level[] =>
+    levels.slice(indexAtHeight(levels, low) + 1, indexAtHeight(levels, high) + 1)
+  for (const block of blocks) {
+    const { parent, tip, height } = block
+    block.fork = parent?.tip === tip ? parent.fork : parent
+    if (parent) for (const skipped of between(parent.height, height - 1)) skipped.blocks.push(parent)
+  }
+  /** Returns the newest block at a height of each branch that grows at least to the height `reaching`. */
+  const at = (height: number, reaching = 0): TreeBlock[] =>
+    levels[indexAtHeight(levels, height)]?.blocks.filter(({ tip }) => tip.height >= Math.max(height, reaching)) ?? []
+  return { blocks, levels, find, between, at }
+})
+
+function leaf(height: number, results?: ReadBlock): TreeBlock {
+  const block = { height, results } as TreeBlock
+  block.tip = block
+  return block
+}
+
+/** Returns the newest block that both chains contain; undefined when the record does not reach back to it. */
+export function sharedBlock(a: TreeBlock | undefined, b: TreeBlock | undefined): TreeBlock | undefined {
+  if (!a || !b) return undefined
+  if (a.tip === b.tip) return a.height < b.height ? a : b
+  return (a.fork?.height ?? -1) > (b.fork?.height ?? -1) ? sharedBlock(a.fork, b) : sharedBlock(a, b.fork)
+}
+
+/** Tells whether the chain that ends in `head` contains the block. */
+export const buildsOn = (head: TreeBlock | undefined, block: TreeBlock): boolean => sharedBlock(head, block) === block

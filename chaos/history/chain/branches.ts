@@ -1,0 +1,43 @@
+// Whether a node was on the branch of a block when it answered a query.
+
+import type { Operation } from '../../../api/workload/operations.ts'
+import type { RunHistory } from '../history.ts'
+import { blockTreeOf, buildsOn, sharedBlock, type TreeBlock } from './block-tree.ts'
+import { type HeadRange, headRangesOf, indexWithinMs } from './head-ranges.ts'
+
+type Query = Pick<Operation, 'node' | 'start' | 'end'>
+
+/** Returns the node's range from `indexWithin` before a query on. An index has as long to forget a block as to learn one. */
+export const indexRangeOf = (history: RunHistory, { node, start, end }: Query): HeadRange =>
+  headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
+
+/** Tells whether a head has the block, or the record does not link the two. */
+const mayBuildOn = (head: TreeBlock, block: TreeBlock): boolean =>
+  block.height <= head.height && (sharedBlock(head, block) ?? block) === block
+
+/** Tells whether the node showed a chain with the block at the time of a query. Nodes without a range get the benefit of the doubt. */
+export function wasOnBranch(history: RunHistory, { node, start, end }: Query, block: TreeBlock): boolean {
+  const { heads } = headRangesOf(history)(node, start, end)
+  return heads.length === 0 || heads.some(head => mayBuildOn(head, block))
+}
+
+/** Tells whether a height is further above all heads of a range than a node can be ahead of what it shows. */
+export function isAboveHeads(history: RunHistory, range: HeadRange, height: number): boolean {
+  const { readLag = 1 } = history.record.testnet
+  const highest = Math.max(...range.heads.map(head => head.height))
+  const skipped = blockTreeOf(history).between(highest, height - 1)
+  return range.isCertain && !range.wasSlowed && skipped.length >= Math.max(1, readLag)
+}
+
+/** Tells whether the block can have been on the node's chain in a range, if only between two samples. */
+export function mayHaveHad(history: RunHistory, range: HeadRange, block: TreeBlock): boolean {
+  const { floor, heads, low, rounds, isCertain, wasSlowed, mayHaveUnseen } = range
+  if (!isCertain || wasSlowed || heads.some(head => mayBuildOn(head, block))) return true
+  // A node that catches up may execute far ahead of its head, but one that stands still would have shown the block.
+  if (buildsOn(block, heads.at(-1)!)) return heads.length > 1 || !isAboveHeads(history, range, block.height)
+  if (!sharedBlock(block, floor) || buildsOn(block, floor!)) return true
+  // Between two polls it may have switched to a rival chain and back, but only to one that some node was on.
+  const tree = blockTreeOf(history)
+  const isRival = (head: TreeBlock | undefined): boolean => buildsOn(head, block) && head!.height >= low
+  return mayHaveUnseen && rounds.some(({ digests }) => digests.values().some(it => isRival(tree.find(it.head.hash))))
+}

@@ -1,0 +1,34 @@
+// Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
+
+import type { BlockRef } from '../../../api/observing/observation.ts'
+import { blocksAbove, hashAt, type NodeChain } from '../../model/chain/convergence.ts'
+import type { RunHistory } from '../history.ts'
+import { ancestorAt, headOfChain } from './blocks.ts'
+
+type Parents = Pick<RunHistory, 'blocks'>
+
+/** Returns whether a node's chain contains the block; undefined when the record does not reach back to its height. */
+export function chainContains(history: Parents, chain: NodeChain, { hash, height }: BlockRef): boolean | undefined {
+  if (height > chain.height) return false
+  const own = hashAt(chain, height) ?? ancestorAt(history, headOfChain(chain), height)
+  return own === undefined ? undefined : own === hash
+}
+
+/** Returns `chainContains` for many chains that grow from each other: it walks back only to a head that it has seen. */
+export function containing(history: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
+  const known = new Map<string, boolean | undefined>()
+  return chain => {
+    const above = blocksAbove(chain, block.height)
+    const seen = above >= chain.recent.length ? chain.recent.find(hash => known.has(hash)) : undefined
+    const answer = seen === undefined ? chainContains(history, chain, block) : known.get(seen)
+    for (const hash of chain.recent.slice(0, Math.max(0, above))) known.set(hash, answer)
+    return answer
+  }
+}
+
+/** Returns whether one of two blocks descends from the other; undefined when the record does not reach back far enough. */
+export function areOnOneChain(history: Parents, a: BlockRef, b: BlockRef): boolean | undefined {
+  const [lower, upper] = a.height <= b.height ? [a, b] : [b, a]
+  const ancestor = ancestorAt(history, upper, lower.height)
+  return ancestor === undefined ? undefined : ancestor === lower.hash
+}

@@ -1,0 +1,151 @@
+// Which heads a node can have had in a time. Only samples and events show its head, and both come late.
+
+import { can } from '../../../api/abilities.ts'
+import { UNKNOWN_SENDER, UNSEEN } from '../../../api/observing/observation.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import { highestHead } from '../../model/chain/convergence.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { CLOCK_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+import { respondsWithinMs } from '../heal.ts'
+import type { RunHistory } from '../history.ts'
+import { hasEventGap, timelineOf } from '../nodes/timeline.ts'
+import { oncePerHistory } from '../once.ts'
+import type { RunRound } from '../rounds.ts'
+import { lastIndexUpTo } from '../spans.ts'
+import { blockTreeOf, indexAtHeight, sharedBlock, type TreeBlock } from './block-tree.ts'
+import { madeAfter } from './blocks.ts'
+
+export interface HeadRange {
+  /** The newest block that was on the node's chain all the time. */
+  readonly floor: TreeBlock | undefined
+  /** The heads that it showed, each once. The last one is that of its last answer. */
+  readonly heads: readonly TreeBlock[]
+  /** The rounds from its first answer to its last. */
+  readonly rounds: readonly RunRound[]
+  /** The heights of the oldest state that `readLag` allows it to serve, and of the newest one that it can have had. */
+  readonly low: number
+  readonly high: number
+  /** One process was seen at work before and after the time. Otherwise the node may have been anywhere else too. */
+  readonly isCertain: boolean
+  /** It may have had a block above `floor` that was reverted before anybody saw it. */
+  readonly mayHaveUnseen: boolean
+  /** A fault paused it, or slowed its CPU or its disk. */
+  readonly wasSlowed: boolean
+}
+
+const anywhere: HeadRange = {
+  floor: undefined,
+  heads: [],
+  rounds: [],
+  low: 0,
+  high: 0,
+  isCertain: false,
+  mayHaveUnseen: true,
+  wasSlowed: false,
+}
+
+/** Returns `promises.indexWithin` in milliseconds. */
+export const indexWithinMs = (testnet: TestnetFacts): number =>
+  testnet.indexWithin === undefined ? respondsWithinMs(testnet) : milliseconds(testnet.indexWithin)
+
+/** Returns a function that gives the range of a node in a time. Light nodes, attackers and twins can be anywhere. */
+export const headRangesOf = oncePerHistory(history => {
+  const finders = new Map(history.full.map(node => [node, rangeFinder(history, node)]))
+  return (node: string, from: number, to: number): HeadRange => finders.get(node)?.(from, to) ?? anywhere
+})
+
+/** The facts that all nodes share. */
+const networkOf = oncePerHistory(({ rounds, events, blocks, record }) => {
+  let highest = 0
+  const highestByRound = rounds.map(round => {
+    highest = Math.max(highest, highestHead(round))
+    return highest
+  })
+  const senders = events('block').map(({ event }) => event.from)
+  const isPolled = senders.length === 0 || senders.some(from => from === UNSEEN || from.endsWith(UNKNOWN_SENDER))
+  const earliestByHeight = new Map<number, number>()
+  for (const block of record.testnet.blockTimes === 'other' ? [] : blocks.known.values())
+    earliestByHeight.set(block.height, Math.min(madeAfter(block), earliestByHeight.get(block.height) ?? Infinity))
+  return { highestByRound, earliestByHeight, isPolled, heads: Map.groupBy(events('head'), ({ node }) => node) }
+})
+
+function rangeFinder(history: RunHistory, node: string): (from: number, to: number) => HeadRange {
+  const { readLag = 1, finality } = history.record.testnet
+  const { answers, stops, partlyEnded, slowed } = timelineOf(history, node)
+  const { highestByRound, earliestByHeight, isPolled, heads } = networkOf(history)
+  const tree = blockTreeOf(history)
+  const events = (heads.get(node) ?? []).map(({ event }) => event).sort((a, b) => a.at - b.at)
+  const eventsUpTo = (time: number): number => lastIndexUpTo(events, ({ at }) => at, time) + 1
+  const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]
+
+  // While a sidecar reads new blocks, it shows them with the date of its previous poll. Their events have the true one.
+  const reports = Map.groupBy(events, ({ hash }) => hash)
+  let latest = -Infinity
+  const hadBy = answers.map(({ at, status: { head, startedAt } }, index) => {
+    const isNew = index > 0 && head.hash !== answers[index - 1]!.status.head.hash
+    const reportedAt = reports.get(head.hash)?.find(event => event.at >= startedAt)?.at
+    latest = Math.max(latest, at, reportedAt ?? (isNew ? at + POLL_MS : at))
+    return latest
+  })
+
+  /** Returns the highest block that may have existed at a time. On a busy machine, all sidecars can be blocks behind their clients. */
+  function highestMade(seen: number, at: number): number {
+    let highest = seen
+    while ((earliestByHeight.get(highest + 1) ?? Infinity) <= at) highest++
+    return highest
+  }
+
+  /** Returns the range between two answers. An end of the process after the answer `soon` cannot explain anything. */
+  function rangeOf(first: number, soon: number, last: number): HeadRange {
+    const seen = answers.slice(first, last + 1)
+    const before = seen[0]!
+    const after = seen.at(-1)!
+    const time = { from: before.at - CLOCK_MS, to: after.at + CLOCK_MS }
+    const overlaps = ({ from, to }: TimeSpan): boolean => from <= (answers[soon]?.at ?? Infinity) && to >= time.from
+    const shown = [...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to)), ...seen.map(it => it.status.head)]
+    const had = [...new Set(shown.map(({ hash }) => tree.find(hash)).reverse())].reverse()
+    const floor = had.reduce(sharedBlock)
+    let oldest = floor
+    for (let lag = 0; oldest && oldest.height > 0 && lag < readLag; lag++) oldest = oldest.parent
+    const isAtWork = answers
+      .slice(first, soon + 1)
+      .every(({ status }) => status.startedAt === before.status.startedAt && !status.problem)
+    // The restart of an attached node shows only as a silence, and a node without blocks may be loading a snapshot.
+    const mayBeStarting =
+      (!can(history.record.testnet, 'starts') && after.round - before.round >= seen.length) ||
+      (floor?.height === 0 && before.status.startedAt > history.began)
+    // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar.
+    const highest = highestMade(highestByRound[after.round]!, answers[soon - 1]?.at ?? after.at)
+    return {
+      floor,
+      heads: had.filter(head => head !== undefined),
+      rounds: history.rounds.slice(before.round, after.round + 1),
+      low: oldest?.height ?? Math.max(0, before.chain.height - readLag),
+      high: tree.levels[indexAtHeight(tree.levels, highest) + 1]?.height ?? highest,
+      isCertain: !!oldest && last < answers.length && isAtWork && !mayBeStarting && !ends.some(overlaps),
+      mayHaveUnseen: finality !== 'instant' && (isPolled || hasEventGap(history, node, time)),
+      wasSlowed: slowed.some(overlaps),
+    }
+  }
+
+  const byAnswers = new Map<string, HeadRange>()
+  function rangeIn(from: number, to: number): HeadRange {
+    const first = lastIndexUpTo(hadBy, at => at, from - CLOCK_MS)
+    if (first < 0) return anywhere
+    // On a busy machine, the first answer after a time may have been given before it.
+    const upTo = (time: number): number => lastIndexUpTo(answers, ({ at }) => at, time)
+    const soon = Math.max(first, upTo(to) + 1, upTo(to + POLL_MS)) + 1
+    const last = Math.max(soon, upTo(to + SPELL_MS) + 1)
+    return byAnswers.getOrInsertComputed(`${first} ${soon} ${last}`, () => rangeOf(first, soon, last))
+  }
+
+  // The queries of one request follow each other in the record, and have the same times.
+  const byStart = new Map<number, HeadRange>()
+  let end: number | undefined
+  return (from, to) => {
+    if (to !== end) byStart.clear()
+    end = to
+    return byStart.getOrInsertComputed(from, () => rangeIn(from, to))
+  }
+}

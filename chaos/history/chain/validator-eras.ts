@@ -1,0 +1,106 @@
+// Collects the validator sets that nodes report into one list by height. validator-sets.ts answers the judge's questions from it.
+
+import { can } from '../../../api/abilities.ts'
+import type { RunRecord, Sample } from '../../journal/record.ts'
+import type { Weights } from '../../model/chain/quorum.ts'
+import type { RunRound } from '../rounds.ts'
+
+export interface ValidatorEra {
+  /** The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none. */
+  readonly fromHeight: number
+  readonly toHeight: number
+  /** When the runner first received it. The chain had it by then, which the date of a sample does not ensure. */
+  readonly at: number
+  /** Equal sets are the same object. */
+  readonly weights: Weights
+}
+
+interface SetReport extends Omit<ValidatorEra, 'toHeight'> {
+  /** The nodes that have not taken the report back, each with its highest head under it. */
+  readonly heads: Map<string, number>
+}
+
+/** Collects the sets that nodes report, as their samples come. */
+export class EraLog {
+  readonly #testnet: RunRecord['testnet']
+  readonly #names: ReadonlyMap<string | undefined, string>
+  readonly #reports = new Map<string, SetReport>()
+  readonly #current = new Map<string, SetReport>()
+  /** The nodes of a large testnet share their lists, so each list is read once. */
+  readonly #byList = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
+  readonly #byText = new Map<string, { readonly weights: Weights; readonly number: number }>()
+
+  constructor(testnet: RunRecord['testnet']) {
+    this.#testnet = testnet
+    this.#names = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
+  }
+
+  add({ node, at, status }: Omit<Sample, 'round'>): void {
+    if (!status) return
+    if (status.validators) {
+      const { fromHeight, members } = status.validators
+      const { weights, number } = this.#byList.getOrInsertComputed(members, () => {
+        const voters = members.filter(({ weight }) => weight > 0)
+        const weights = new Map(voters.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
+        return this.#byText.getOrInsert(`${[...weights].sort()}`, { weights, number: this.#byText.size })
+      })
+      const first = { fromHeight, at: status.validatorsAt ?? at, weights, heads: new Map() }
+      this.#switch(node, this.#reports.getOrInsert(`${fromHeight} ${number}`, first))
+    }
+    const heads = this.#current.get(node)?.heads
+    heads?.set(node, Math.max(heads.get(node) ?? 0, status.head.height))
+  }
+
+  /** A new report replaces what the node has said about its heights, as after a reorg. */
+  #switch(node: string, report: SetReport): void {
+    const old = this.#current.get(node)
+    this.#current.set(node, report)
+    if (!old || old.weights === report.weights) return
+    if (report.fromHeight <= old.fromHeight) old.heads.delete(node)
+    else old.heads.set(node, Math.min(old.heads.get(node) ?? 0, report.fromHeight - 1))
+  }
+
+  /** Returns the sets by height, and only one if all are equal. A set is left out if more nodes kept the one before it at its height. */
+  list(): ValidatorEra[] {
+    const inOrder = [...this.#reports.values()].sort(
+      (a, b) => a.fromHeight - b.fromHeight || Math.sign(a.heads.size) - Math.sign(b.heads.size),
+    )
+    const eras: ValidatorEra[] = []
+    /** The highest head of each node under the set of the last era. */
+    const reached = new Map<string, number>()
+    for (const { heads, ...era } of inOrder) {
+      if (era.weights !== eras.at(-1)?.weights) {
+        if ([...reached.values()].filter(height => height >= era.fromHeight).length > heads.size) continue
+        reached.clear()
+      }
+      for (const [node, height] of heads) reached.set(node, Math.max(height, reached.get(node) ?? 0))
+      eras.push({ ...era, toHeight: Math.max(era.fromHeight - 1, ...reached.values()) })
+    }
+    const [first] = eras
+    if (!first || this.#hasOtherNames(eras)) return []
+    if (eras.some(({ weights }) => weights !== first.weights)) return eras
+    const toHeight = eras.reduce((most, era) => Math.max(most, era.toHeight), 0)
+    return [{ ...first, toHeight }]
+  }
+
+  /** Whether the chain began with the validators of the file, but calls them all by names that Trellis does not know. */
+  #hasOtherNames(eras: readonly ValidatorEra[]): boolean {
+    const { nodes } = this.#testnet
+    return can(this.#testnet, 'members') && !eras.some(({ weights }) => nodes.some(({ name }) => weights.has(name)))
+  }
+}
+
+/**
+ * Returns a function that lists the sets which rounds show, by height. The last one is the newest. It reads each round once, so the
+ * rounds of a later call must begin with those of the earlier ones.
+ */
+export function eraReader(testnet: RunRecord['testnet']): (rounds: readonly RunRound[]) => ValidatorEra[] {
+  const log = new EraLog(testnet)
+  let read = 0
+  return rounds => {
+    for (const { at, digests } of rounds.slice(read))
+      for (const [node, status] of digests) log.add({ node, at, status })
+    read = rounds.length
+    return log.list()
+  }
+}

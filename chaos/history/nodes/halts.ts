@@ -1,0 +1,166 @@
+// Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 79).
+
+import { PANIC_ALARM } from '../../../api/client/alarm.ts'
+import type { RunRecord, StatusDigest } from '../../journal/record.ts'
+import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import type { FaultTraits } from '../../model/traits.ts'
+import { ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+
+/** The time in which a node waited for its next release. `to` is Infinity while nothing has ended it. */
+export interface Halt extends TimeSpan {
+  readonly node: string
+  /** The height of the upgrade. The node's head is that block or the one before it. */
+  readonly height: number
+  /** The fault that gave the node another build, or that declares its own restart. */
+  readonly fault?: string
+  /** The halt then ends when the node has gone on, or when the time for that is over. */
+  readonly restartsItself?: true
+}
+
+/** Returns the height at which a fault expects nodes to halt; undefined when it expects none, or does not know it yet. */
+export function haltHeightOf({ fault, traits }: CompiledFault<unknown>, { starts }: RunRecord): number | undefined {
+  if (!traits.halt) return undefined
+  return traits.halt.height ?? starts?.find(start => start.fault === fault.name)?.upgrade?.height
+}
+
+/** Returns the highest head that a node can show if it halts at this height. It may take more blocks while it ends. */
+export const highestHaltedHead = (height: number, { blockIntervalMs }: TestnetFacts): number =>
+  height + Math.ceil(POLL_MS / blockIntervalMs)
+
+/** Returns the halts of all nodes, whether or not a fault selects them, at the heights that these faults expect. */
+export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Halt[] {
+  const heights = [...new Set(faults.flatMap(fault => haltHeightOf(fault, record) ?? []))].sort((a, b) => a - b)
+  if (heights.length === 0) return []
+  const answered = record.samples.flatMap(({ node, at, status }) => (status ? { node, at, status } : []))
+  // Nothing is a halt while the chain is far below its height. A node may have halted just before the run.
+  const farUntil = heights.map(height => {
+    const near = answered.findIndex(({ status }) => status.head.height >= height - unseenBlocks(record.testnet))
+    return near === 0 ? 0 : (answered[near]?.at ?? Infinity) - SPELL_MS
+  })
+  const byNode = Map.groupBy(answered, ({ node }) => node)
+  const climbs = record.testnet.nodes.flatMap(({ name }) => climbsOf(record, faults, name, byNode.get(name) ?? []))
+  return climbs.flatMap(({ node, answers, swaps, signs }) => {
+    const halts: Halt[] = []
+    for (const [index, height] of heights.entries()) {
+      const since = Math.max(farUntil[index]!, halts.at(-1)?.to ?? 0)
+      const upgrades = faults.filter(each => each.targets.includes(node) && haltHeightOf(each, record) === height)
+      const seen = { answers, swaps, willStartAgain: upgrades.length > 0 }
+      const sign = signs.find(each => each.at >= since && showsHalt(each, seen, height, record.testnet))
+      if (!sign) continue
+      // A release that ends gives no answers while it shuts down.
+      const last = answers.findLast(({ at }) => at <= sign.at)
+      const from = sign.isEnd && last && last.status.head.height >= height - 1 ? last.at : sign.at
+      const top = highestHaltedHead(height, record.testnet)
+      const wentOnAt = answers.find(({ at, status }) => at > sign.at && status.head.height > top)?.at ?? Infinity
+      const declared = upgrades.find(({ traits }) => traits.halt?.backWithinMs)
+      const swap = swaps.find(each => each.from >= sign.at)
+      if (declared) {
+        const to = Math.min(wentOnAt, from + declared.traits.halt!.backWithinMs!)
+        halts.push({ node, height, from, to, fault: declared.fault.name, restartsItself: true })
+      } else if (wentOnAt >= (swap?.from ?? Infinity)) {
+        const to = swap?.from ?? Infinity
+        halts.push({ node, height, from, to, ...(swap && { fault: swap.fault }) })
+      }
+    }
+    return halts
+  })
+}
+
+/** Returns how many blocks a node may add between its last sample and its end, also when they come fast by chance. */
+const unseenBlocks = ({ blockIntervalMs }: TestnetFacts): number =>
+  MAX_LAG_BLOCKS + Math.ceil(ENDING_MS / blockIntervalMs)
+
+interface SampledStatus {
+  readonly at: number
+  readonly status: StatusDigest
+}
+
+/** Something with which a node may have announced its halt. */
+interface Sign {
+  readonly at: number
+  readonly words: string
+  readonly isEnd?: boolean
+  readonly isClean?: boolean
+}
+
+/** One way of a node up the chain, on which it can halt once at each height. */
+interface Climb {
+  readonly node: string
+  readonly answers: readonly SampledStatus[]
+  readonly swaps: readonly (TimeSpan & { readonly fault: string })[]
+  readonly signs: readonly Sign[]
+}
+
+/** Divides the record of a node at each wipe after which it begins again with the previous release. */
+function climbsOf(
+  record: RunRecord,
+  faults: readonly CompiledFault[],
+  node: string,
+  all: readonly SampledStatus[],
+): Climb[] {
+  const wipes = hitsOf(record, faults, node, ({ loses, release }) => loses === 'chain' && release === 'previous')
+  const allSwaps = hitsOf(record, faults, node, ({ process }) => process === 'replace')
+  return [{ from: -Infinity, to: -Infinity }, ...wipes].map((wipe, index) => {
+    const end = wipes[index]?.from ?? Infinity
+    const answers = all.filter(({ at }) => wipe.to < at && at <= end)
+    const swaps = allSwaps.filter(({ from }) => wipe.from < from && from <= end)
+    // What another build says is no halt.
+    const isOwn = ({ at }: Sign): boolean =>
+      wipe.from < at && at <= end && swaps.every(({ from, to }) => at <= from || at > to)
+    return { node, answers, swaps, signs: signsOf(record, node, answers).filter(isOwn) }
+  })
+}
+
+/** Returns the problems that the node reported, its panics, and the ends that it made itself, in order. */
+function signsOf({ events, exits = [] }: RunRecord, node: string, answers: readonly SampledStatus[]): Sign[] {
+  const signs: Sign[] = [
+    ...answers.flatMap(({ at, status }) => (status.problem ? { at, words: status.problem } : [])),
+    ...events.flatMap(({ node: name, event }) =>
+      name === node && event.kind === 'alarm' && event.name === PANIC_ALARM ? { at: event.at, words: event.text } : [],
+    ),
+    ...exits
+      .filter(exit => exit.node === node && !exit.askedBy && exit.code !== null)
+      .map(({ at, reason, code }) => ({ at, words: reason, isEnd: true, isClean: code === 0 })),
+  ]
+  return signs.sort((a, b) => a.at - b.at)
+}
+
+/** Returns the times in which the node had a fault with such traits, in order. */
+const hitsOf = (
+  { windows }: RunRecord,
+  faults: readonly CompiledFault[],
+  node: string,
+  counts: (traits: FaultTraits) => boolean,
+) =>
+  windows
+    .filter(window => faults.some(({ fault, traits }) => fault.name === window.fault && counts(traits)))
+    .flatMap(({ fault, hits = [] }) =>
+      hits.flatMap(hit => (hit.node === node ? { fault, from: hit.at, to: hit.until ?? Infinity } : [])),
+    )
+    .sort((a, b) => a.from - b.from)
+
+/** Whether the sign has the words of a halt and its height, or is a clean end with one of the last two blocks. */
+function showsHalt(
+  sign: Sign,
+  { answers, swaps, willStartAgain }: Pick<Climb, 'answers' | 'swaps'> & { readonly willStartAgain: boolean },
+  height: number,
+  testnet: TestnetFacts,
+): boolean {
+  const { haltMessage = '\\b(halt|upgrade)' } = testnet
+  const isNamed = new RegExp(haltMessage, 'i').test(sign.words) && sign.words.split(/\W+/).includes(String(height))
+  if (!isNamed && !sign.isClean) return false
+  // A node that syncs may reach the halt before its first answer.
+  const swappedAt = swaps.find(({ from }) => from >= sign.at)?.from ?? Infinity
+  const nearest = answers.findLast(({ at }) => at <= sign.at) ?? answers.find(({ at }) => at < swappedAt)
+  const head = nearest?.status.head.height ?? 0
+  if (head > highestHaltedHead(height, testnet)) return false
+  if (isNamed || head >= height - 1) return true
+  // It may have ended before a sample showed its last block. The data with which its next process starts then decides.
+  const next = answers.find(({ status }) => status.startedAt > sign.at)?.status
+  if (next) return (next.startedWith?.head.height ?? 0) >= height - 1
+  // A node that syncs may take any number of blocks between two samples. It then needs its next release before its data can tell.
+  return head >= height - unseenBlocks(testnet) || willStartAgain
+}

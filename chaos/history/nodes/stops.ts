@@ -1,0 +1,55 @@
+// What faults did to the processes of nodes, also where they reached only some of their targets.
+
+import type { FaultWindow, RunRecord } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+import { type CompiledFault, isLasting } from '../../model/network/link-rules.ts'
+import { actsOnProcesses, keepsNodesDead, losesData } from '../../model/traits.ts'
+
+/** From the end or the pause of a process until the node may run again. */
+export interface ProcessStop extends TimeSpan {
+  readonly node: string
+  /** Absent for an interruption. */
+  readonly fault?: string
+  /** After a `restart` the next process may start immediately, so the stop of a fault has no length. */
+  readonly how: 'kill' | 'pause' | 'restart'
+  /** Id of the process that it ended, where that is known. */
+  readonly pid: number | null
+  /** What the node may come back with: all its data, only what it had synced, or none. */
+  readonly data: 'kept' | 'synced' | 'lost'
+  /** How many of its newest blocks it may lack although it keeps its data. */
+  readonly losesBlocks?: number | undefined
+}
+
+export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, CompiledFault>, ended: number): ProcessStop[] {
+  return record.windows.flatMap(window => {
+    const of = compiled.get(window.fault)
+    if (!of || !actsOnProcesses(of.traits)) return []
+    const { traits } = of
+    const data = losesData(traits) ? 'lost' : traits.loses === 'unsynced-writes' ? 'synced' : 'kept'
+    const losesBlocks = typeof traits.loses === 'number' ? traits.loses : undefined
+    return hitsOf(window).flatMap(({ node, at, until, pid = null }): ProcessStop[] => {
+      const stop = { node, fault: window.fault, pid, data, losesBlocks, from: at } as const
+      const to = until ?? (isLasting(of) ? Number.POSITIVE_INFINITY : ended)
+      if (traits.process === 'pause') return [{ ...stop, how: 'pause', to }]
+      if (keepsNodesDead(traits))
+        return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
+      // At the end of the fault, the node's own build starts again. A journal may stop before that is confirmed.
+      const dueAt = window.liftedAt ?? at + (of.fault.durationMs ?? Infinity)
+      const backAt = until ?? (ended === record.cutOffAt && dueAt <= ended ? dueAt : null)
+      const back = traits.process === 'replace' && backAt !== null ? [{ ...stop, pid: null, from: backAt }] : []
+      return [stop, ...back].map(each => ({ ...each, how: 'restart', to: each.from }))
+    })
+  })
+}
+
+/** Returns when the process after a killed one started: it does so by itself when the runner is gone. */
+export function startedAgain({ samples }: RunRecord, node: string, killedAt: number): number | undefined {
+  const next = samples.find(({ node: name, status }) => name === node && status && status.startedAt > killedAt)
+  return next?.status?.startedAt
+}
+
+/** Returns the times of each target, or those of the whole window where it has none. */
+function hitsOf({ hits, targets, injectedAt, liftedAt, endedAt }: FaultWindow): NonNullable<FaultWindow['hits']> {
+  if (hits) return hits
+  return injectedAt === null ? [] : targets.map(node => ({ node, at: injectedAt, until: endedAt ?? liftedAt }))
+}

@@ -1,0 +1,267 @@
+// The life of each node: its processes, what faults did to them, what it reported, and when it was silent. This is the only place
+// that decides whether a node was down, and whether that was allowed.
+
+import { isCrash, shutdownOf } from '../../../api/observing/node-exit.ts'
+import type { FaultWindow, NodeExit, StatusDigest } from '../../journal/record.ts'
+import { chainOf, type NodeChain } from '../../model/chain/convergence.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+import type { FaultTraits } from '../../model/traits.ts'
+import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+import type { RunHistory } from '../history.ts'
+import { oncePerHistory } from '../once.ts'
+import { isWithin, partsOutside } from '../spans.ts'
+import { takenSpans } from './interruptions.ts'
+import { nodesNeeding } from './services.ts'
+import type { ProcessStop } from './stops.ts'
+
+/** One answer of a node, with its chain. */
+export interface NodeAnswer {
+  readonly at: number
+  /** The place of its round in `RunHistory.rounds`. */
+  readonly round: number
+  readonly chain: NodeChain
+  readonly status: StatusDigest
+}
+
+/** A process that has answered. */
+interface SeenProcess {
+  readonly pid: number
+  readonly startedAt: number
+  /** Why it follows another one: a `fault` or the platform ended that, or a fault `allowed` it to end. With `none`, the other one has crashed. */
+  readonly cause: 'first' | 'fault' | 'allowed' | 'none'
+  /** Whether a fault may have deleted or damaged the data of the process before it. */
+  readonly mayHaveLostData: boolean
+  /** How many of the newest blocks of that process a fault allowed it to lose. */
+  readonly mayLackBlocks: number
+  /** In order. After a restart they begin with what the client started with. */
+  readonly answers: readonly NodeAnswer[]
+}
+
+/** From one answer of a running process until its next one, or until something stopped it. */
+export interface Silence extends TimeSpan {
+  /** It lasts until the last round. */
+  readonly isOpen: boolean
+}
+
+export interface NodeTimeline {
+  readonly name: string
+  readonly answers: readonly NodeAnswer[]
+  readonly processes: readonly SeenProcess[]
+  readonly stops: readonly ProcessStop[]
+  /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
+  readonly slowed: readonly TimeSpan[]
+  /**
+   * When a failpoint held one of its threads, each with the id of that failpoint. Until `noticedFrom` a hold is shorter than the
+   * time between two polls, as is many a pause of a healthy client. So only a longer one explains anything.
+   */
+  readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
+  /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
+  readonly mayEnd: readonly TimeSpan[]
+  /** When a fault kept one of its processes from the others, which may then give up and be started again. */
+  readonly incomplete: readonly TimeSpan[]
+  /** Those of these times in which one of its processes did end, while its sidecar ran on. */
+  readonly partlyEnded: readonly TimeSpan[]
+  /** The ends that nobody asked for and nothing allows, and the shutdowns that failed. */
+  readonly crashes: readonly NodeExit[]
+  /** When a fault first damaged its files; Infinity when none did. */
+  readonly damagedAt: number
+  /** When a start may lack writes that a crash alone would have left. A failed write or damage may show at any later one. */
+  readonly lossOfWrites: readonly TimeSpan[]
+  readonly silences: readonly Silence[]
+  /** When its events may be missing although its process ran. */
+  readonly eventGaps: readonly TimeSpan[]
+}
+
+/** Returns the timelines of all nodes by name. A node that joins later has no answers until it follows the chain. */
+export const timelinesOf = oncePerHistory((history): ReadonlyMap<string, NodeTimeline> => {
+  const answers = history.rounds.flatMap(({ views, digests }, round) =>
+    views.map(chain => ({ at: chain.seenAt, round, chain, status: digests.get(chain.name)! })),
+  )
+  const byNode = Map.groupBy(answers, ({ chain }) => chain.name)
+  return new Map(history.names.map(name => [name, timeline(history, name, byNode.get(name) ?? [])]))
+})
+
+export const timelineOf = (history: RunHistory, node: string): NodeTimeline => timelinesOf(history).get(node)!
+
+type TraitTest = (traits: FaultTraits) => unknown
+const losing = (what: FaultTraits['loses']) => (traits: FaultTraits) => traits.loses === what
+const endsOneProcess: TraitTest = ({ oneProcess }) => oneProcess?.does === 'kill' || oneProcess?.does === 'restart'
+
+function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): NodeTimeline {
+  const { record, compiled, halts } = history
+  const own = <T extends { readonly node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => node === name)
+  const windows = (has: TraitTest): FaultWindow[] =>
+    record.windows.filter(({ fault, targets }) => has(compiled.get(fault)?.traits ?? {}) && targets.includes(name))
+  const spans = (has: TraitTest, moreMs = 0): TimeSpan[] =>
+    windows(has).map(({ plannedStart, endedAt }) => ({ from: plannedStart, to: (endedAt ?? Infinity) + moreMs }))
+  const hits = (has: TraitTest): number[] => windows(has).flatMap(({ hits = [] }) => own(hits).map(({ at }) => at))
+  const stops = own(history.stops).sort((a, b) => a.from - b.from)
+  const damages = hits(losing('integrity')).map(from => {
+    const wipedAt = hits(losing('chain')).find(at => at > from)
+    return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
+  })
+  // The service may need time to start, and only the node's next answer shows that it has.
+  const unserved = record.windows.flatMap(({ fault, targets, plannedStart: from, injectedAt, endedAt }) => {
+    if (!nodesNeeding(record.testnet, targets)?.includes(name)) return []
+    const { outage } = compiled.get(fault)!
+    const backAt = endedAt ?? (outage === 'brief' ? injectedAt : null) ?? Infinity
+    return { outage, from, to: answers.find(({ at }) => at > backAt + ENDING_MS)?.at ?? Infinity }
+  })
+  const outages = unserved.filter(({ outage }) => outage)
+  // A span does not include its end, and the old release may end in the very moment of its swap.
+  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...outages, ...own(halts)].map(it => ({
+    ...it,
+    to: it.to + 1,
+  }))
+  const exits = own(record.exits ?? []).sort((a, b) => a.at - b.at)
+  const { allowed = [], crashes = [] } = Object.groupBy(exits.filter(isCrash), ({ at }) =>
+    isWithin([...mayEnd, ...takenSpans(own(history.interruptions))], at) ? 'allowed' : 'crashes',
+  )
+  const processes = processesOf(answers, stops, allowed, mayEnd)
+  // A node gives no answers from the beginning of its shutdown.
+  const away = [...stops, ...exits.map(shutdownOf)]
+  // A new process starts a new stream of events, and so does a node that joins.
+  const reconnects = [...away, ...mayEnd].map(({ from, to }) => ({
+    from,
+    to: (answers.find(({ at }) => at > to + POLL_MS)?.at ?? Infinity) + SPELL_MS,
+  }))
+  const consequences = exits.flatMap(({ at, isConsequence }) =>
+    isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [],
+  )
+  const joinedAt = history.newcomers.has(name) ? (answers[0]?.at ?? Infinity) + SPELL_MS : Number.NEGATIVE_INFINITY
+  const heldThreads = heldThreadsOf(history, name, [
+    ...stops.filter(({ how }) => how !== 'pause').map(({ from }) => from),
+    ...exits.map(({ at }) => at),
+  ])
+  return {
+    name,
+    answers,
+    processes,
+    stops,
+    slowed: [
+      ...stops.filter(({ how }) => how === 'pause'),
+      ...spans(({ impairs }) => impairs === 'work'),
+      ...heldThreads,
+    ],
+    heldThreads,
+    mayEnd,
+    incomplete: [...spans(({ oneProcess }) => oneProcess, ENDING_MS), ...unserved, ...consequences],
+    partlyEnded: [...spans(endsOneProcess, ENDING_MS), ...consequences],
+    crashes,
+    damagedAt: Math.min(...hits(losing('integrity'))),
+    lossOfWrites: [
+      ...spans(losing('unsynced-writes'), ENDING_MS),
+      ...[...spans(losing('failed-writes')), ...damages].map(({ from }) => ({ from, to: Infinity })),
+    ],
+    silences: silencesOf(history, answers, away),
+    eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
+  }
+}
+
+/** A hold is over when the node says so, when its process ends, or at its time limit. `ends`: the times at which processes ended. */
+function heldThreadsOf({ events }: RunHistory, name: string, ends: readonly number[]): NodeTimeline['heldThreads'] {
+  return events('failpoint').flatMap(({ node, event: { id, at: from, threadUntil } }) => {
+    if (node !== name || threadUntil === undefined) return []
+    const releases = events('released').flatMap(it => (it.node === name && it.event.id === id ? it.event.at : []))
+    return {
+      id,
+      from,
+      noticedFrom: from + POLL_MS,
+      to: Math.min(threadUntil, ...[...releases, ...ends].filter(at => at >= from)),
+    }
+  })
+}
+
+/** Tells whether a fault may have taken writes from a node between `from` and its first start after `to`. */
+export function mayHaveLostWrites({ answers, lossOfWrites }: NodeTimeline, { from, to }: TimeSpan): boolean {
+  const backAt = answers.find(({ status }) => status.startedAt > to)?.at ?? Infinity
+  return lossOfWrites.some(loss => loss.from <= backAt && loss.to >= from)
+}
+
+/**
+ * Each end starts one process, which no sample may have seen. So a process belongs to the end that is nearest to its start, and later
+ * processes belong to later ends.
+ */
+function processesOf(
+  answers: readonly NodeAnswer[],
+  stops: readonly ProcessStop[],
+  allowed: readonly NodeExit[],
+  mayEnd: readonly TimeSpan[],
+): SeenProcess[] {
+  let ends = [
+    ...stops.filter(({ how }) => how !== 'pause'),
+    ...allowed.map(({ at }) => ({ from: at, to: at, pid: null })),
+  ].sort((a, b) => a.from - b.from)
+  const groups = [...Map.groupBy(answers, ({ status }) => status.startedAt).values()].flatMap(same => [
+    ...Map.groupBy(same, ({ status }) => status.pid).values(),
+  ])
+  return groups.map((own, index) => {
+    const first = own[0]!
+    const previous = groups[index - 1]?.at(-1)
+    const { pid, startedAt, startedWith } = first.status
+    if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: own }
+    // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
+    const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
+    // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
+    // A new container uses the same ids again, so only the first such end counts, and only until another process has that id.
+    const reuse = groups.slice(index).find(([answer]) => answer?.status.pid === previous.status.pid)
+    const reusedAt = reuse?.[0]?.status.startedAt ?? Infinity
+    const named = ends.find(end => end.pid === previous.status.pid && end.from < reusedAt)
+    const [end] = ends
+      .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || end === named)
+      .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
+    if (end) ends = ends.slice(ends.indexOf(end) + 1)
+    const cause = end && 'how' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
+    const between = stops.filter(
+      stop => stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS),
+    )
+    const mayHaveLostData = between.some(({ data }) => data === 'lost')
+    const mayLackBlocks = between.reduce((sum, { losesBlocks = 0 }) => sum + losesBlocks, 0)
+    const chain = startedWith && chainOf(first.chain.name, [startedWith.head])
+    const start = chain ? [{ ...first, chain, status: { ...first.status, ...startedWith } }] : []
+    return { pid, startedAt, cause, mayHaveLostData, mayLackBlocks, answers: [...start, ...own] }
+  })
+}
+
+/** A time without news is a silence only if the node was asked in it. A sidecar repeats its last answer for a while, with its age. */
+function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeAnswer[], away: readonly TimeSpan[]) {
+  return answers.flatMap(({ at: from, round, status }, index): Silence[] => {
+    const previous = answers[index - 1]
+    const next = answers[index + 1]
+    const until = next?.at ?? lastRoundAt
+    const wasAsked = (next?.round ?? rounds.length) > round + 1 || (previous && from - previous.at < CLOCK_MS)
+    if (until - from <= SPELL_MS || !wasAsked) return []
+    const restartedAt = next && next.status.startedAt !== status.startedAt ? next.status.startedAt : until
+    // A process can outlive the supervisor's answer, as in a pod that is being deleted.
+    const stops = away.filter(({ to }) => to > Math.max(status.startedAt + POLL_MS, from - ENDING_MS))
+    const to = Math.min(until, restartedAt, ...stops.map(stop => stop.from))
+    return to - from > SPELL_MS ? [{ from, to, isOpen: to === lastRoundAt && !next }] : []
+  })
+}
+
+/** Whether events of the node may be missing in the time although its process ran. */
+export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): boolean =>
+  timelineOf(history, node).eventGaps.some(({ from, to }) => from <= time.to && time.from <= to)
+
+/** Returns when a fault ended a process of the node, or allowed it to end. It may run until the next one has started. */
+export function processEnds({ stops, mayEnd, partlyEnded, processes }: NodeTimeline): TimeSpan[] {
+  const starts = processes.flatMap(({ cause, startedAt: at }) => (cause === 'fault' ? { from: at, to: at } : []))
+  return [...stops.filter(({ how }) => how !== 'pause'), ...mayEnd, ...partlyEnded, ...starts]
+}
+
+/** Whether a fault kept the node from running in all of these times, apart from their edges. */
+export function wasDown(history: RunHistory, node: string, spans: readonly TimeSpan[]): boolean {
+  const { stops, answers } = timelineOf(history, node)
+  const waited = history.newcomers.has(node) ? [{ from: Number.NEGATIVE_INFINITY, to: answers[0]?.at ?? Infinity }] : []
+  return spans.every(({ from, to }) => {
+    const inner = { from: from + CLOCK_MS, to: to - CLOCK_MS }
+    return inner.from < inner.to && partsOutside([...stops, ...waited], inner).length === 0
+  })
+}
+
+/** Returns the crashes of all nodes, the earliest first. */
+export const crashesIn = (history: RunHistory): NodeExit[] =>
+  [...timelinesOf(history).values()].flatMap(({ crashes }) => crashes).sort((a, b) => a.at - b.at)
+
+/** Returns the starts of clients during the run. */
+export const clientStarts = ({ events, began }: RunHistory) => events('start').filter(({ event }) => event.at >= began)

@@ -1,0 +1,22 @@
+// The versions that the nodes reported. A sample has one only when it has changed.
+
+import type { RunHistory } from '../history.ts'
+import { oncePerHistory } from '../once.ts'
+
+/** Returns for each node the versions that it reported, each with the time from which it did. */
+const releasesOf = oncePerHistory(({ record }) => {
+  const releases = new Map<string, { at: number; version: string }[]>()
+  for (const { node, at, status } of record.samples) {
+    const own = releases.getOrInsert(node, [])
+    const version = status?.version
+    if (version !== undefined && version !== own.at(-1)?.version) own.push({ at, version })
+  }
+  return releases
+})
+
+/** Returns the versions that the node ran in this time, in order. One that it did not report is empty. */
+export function versionsIn(history: RunHistory, node: string, from: number, to: number): string[] {
+  const own = releasesOf(history).get(node) ?? []
+  const ran = [own.findLast(({ at }) => at <= from), ...own.filter(({ at }) => at > from && at <= to)]
+  return ran.map(release => release?.version ?? '')
+}

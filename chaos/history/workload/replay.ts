@@ -1,0 +1,140 @@
+// The value of each key after each block of each branch, from the effects of the transactions (ADR 113).
+
+import type { StateChange } from '../../../api/workload/operations.ts'
+import { blockTreeOf, buildsOn, indexAtHeight, type TreeBlock } from '../chain/block-tree.ts'
+import type { RunHistory } from '../history.ts'
+import { oncePerHistory } from '../once.ts'
+import { workloadOf } from './workload.ts'
+import type { RecordedExecution } from './workload-log.ts'
+
+type Result = RecordedExecution['result']
+
+/**
+ * The value to which later additions apply. It is absent at the beginning, and after an unread block or a transaction
+ * of unknown effect. Only reads can tell it then.
+ */
+export interface BaseValue {
+  readonly value?: string | null
+}
+
+export interface KeyState {
+  readonly base: BaseValue
+  readonly added: bigint
+  /** The id of the transaction that changed it last. */
+  readonly by?: string
+}
+
+/** A part of the tree in which all effects are known. It has the state with which each key began. */
+type Stretch = Map<string, KeyState>
+
+interface Version extends KeyState {
+  readonly block: TreeBlock
+  readonly height: number
+  readonly stretch: Stretch
+}
+
+/** Returns a value as a whole number; undefined if it is none. A key that does not exist counts as 0. */
+export const amountIn = (value: string | null): bigint | undefined =>
+  value === null || /^(-?\d+|0x[\da-f]+)$/i.test(value) ? BigInt(value ?? 0) : undefined
+
+/** Returns what these changes add to each key. */
+export function sumByKey(changes: readonly StateChange[]): Map<string, bigint> {
+  const sums = new Map<string, bigint>()
+  for (const change of changes)
+    if ('add' in change) sums.set(change.key, (sums.get(change.key) ?? 0n) + BigInt(change.add))
+  return sums
+}
+
+/** The transactions that a lookup has called failed, which a block that lists only ids does not show. */
+const calledFailed = oncePerHistory(history => {
+  const { operations = [] } = history.record
+  const lookups = operations.filter(it => it.kind === 'lookup').filter(({ succeeded }) => succeeded === false)
+  return new Set(lookups.map(({ id }) => workloadOf(history).log.find(id)))
+})
+
+/** Returns the effects that the sender of a transaction declared, as far as they hold for this execution. */
+export function declaredEffects(history: RunHistory, block: TreeBlock, result: Result): Partial<Result> | undefined {
+  const transaction = workloadOf(history).log.find(result.id)!
+  const { sends, executions } = transaction
+  const send = sends.find(({ changes, events }) => changes || events)
+  // A failed transfer may have paid a fee, and a repeated transaction may have been skipped without a word.
+  if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
+  const isEarlier = (other: RecordedExecution): boolean =>
+    other.result !== result &&
+    other.result.failure === undefined &&
+    buildsOn(block, blockTreeOf(history).find(other.block.hash)!)
+  return executions.some(isEarlier) || calledFailed(history).has(transaction) ? undefined : send
+}
+
+export class StateReplay {
+  /** The keys to which a transaction has added. */
+  readonly amounts = new Set<string>()
+  readonly #tree: ReturnType<typeof blockTreeOf>
+  readonly #hidesFees: boolean
+  /** The state of each key after the blocks that changed it, lowest first. */
+  readonly #versions = new Map<string, Version[]>()
+  readonly #stretches = new Map<TreeBlock | undefined, Stretch>()
+  /** The blocks in which a stretch begins, lowest first. */
+  readonly #breaks: TreeBlock[] = []
+
+  /** Replays all blocks for these keys. */
+  constructor(history: RunHistory, keys: Iterable<string>) {
+    this.#tree = blockTreeOf(history)
+    this.#hidesFees = history.record.testnet.receiptsShowFees === false
+    for (const key of keys) this.#versions.set(key, [])
+    for (const block of this.#tree.blocks) {
+      const before = this.#stretches.get(block.parent)
+      this.#stretches.set(block, (block.results && before) ?? new Map())
+      for (const result of block.results?.transactions ?? []) {
+        const shown = result.changes
+        const declared = declaredEffects(history, block, result)?.changes
+        if (!shown && !declared) this.#stretches.set(block, new Map())
+        for (const change of shown ?? []) this.#apply(block, change, result.id)
+        // A wallet shows only the keys that it knows, and a team's program may have others.
+        for (const change of declared ?? [])
+          if (!shown?.some(({ key }) => key === change.key)) this.#apply(block, change, result.id)
+      }
+      if (this.#stretches.get(block) !== before) this.#breaks.push(block)
+    }
+  }
+
+  /** Returns the state of a key after a block. */
+  stateAt(key: string, block: TreeBlock): KeyState {
+    const versions = this.#versions.get(key)!
+    const stretch = this.#stretches.get(block)!
+    let index = indexAtHeight(versions, block.height)
+    while (index >= 0 && !buildsOn(block, versions[index]!.block)) index--
+    if (index >= 0 && versions[index]!.stretch === stretch) return versions[index]!
+    return stretch.getOrInsertComputed(key, () => ({ base: {}, added: 0n }))
+  }
+
+  /** Yields all states that a key has from one height to another, after the blocks that count. */
+  *statesBetween(key: string, low: number, high: number, counts = (_: TreeBlock) => true): Generator<KeyState> {
+    for (const block of this.#tree.at(low)) if (counts(block)) yield this.stateAt(key, block)
+    for (const version of within(this.#versions.get(key)!, low, high)) if (counts(version.block)) yield version
+    for (const block of within(this.#breaks, low, high)) if (counts(block)) yield this.stateAt(key, block)
+  }
+
+  #apply(block: TreeBlock, change: StateChange, by: string): void {
+    const versions = this.#versions.get(change.key)
+    if (!versions) return
+    const { base, added } =
+      'add' in change ? this.#sum(block, change) : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
+    // No node may show the state in the middle of a block.
+    if (versions.at(-1)?.block === block) versions.pop()
+    versions.push({ base, added, by, block, height: block.height, stretch: this.#stretches.get(block)! })
+  }
+
+  #sum(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
+    const { base, added } = this.stateAt(key, block)
+    this.amounts.add(key)
+    const isUnknown = (this.#hidesFees && BigInt(add) <= 0n) || (base.value && amountIn(base.value) === undefined)
+    return isUnknown ? { base: {}, added: 0n } : { base, added: added + BigInt(add) }
+  }
+}
+
+/** Yields the entries above one height and up to another. */
+function* within<T extends { readonly height: number }>(all: readonly T[], low: number, high: number): Generator<T> {
+  for (let index = indexAtHeight(all, low) + 1; index < all.length && all[index]!.height <= high; index++)
+    yield all[index]!
+}

@@ -1,0 +1,149 @@
+// Throughput, errors, and the times to inclusion and to finality of the workload's transactions. Limits, the report and
+// the screens of a running experiment all get them from here. A time belongs to the moment of sending.
+
+import type { TrafficSeries, WaitStage, Waits } from '../../../api/results/traffic.ts'
+import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+import { SPELL_MS } from '../constants.ts'
+import type { RunHistory } from '../history.ts'
+import { oncePerHistory } from '../once.ts'
+import { highestFinalized } from '../rounds.ts'
+import { isWithin, lastIndexUpTo } from '../spans.ts'
+import { type WorkloadHistory, workloadOf } from './workload.ts'
+import type { TransactionFacts } from './workload-log.ts'
+
+/** When a transaction reached each stage on the final chain; Infinity if it was not seen to. */
+interface Transit extends Readonly<Record<WaitStage, number>> {
+  readonly sentAt: number
+  readonly isError: boolean
+  /** It had reached no further stage until then. Undefined if nobody waits for it, as after a refusal. */
+  readonly watchedUntil: number | undefined
+}
+
+/** Whether the chain has finality. Clients that report no final block may have none. */
+export const hasFinality = ({ record, rounds }: RunHistory): boolean =>
+  isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
+
+const transitsOf = oncePerHistory((history): Transit[] => {
+  const workload = workloadOf(history)
+  const { log, chain, includedIn } = workload
+  const unread = chain.filter(({ results }) => !results)
+  const unreadAt = new Map<number | undefined, (typeof chain)[number]>(unread.map(block => [block.height, block]))
+  const losers = conflictLosers(workload)
+  const isInstant = history.record.testnet.finality === 'instant'
+  const transits: Transit[] = []
+  for (const transaction of log.sent) {
+    const { start: sentAt, id } = transaction.sends[0]!
+    const accepted = transaction.sends.find(({ outcome }) => outcome === 'ok')
+    const block = includedIn(transaction) ?? unreadAt.get(accepted?.height)
+    if (!block && losers.has(transaction)) continue
+    // An answer with a height comes before the observer sees that block.
+    const answeredAt = accepted?.height !== undefined && (block || isInstant) ? accepted.end : Infinity
+    const inclusion = Math.min(block?.seenAt ?? Infinity, answeredAt)
+    const finality = isInstant ? inclusion : (block?.finalAt ?? Infinity)
+    // It may be in the first block after it that nobody has read.
+    const hiddenIn = block ? undefined : unread[lastIndexUpTo(unread, ({ seenAt }) => seenAt, sentAt) + 1]
+    const isAwaited = inclusion < Infinity || (accepted && id !== undefined)
+    const watchedUntil = isAwaited ? Math.min(history.ended, hiddenIn?.seenAt ?? Infinity) : undefined
+    transits.push({ sentAt, isError: !accepted, inclusion, finality, watchedUntil })
+  }
+  return transits
+})
+
+/** Returns the transactions that lost a deliberate conflict, and those that needed them. They were meant to fail. */
+function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFacts | undefined> {
+  const absent = log.sent.filter(transaction => !includedIn(transaction))
+  const bySpent = Map.groupBy(absent, ({ sends }) => sends[0]!.spends)
+  const losers = new Set<TransactionFacts | undefined>()
+  for (const transaction of absent.length > 0 ? log.sent : []) {
+    const { spends, isReplacement, start } = transaction.sends[0]!
+    const rivals = spends === undefined || isReplacement ? undefined : bySpent.get(spends)
+    if (!rivals || !includedIn(transaction)) continue
+    // What a node did not accept leaves its nonce to the next transaction, which is no conflict.
+    for (const rival of rivals)
+      if (rival.sends.some(({ outcome, end }) => outcome === 'ok' || end > start)) losers.add(rival)
+    bySpent.delete(spends)
+  }
+  for (const transaction of absent) {
+    const { follows } = transaction.sends[0]!
+    if (follows !== undefined && losers.has(log.find(follows))) losers.add(transaction)
+  }
+  return losers
+}
+
+/**
+ * Returns the percentiles of the time until a stage. One that depends on transactions that have not arrived is open,
+ * and counts them with the time that they have waited. Some are always on their way when a run ends. So those that were
+ * sent less than the longest measured time before `endsAt` can raise a percentile, but do not leave it open.
+ */
+function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number): Waits | undefined {
+  const times: number[] = []
+  const waiting: Transit[] = []
+  for (const transit of transits)
+    if (transit[stage] < endsAt) times.push(transit[stage] - transit.sentAt)
+    else if (transit.watchedUntil !== undefined) waiting.push(transit)
+  if (times.length + waiting.length === 0) return undefined
+  const arrived = new Float64Array(times).sort()
+  const overdue = waiting.filter(({ sentAt }) => sentAt < endsAt - (arrived.at(-1) ?? 0))
+  const withWaited = (some: readonly Transit[]): Float64Array =>
+    some.length === 0
+      ? arrived
+      : new Float64Array(times.concat(some.map(it => Math.min(endsAt, it.watchedUntil!) - it.sentAt))).sort()
+  const due = withWaited(overdue)
+  const all = overdue.length === waiting.length ? due : withWaited(waiting)
+  const percentile = (part: number) => {
+    const rankIn = ({ length }: Float64Array): number => Math.ceil(part * length) - 1
+    const ms = Math.max(0, all[rankIn(all)]!, due[rankIn(due)] ?? 0)
+    return { ms: Math.round(ms), isOpen: (arrived[rankIn(due)] ?? Infinity) > ms }
+  }
+  const median = percentile(0.5)
+  const p99 = percentile(0.99)
+  return {
+    medianMs: median.ms,
+    p99Ms: p99.ms,
+    ...(median.isOpen && { isMedianOpen: true }),
+    ...(p99.isOpen && { isP99Open: true }),
+  }
+}
+
+const summarize = (transits: readonly Transit[], withFinality: boolean, endsAt = Infinity) => ({
+  sent: transits.length,
+  errors: transits.reduce((sum, { isError }) => sum + Number(isError), 0),
+  inclusion: waitsOf(transits, 'inclusion', endsAt),
+  finality: withFinality ? waitsOf(transits, 'finality', endsAt) : undefined,
+})
+
+/** Returns the figures of the transactions that were sent in the spans. */
+export function trafficIn(history: RunHistory, spans: readonly TimeSpan[]) {
+  const sent = transitsOf(history).filter(({ sentAt }) => isWithin(spans, sentAt))
+  // Relative limits compare with the time before the faults, so that must not include a wait which they caused.
+  const endsAt = [history.injecting, history.ended].find(end => end === spans.at(-1)?.to)
+  return summarize(sent, hasFinality(history), endsAt)
+}
+
+/** Returns the figures from `history.began` on, in at most so many whole intervals; undefined when nothing was sent. */
+export function trafficSeriesOf(history: RunHistory, maxIntervals: number): TrafficSeries | undefined {
+  const { began, ended, record } = history
+  const transits = transitsOf(history)
+  // With a part of a block interval, the throughput would swing.
+  const { blockIntervalMs } = record.testnet
+  const blocks = Math.ceil(Math.max(SPELL_MS, (ended - began) / maxIntervals) / blockIntervalMs)
+  const intervalMs = Math.ceil(blocks * blockIntervalMs)
+  const indexAt = (at: number): number => Math.floor((at - began) / intervalMs)
+  if (transits.length === 0 || indexAt(ended) < 1) return undefined
+  const slices = Array.from({ length: indexAt(ended) }, () => ({ sent: [] as Transit[], included: 0 }))
+  for (const transit of transits) {
+    slices[indexAt(transit.sentAt)]?.sent.push(transit)
+    const slice = slices[indexAt(transit.inclusion)]
+    if (slice) slice.included++
+  }
+  const withFinality = hasFinality(history)
+  const intervals = slices.map(({ sent, included }, index) => ({
+    hasFault: record.windows.some(
+      ({ injectedAt, endedAt }) => indexAt(injectedAt ?? Infinity) <= index && index <= indexAt(endedAt ?? Infinity),
+    ),
+    included,
+    ...summarize(sent, withFinality),
+  }))
+  return { intervalMs, intervals }
+}

@@ -1,0 +1,82 @@
+// What the readings of a route say of each transfer.
+
+import type { RouteProgress, Transfer } from '../../../api/testnet/bridge.ts'
+import type { RouteRecord } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
+
+const payments = ['arrived', 'refunded'] as const
+type Payment = (typeof payments)[number]
+
+/** The times are those of readings. */
+export interface SeenTransfer extends Transfer {
+  readonly seenAt: number
+  readonly changedAt: number
+  /** When the source last began to have it. */
+  readonly sentAt?: number | undefined
+  /** When the source no longer had it; absent if it has it now, or never had. */
+  readonly goneAt?: number | undefined
+  /** Since when it has had more than one payment. */
+  readonly overpaidAt?: number | undefined
+  /** When each of its payments appeared. */
+  readonly paidAt: Readonly<Record<Payment, readonly number[]>>
+  readonly takenBack: readonly TakenBack[]
+}
+
+/** A time in which a transfer had more than one payment, with the last payments that it had in it. */
+interface TakenBack extends TimeSpan, Pick<Transfer, Payment> {
+  /** The payments that it lost meanwhile, each with the time in which it was shown. A chain loses its newest first. */
+  readonly lost: readonly LostPayment[]
+}
+type LostPayment = TimeSpan & { readonly kind: Payment }
+
+/** Returns the transfers as the last reading showed them, in the order in which they appeared. */
+export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTransfer[] {
+  const known = new Map<string, SeenTransfer>()
+  const losses = new Map<string, LostPayment[]>()
+  for (const { at, transfers } of readings)
+    for (const transfer of transfers) {
+      const before = known.get(transfer.id)
+      const goneAt = transfer.sent !== undefined ? undefined : before?.sent === undefined ? before?.goneAt : at
+      const overpaidAt = transfer.arrived.length + transfer.refunded.length > 1 ? (before?.overpaidAt ?? at) : undefined
+      const takenBack = [...(before?.takenBack ?? [])]
+      const timesOf = (kind: Payment): number[] => transfer[kind].map((_, index) => before?.paidAt[kind][index] ?? at)
+      if (before?.overpaidAt !== undefined) {
+        const lost = losses.getOrInsert(transfer.id, [])
+        for (const kind of payments)
+          lost.push(...before.paidAt[kind].slice(transfer[kind].length).map(from => ({ kind, from, to: at })))
+        const { overpaidAt: from, arrived, refunded } = before
+        if (overpaidAt === undefined) takenBack.push({ from, to: at, arrived, refunded, lost: lost.splice(0) })
+      }
+      known.set(transfer.id, {
+        ...transfer,
+        seenAt: before?.seenAt ?? at,
+        changedAt: at,
+        sentAt: transfer.sent !== undefined && before?.sent === undefined ? at : before?.sentAt,
+        goneAt,
+        overpaidAt,
+        paidAt: { arrived: timesOf('arrived'), refunded: timesOf('refunded') },
+        takenBack,
+      })
+    }
+  return [...known.values()]
+}
+
+export const isPaid = ({ arrived, refunded }: Transfer): boolean => arrived.length + refunded.length > 0
+
+/** Tells whether a relayer still has work to do for it. */
+export const isInFlight = (transfer: Transfer): boolean =>
+  transfer.isPending ?? (transfer.sent !== undefined && !isPaid(transfer))
+
+export function countTransfers({ bridge, from, to, readings }: RouteRecord): RouteProgress {
+  const all = transfersOf({ readings })
+  return {
+    bridge,
+    from,
+    to,
+    sent: all.filter(({ sent }) => sent !== undefined).length,
+    arrived: all.filter(({ arrived }) => arrived.length > 0).length,
+    refunded: all.filter(({ refunded }) => refunded.length > 0).length,
+    pending: all.filter(isInFlight).length,
+    isStale: readings.at(-1)?.failure !== undefined,
+  }
+}

@@ -1,0 +1,108 @@
+// The final chain as the workload has read it: which of its blocks have results, and when each appeared and became
+// final. This takes time for each block and sample, and none for each operation.
+
+import { hashKey } from '../../../api/values/hash.ts'
+import type { RunHistory } from '../history.ts'
+import { oncePerHistory } from '../once.ts'
+import type { ReadBlock, RecordedExecution, TransactionFacts, WorkloadLog } from './workload-log.ts'
+
+/** A block of the final chain. Neither of its times is after that of the next block. */
+export interface FinalChainBlock {
+  /** In the form of `hashKey`. */
+  readonly hash: string
+  readonly height: number
+  /** Undefined if no node gave them. */
+  readonly results: ReadBlock | undefined
+  /** When a node first showed it. This is the time of inclusion of its transactions. */
+  readonly seenAt: number
+  /** When a node first showed it as final; Infinity if none did. */
+  readonly finalAt: number
+}
+
+export interface WorkloadHistory {
+  readonly log: Omit<WorkloadLog, 'extend'>
+  /**
+   * Oldest first, each block the parent of the next. It begins before the workload did, with unread blocks. Blocks that
+   * were read after the last sample extend it, as far as they do not fork.
+   */
+  readonly chain: readonly FinalChainBlock[]
+  /** The same by hash. */
+  readonly onChain: ReadonlyMap<string, FinalChainBlock>
+  /** Returns the executions on the final chain, failed ones too, the lowest first. */
+  keptExecutions(transaction: TransactionFacts): readonly RecordedExecution[]
+  /** Returns those of them that succeeded. */
+  successes(transaction: TransactionFacts): readonly RecordedExecution[]
+  /** Returns the first block of the final chain that has the transaction. */
+  includedIn(transaction: TransactionFacts): FinalChainBlock | undefined
+}
+
+export const workloadOf = oncePerHistory((history): WorkloadHistory => {
+  const log = history.observations.readWorkload()
+  const chain = datedChain(history, log)
+  const onChain = new Map(chain.map(block => [block.hash, block]))
+  const isKept = ({ block }: RecordedExecution): boolean => onChain.has(block.hash)
+  const keptExecutions = ({ executions }: TransactionFacts): readonly RecordedExecution[] =>
+    executions.length === 1 && isKept(executions[0]!)
+      ? executions
+      : executions.filter(isKept).sort((a, b) => a.block.height - b.block.height)
+  const successes = (transaction: TransactionFacts): readonly RecordedExecution[] =>
+    keptExecutions(transaction).filter(({ result }) => result.failure === undefined)
+  const includedIn = (transaction: TransactionFacts): FinalChainBlock | undefined => {
+    const first = keptExecutions(transaction)[0]
+    return first && onChain.get(first.block.hash)
+  }
+  return { log, chain, onChain, keptExecutions, successes, includedIn }
+})
+
+/** Returns what the events say about each block, by the `hashKey` of its hash. */
+export const blocksByKey = oncePerHistory(
+  ({ blocks }) => new Map(blocks.known.values().map(it => [hashKey(it.hash), it])),
+)
+
+/** Returns the heights of the final chain by hash, newest first. Readings bridge what samples and events leave out. */
+function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<string, number> {
+  const chain = new Map<string, number>()
+  const [head] = finalChain.values()
+  if (head === undefined) return chain
+  const parents = new Map(blocks.parents.entries().map(([hash, parent]) => [hashKey(hash), hashKey(parent)]))
+  const heights = new Map(blocks.heights.entries().map(([hash, height]) => [hashKey(hash), height]))
+  const children = Map.groupBy(log.blocks.values(), ({ parent }) => parent)
+  let hash: string | undefined = hashKey(head)
+  for (let next = children.get(hash); next?.length === 1; next = children.get(hash)) {
+    // A node may name any parent, so the links can form a circle.
+    children.delete(hash)
+    hash = next[0]!.hash
+  }
+  for (let height = Infinity; hash !== undefined && height > 0 && !chain.has(hash); ) {
+    const read = log.blocks.get(hash)
+    height = Math.min(read?.height ?? heights.get(hash) ?? height, height - 1)
+    chain.set(hash, height)
+    hash = parents.get(hash) ?? read?.parent
+  }
+  return chain
+}
+
+function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
+  const seen = new Map<string, number>()
+  const final = new Map<string, number>()
+  const note = (times: Map<string, number>, hash: string, at: number) =>
+    times.set(hash, Math.min(at, times.get(hash) ?? at))
+  for (const { hash, seenAt } of history.blocks.known.values()) note(seen, hash, seenAt)
+  for (const { event } of history.events('finalized')) note(final, event.hash, event.at)
+  for (const { digests, answeredAt } of history.rounds)
+    for (const [node, { head, finalized }] of digests) {
+      note(seen, head.hash, answeredAt.get(node)!)
+      note(final, finalized.hash, answeredAt.get(node)!)
+    }
+  for (const times of [seen, final]) for (const [hash, at] of [...times]) note(times, hashKey(hash), at)
+  const isInstant = history.record.testnet.finality === 'instant'
+  let seenAt = Infinity
+  let finalAt = Infinity
+  const newestFirst = [...linkChain(history, log)].map(([hash, height]) => {
+    const results = log.blocks.get(hash)
+    finalAt = Math.min(finalAt, final.get(hash) ?? Infinity)
+    seenAt = Math.min(seenAt, finalAt, seen.get(hash) ?? Infinity, results?.readings[0]?.end ?? Infinity)
+    return { hash, height, results, seenAt, finalAt: isInstant ? seenAt : finalAt }
+  })
+  return newestFirst.reverse()
+}

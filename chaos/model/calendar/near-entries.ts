@@ -1,0 +1,26 @@
+// The entries of a calendar that are short enough for a search to wait for. Pure.
+
+import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
+import { boundaryReachMs } from '../run-length.ts'
+import type { TestnetFacts } from '../testnet-facts.ts'
+import { calendarLengthMs } from './calendar.ts'
+
+/** Returns the time of one period, of a wait, or until a fork at a height, in milliseconds. A fork at a time has none. */
+export function entryMs({ unit, every, lasts, at }: CalendarEntry, { blockIntervalMs }: TestnetFacts): number {
+  const untilFork = unit === 'blocks' ? (at ?? 0) : Number.POSITIVE_INFINITY
+  return calendarLengthMs(unit, every ?? lasts ?? untilFork, blockIntervalMs)
+}
+
+const nearEntries = (testnet: TestnetFacts): CalendarEntry[] =>
+  (testnet.calendar ?? []).filter(entry => entryMs(entry, testnet) <= boundaryReachMs({ heal: {} }, testnet))
+
+export const nearPeriods = (testnet: TestnetFacts): CalendarEntry[] => nearEntries(testnet).filter(({ every }) => every)
+
+export const nearForks = (testnet: TestnetFacts): CalendarEntry[] =>
+  nearEntries(testnet).filter(({ every, at }) => at && !every)
+
+export const nearWindows = (testnet: TestnetFacts): CalendarEntry[] => nearEntries(testnet).filter(({ lasts }) => lasts)
+
+/** Returns the length of the longest of these entries, in milliseconds; 0 without any. Default: the near periods. */
+export const longestNearMs = (testnet: TestnetFacts, entries = nearPeriods(testnet)): number =>
+  Math.max(0, ...entries.map(entry => entryMs(entry, testnet)))

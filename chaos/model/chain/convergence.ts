@@ -1,0 +1,201 @@
+// Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
+import type { BlockRef, NodeStatus } from '../../../api/observing/observation.ts'
+import type { TestnetFacts } from '../testnet-facts.ts'
+
+export interface NodeChain {
+  readonly name: string
+  readonly height: number
+  /** Hashes of the main chain, head first, each followed by that of its parent. */
+  readonly recent: readonly string[]
+  /** Their heights; absent when these have no gaps. */
+  readonly heights?: readonly number[] | undefined
+}
+
+/** Returns the chain of these blocks, which are given head first. */
+export function chainOf(name: string, blocks: readonly BlockRef[]): NodeChain {
+  const height = blocks[0]?.height ?? 0
+  const hasGaps = blocks.some((block, depth) => block.height !== height - depth)
+  const recent = blocks.map(({ hash }) => hash)
+  return { name, height, recent, ...(hasGaps && { heights: blocks.map(block => block.height) }) }
+}
+
+/** Returns the chain in the status of a node, whether or not its `recent` contains the head. */
+export const chainInStatus = ({ name, head, recent }: Pick<NodeStatus, 'name' | 'head' | 'recent'>): NodeChain => {
+  const below = recent.filter(({ height }) => height < head.height)
+  // Only a list that begins with the head shows that a lower block is its parent.
+  const isLinked = recent[0]?.hash === head.hash || below[0]?.height === head.height - 1
+  return chainOf(name, [head, ...(isLinked ? below : [])])
+}
+
+/** Returns the height of the block so many below the head. Below the listed blocks it may be too high. */
+export function heightAtDepth({ height, heights }: NodeChain, depth: number): number {
+  return heights ? (heights[depth] ?? heights.at(-1)! - (depth - heights.length + 1)) : height - depth
+}
+
+/** Counts the blocks of a chain above a height; negative above its head. Below the listed blocks, gaps are taken to be as frequent as among them. */
+export function blocksAbove({ height: top, heights }: NodeChain, height: number): number {
+  if (!heights || heights.length < 2 || height >= top) return top - height
+  const lowest = heights.at(-1)!
+  if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
+  let above = 0
+  let atOrBelow = heights.length - 1
+  while (atOrBelow - above > 1) {
+    const middle = Math.floor((above + atOrBelow) / 2)
+    if (heights[middle]! > height) above = middle
+    else atOrBelow = middle
+  }
+  return atOrBelow
+}
+
+/** Returns the height that is so many blocks of the chain below another. */
+export const heightBelow = (chain: NodeChain, height: number, blocks: number): number =>
+  heightAtDepth(chain, blocksAbove(chain, height) + blocks)
+
+/** Returns the block at a height, or in a gap the one below; undefined above the head and below the listed blocks. */
+export const hashAt = (chain: NodeChain, height: number): string | undefined => chain.recent[blocksAbove(chain, height)]
+
+/** Heads that differ only in their last block are competing blocks of one height, not a partition. */
+const TIP_FORK_DEPTH = 1
+/** Blocks take time to spread: heads of one moment may be this many blocks apart. */
+export const MAX_LAG_BLOCKS = 2
+/** Where blocks are fast, heads may be this many milliseconds apart: links and queries are no faster there. */
+const MAX_LAG_MS = 500
+
+/** Returns the blocks by which finality advances in one step: the checkpoint interval, or half of the promised distance. */
+export const checkpointBlocks = ({
+  checkpointInterval,
+  finalityDistance = 0,
+}: Pick<TestnetFacts, 'checkpointInterval' | 'finalityDistance'>): number =>
+  Math.max(checkpointInterval, Math.ceil(finalityDistance / 2))
+
+/** Blocks after which a healthy network has finalized a new block: two checkpoints and their votes. */
+export const blocksToFinalize = (checkpointInterval: number): number => 2 * checkpointInterval + 2
+
+/**
+ * Blocks below the lower of the two heads that differ: 0 when one chain continues the other.
+ * undefined when the recent blocks do not reach back to the fork.
+ */
+function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
+  const [lower, higher] = a.height <= b.height ? [a, b] : [b, a]
+  for (const [depth, hash] of lower.recent.entries()) {
+    const height = heightAtDepth(lower, depth)
+    const other = height < 0 ? undefined : hashAt(higher, height)
+    if (other === undefined) return undefined
+    if (other === hash) return Math.max(depth, blocksAbove(higher, height) - blocksAbove(higher, lower.height))
+  }
+  return undefined
+}
+
+export const sameChain = (a: NodeChain, b: NodeChain): boolean =>
+  (forkDepth(a, b) ?? Number.POSITIVE_INFINITY) <= TIP_FORK_DEPTH
+
+export interface HeadGroup {
+  /** The hash of the group's highest head. */
+  readonly hash: string
+  readonly height: number
+  readonly members: readonly string[]
+}
+
+/** Nodes grouped by the chain they follow, the highest head first. Two groups are a visible partition. */
+export function headGroups(views: readonly NodeChain[]): HeadGroup[] {
+  const groups: { lead: NodeChain; members: string[] }[] = []
+  for (const view of [...views].sort((a, b) => b.height - a.height || a.name.localeCompare(b.name))) {
+    const group = groups.find(({ lead }) => sameChain(lead, view))
+    if (group) group.members.push(view.name)
+    else groups.push({ lead: view, members: [view.name] })
+  }
+  return groups.map(({ lead, members }) => ({ hash: lead.recent[0] ?? '', height: lead.height, members }))
+}
+
+interface SeenChain extends NodeChain {
+  /** When the node had this chain. */
+  readonly seenAt: number
+}
+
+/** One round of samples; `views` has the nodes that answered. */
+export interface SampleRound {
+  readonly round: number
+  /** When the last answer of the round came. */
+  readonly at: number
+  readonly views: readonly SeenChain[]
+  /** Nodes that did not answer. */
+  readonly silent: readonly string[]
+  /** Mean time between blocks. */
+  readonly blockIntervalMs: number
+}
+
+/** The round without these nodes. */
+export function withoutNodes<R extends SampleRound>(nodes: ReadonlySet<string>, round: R): R {
+  if (nodes.size === 0) return round
+  return {
+    ...round,
+    silent: round.silent.filter(name => !nodes.has(name)),
+    views: round.views.filter(({ name }) => !nodes.has(name)),
+  }
+}
+
+/** All nodes answered, follow one chain, and none is behind. */
+export function isOneHead(round: SampleRound): boolean {
+  const { views, silent } = round
+  return silent.length === 0 && views.length > 0 && nodesBehind(round).length === 0 && headGroups(views).length === 1
+}
+
+/** Nodes that are too many blocks behind another. One that was seen earlier may lack the blocks made since. */
+export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views' | 'blockIntervalMs'>): string[] {
+  const highest = Math.max(...views.map(({ height }) => height))
+  const allowed = (node: SeenChain, other: SeenChain): number =>
+    Math.max(MAX_LAG_BLOCKS, MAX_LAG_MS / blockIntervalMs) +
+    Math.max(0, Math.floor((2 * (other.seenAt - node.seenAt)) / blockIntervalMs))
+  return views
+    .filter(node => node.height < highest - MAX_LAG_BLOCKS)
+    .filter(node => views.some(other => blocksAbove(other, node.height) > allowed(node, other)))
+    .map(({ name }) => name)
+}
+
+/** Height of the highest block that is on the chain of every node; -1 when the recent blocks do not reach back to one. */
+export function commonHeight({ views }: SampleRound): number {
+  const [first] = views
+  if (!first) return -1
+  const lowestHead = Math.min(...views.map(view => view.height))
+  for (let depth = blocksAbove(first, lowestHead); depth < first.recent.length; depth++) {
+    const height = heightAtDepth(first, depth)
+    const blocks = new Set(views.map(view => hashAt(view, height)))
+    if (height < 0 || blocks.has(undefined)) return -1
+    if (blocks.size === 1) return height
+  }
+  return -1
+}
+
+/** Returns the first of the highest chains, of which there must be one. */
+export const highestOf = <Chain extends NodeChain>(chains: readonly Chain[]): Chain =>
+  chains.reduce((a, b) => (b.height > a.height ? b : a))
+
+/** Returns the height of the highest head in a round; 0 without answers. */
+export const highestHead = (round: Pick<SampleRound, 'views'> | undefined): number =>
+  Math.max(0, ...(round?.views ?? []).map(({ height }) => height))
+
+/**
+ * The start of the first stretch of at least `samples` rounds with one head, in which every node got a block above the highest
+ * head of the start, the same one; undefined when there is none (yet). Forks and missing answers that end within `momentMs` do
+ * not end a stretch.
+ */
+export function firstStable(rounds: readonly SampleRound[], samples: number, momentMs = 0): SampleRound | undefined {
+  let start: SampleRound | undefined
+  let apartSince: number | undefined
+  let length = 0
+  for (const round of rounds) {
+    if (!isOneHead(round)) {
+      apartSince ??= round.at
+      if (round.at - apartSince >= momentMs) start = undefined
+      continue
+    }
+    apartSince = undefined
+    if (!start) {
+      start = round
+      length = 0
+    }
+    length++
+    if (length >= samples && commonHeight(round) > highestHead(start)) return start
+  }
+  return undefined
+}

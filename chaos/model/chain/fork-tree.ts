@@ -1,0 +1,149 @@
+// The blocks that nodes have reported, as a tree whose forks are marked. chaos/model/chain/branches.ts names the branches from it. Pure.
+import { heightAtDepth, type NodeChain } from './convergence.ts'
+
+/** The first block after a fork, or the oldest known block of a chain. */
+export interface Root {
+  readonly hash: string
+  readonly height: number
+  /** The roots that have the same parent block, with this one; undefined when its parent is not known. */
+  readonly fork: readonly Root[] | undefined
+  /** The height of its parent block; null when that is not known. */
+  readonly forkHeight: number | null
+  /** The root of its parent block. */
+  below: Root | undefined
+  /** Height of the highest known block that descends from it. */
+  top: number
+  /** Height of the highest of its blocks that was dropped from the tree. */
+  forgotten: number
+}
+
+interface Block {
+  readonly hash: string
+  readonly height: number
+  parent: string | undefined
+  readonly children: string[]
+  /** Its children that are roots. */
+  readonly fork: Root[]
+  /** The newest root among itself and its ancestors. */
+  root: Root
+}
+
+/** More children of one block count as chains of unknown origin. Honest nodes make one each. */
+const MAX_CHILDREN = 64
+/** Older forks of a chain are forgotten. */
+const MAX_FORKS = 256
+
+const newRoot = (hash: string, height: number, parent?: Block): Root => ({
+  hash,
+  height,
+  fork: parent?.fork,
+  forkHeight: parent?.height ?? null,
+  below: parent?.root,
+  top: height,
+  forgotten: -1,
+})
+
+export class ForkTree {
+  /** The least recently reported first. */
+  readonly #blocks = new Map<string, Block>()
+
+  /** Adds the blocks of a chain. One that begins above all known blocks of the root `before` is taken to continue it. */
+  add(chain: NodeChain, before?: Root): void {
+    const { height, recent } = chain
+    const head = this.#blocks.get(recent[0]!)
+    if (head) return void this.#touch(head)
+    const oldestKnown = recent.findLastIndex(hash => this.#blocks.has(hash))
+    const known = this.#blocks.get(recent[oldestKnown] ?? '')
+    // The ancestors of a block that has a parent were added before, and may have been dropped since.
+    const deepest = known?.parent === undefined ? recent.length - 1 : oldestKnown
+    const first = known?.root ?? (before && heightAtDepth(chain, deepest) > before.top ? before : undefined)
+    let below: Block | undefined
+    for (let depth = deepest; depth >= 0; depth--) {
+      const hash = recent[depth]!
+      const at = heightAtDepth(chain, depth)
+      // Where blocks were dropped, a fork would go unnoticed.
+      const parent =
+        below?.height === heightAtDepth(chain, depth + 1) &&
+        at > below.root.forgotten &&
+        below.children.length < MAX_CHILDREN
+          ? below
+          : undefined
+      const block = this.#blocks.get(hash) ?? {
+        hash,
+        height: at,
+        parent: undefined,
+        children: [],
+        fork: [],
+        root: (below ? parent?.root : first) ?? newRoot(hash, at),
+      }
+      this.#touch(block)
+      if (parent && block.parent === undefined && block.height === at) this.#link(parent, block)
+      below = block
+    }
+    for (const root of lineageOf(below!.root)) root.top = Math.max(root.top, height)
+  }
+
+  /** Returns the newest root on the chain that ends in this block; undefined for a block that is not in the tree. */
+  rootOf(hash: string): Root | undefined {
+    return this.#blocks.get(hash)?.root
+  }
+
+  /** Drops the blocks that were not reported for the longest time, until at most `max` are left. */
+  trim(max: number): void {
+    for (const { hash, height, root } of this.#blocks.values()) {
+      if (this.#blocks.size <= max) return
+      root.forgotten = Math.max(root.forgotten, height)
+      this.#blocks.delete(hash)
+    }
+  }
+
+  #touch(block: Block): void {
+    this.#blocks.delete(block.hash)
+    this.#blocks.set(block.hash, block)
+  }
+
+  #childrenOf({ children }: Block): Block[] {
+    return children.flatMap(hash => this.#blocks.get(hash) ?? [])
+  }
+
+  #link(parent: Block, child: Block): void {
+    child.parent = parent.hash
+    parent.children.push(child.hash)
+    if (child.root !== parent.root) this.#move(child, parent.root)
+    for (const block of [parent, this.#blocks.get(parent.parent ?? '')]) if (block) this.#markFork(block)
+  }
+
+  /** Single blocks that compete for a height are no fork, as in chaos/model/chain/convergence.ts. */
+  #markFork(block: Block): void {
+    const continued = this.#childrenOf(block).filter(({ children }) => children.length > 0)
+    if (continued.length < 2) return
+    for (const child of continued.filter(({ root }) => root === block.root)) {
+      const root = newRoot(child.hash, child.height, block)
+      block.fork.push(root)
+      this.#move(child, root)
+    }
+  }
+
+  /** Gives a block and its descendants another root, up to the next forks. */
+  #move(first: Block, root: Root): void {
+    const old = first.root
+    const blocks = [first]
+    for (const block of blocks) {
+      const isOwn = block.root === old
+      root.top = Math.max(root.top, isOwn ? block.height : block.root.top)
+      if (isOwn) {
+        block.root = root
+        blocks.push(...this.#childrenOf(block))
+      } else if (block.root !== root) block.root.below = root
+    }
+  }
+}
+
+/** Returns a root and those below it, the newest first. */
+export function lineageOf(newest: Root): Root[] {
+  const roots = [newest]
+  for (let root = newest.below; root && roots.length < MAX_FORKS; root = root.below) roots.push(root)
+  // Its rivals too, because it refers to them, and they would keep all older forks in memory.
+  for (const root of roots.at(-1)!.fork ?? roots.slice(-1)) root.below = undefined
+  return roots
+}

@@ -1,0 +1,101 @@
+// The failpoint for which a fault waits: armed at the nodes where its event counts, and released once the fault is injected (ADR 121).
+import { type FailpointTerms, failpointFields, MAX_HOLD_MS } from '../../../api/experiment/failpoints.ts'
+import type { FaultActuator } from '../../faults/fault-run.ts'
+import { faultTypeOf } from '../../faults/table.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
+import { endsProcess } from '../../model/traits.ts'
+import { failpointId, watchedNodes } from '../../model/triggers.ts'
+import { NodeRefused } from '../../target/node-client.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { Session } from '../session.ts'
+import { leasedActuator } from './leases.ts'
+
+export class Failpoint {
+  readonly id: string
+  /** Whether it holds on until the end of its fault. */
+  readonly isKept: boolean
+  readonly #session: Session
+  readonly #compiled: CompiledFault
+  #lease: FaultActuator | undefined
+  readonly #released = new Map<string, Promise<unknown>>()
+
+  constructor(session: Session, compiled: CompiledFault) {
+    this.#session = session
+    this.#compiled = compiled
+    this.id = failpointId(session.experiment.name, compiled.fault.name)
+    this.isKept = faultTypeOf(compiled.fault.action).keepsFailpoint === true
+  }
+
+  /** Arms it for a wait until this time. Resolves with the reason if a node refuses it. */
+  async arm(deadline: number): Promise<string | undefined> {
+    const session = this.#session
+    const { fault } = this.#compiled
+    const { id } = this
+    const terms: FailpointTerms = Object.fromEntries(
+      Object.entries(fault.when!).filter(([field]) => Object.hasOwn(failpointFields, field)),
+    )
+    const plannedMs = fault.when!.delayMs + (this.isKept ? (fault.durationMs ?? 0) : 0)
+    const ofThread = terms.name === undefined ? undefined : { holdMs: Math.ceil(plannedMs) + MAX_HOLD_MS }
+    // The end of the lease ends a hold too.
+    const until = deadline + (ofThread?.holdMs ?? 0)
+    const targets = watchedNodes(fault, session.testnet.nodes).map(({ name }) => name)
+    const silent = new Set<string>()
+    const isStopped = (node: string): boolean => silent.has(node) || session.isStopped(node)
+    const lease = leasedActuator(
+      {
+        targets,
+        store: session.target.machines,
+        item: (_, endsAt) => ({ ...terms, ...ofThread, kind: 'failpoint', id, endsAt }) as const,
+      },
+      { ...session.nodeStates, isStopped, id, now: session.now, target: session.target },
+    )
+    this.#lease = lease
+    session.renewals.set(id, async node => void (targets.includes(node) && (await lease.renew!(node, until))))
+    const refusals = targets.map(async node => {
+      try {
+        return void (await lease.inject(node, until))
+      } catch (error) {
+        if (error instanceof NodeRefused) return `${node} has refused the failpoint: ${reasonOf(error)}`
+        // It may just be starting after the fault before, and gets the failpoint as soon as it answers.
+        silent.add(node)
+        return void (await lease.inject(node, until))
+      }
+    })
+    return (await Promise.all(refusals)).find(Boolean)
+  }
+
+  /** Disarms it, and lets the nodes continue that it holds. Never rejects. */
+  async release(): Promise<void> {
+    await Promise.all(this.#lease?.targets.map(node => this.#releaseNode(node)) ?? [])
+  }
+
+  /** Begins the same at all nodes but the one that has reached it first. */
+  releaseAllBut(kept: string): void {
+    // That node must not be held again if it restarts.
+    this.#session.renewals.delete(this.id)
+    for (const node of this.#lease?.targets ?? []) if (node !== kept) void this.#releaseNode(node)
+  }
+
+  #releaseNode(node: string): Promise<unknown> {
+    this.#session.renewals.delete(this.id)
+    return this.#released.getOrInsertComputed(node, () => this.#lease!.lift(node).catch(() => {}))
+  }
+}
+
+/** Records the calls of one restarted client of each group, if its writes were watched. A search takes its crash points from them. */
+export async function recordDiskCalls(session: Session): Promise<void> {
+  const { compiled, testnet, clients, recorder, signal } = session
+  const hit = new Set(compiled.flatMap(({ traits, targets }) => (endsProcess(traits) ? targets : [])))
+  // A wipe takes the counts with it.
+  for (const { traits, targets } of compiled) if (traits.loses === 'chain') for (const name of targets) hit.delete(name)
+  const nodes = testnet.nodes.filter(({ name, processes }) => processes && hit.has(name) && !session.isStopped(name))
+  const answers = [...Map.groupBy(nodes, ({ group }) => group).values()].map(async ([first]) => {
+    const report = await clients
+      .get(first!.name)
+      ?.machine({ signal }, true)
+      .catch(() => undefined)
+    return report?.diskCalls?.length ? [{ node: first!.name, calls: report.diskCalls }] : []
+  })
+  const diskCalls = (await Promise.all(answers)).flat()
+  if (diskCalls.length > 0) recorder.set({ diskCalls })
+}

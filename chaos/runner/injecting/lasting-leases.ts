@@ -1,0 +1,70 @@
+// Keeps a fault that lasts until the end of the run in force, however long the run takes.
+// Its first lease ends when the run is planned to. The runner then renews it, so the fault still ends if the runner dies.
+
+import { pause } from '../../../foundation/async/pause.ts'
+import type { FaultActuator } from '../../faults/fault-run.ts'
+import { ALLOWANCE_MS, RENEW_MS } from '../../model/run-length.ts'
+import type { ActuatorContext } from './actuator-context.ts'
+
+/** Longer than other leases, because a node that has come back cannot get the fault again. It is renewed at half this time. */
+const LASTING_LEASE_MS = 60_000
+
+type LeaseContext = Pick<ActuatorContext, 'window' | 'report' | 'now'>
+
+export class LastingLeases {
+  readonly #act: FaultActuator
+  readonly #context: LeaseContext
+  readonly #lease: { readonly lastsMs: number; readonly renewMs: number }
+  readonly #over = new AbortController()
+  readonly #renewals: Promise<void>[] = []
+  /** By node, the end that it has confirmed. The earliest is the window's `plannedEnd`, which shows the judge a lapse. */
+  readonly #ends = new Map<string, number>()
+
+  constructor(act: FaultActuator, context: LeaseContext, lease = { lastsMs: LASTING_LEASE_MS, renewMs: RENEW_MS }) {
+    this.#lease = lease
+    this.#act = act
+    this.#context = context
+  }
+
+  /** Returns the end of a lease that begins now. */
+  nextEnd(): number {
+    const { window, now } = this.#context
+    return Math.max(window.plannedEnd, now() + this.#lease.lastsMs)
+  }
+
+  /** Begins to renew the lease of a node that has just got the fault until `end`. */
+  keep(node: string, end: number): void {
+    this.#renewals.push(this.#renew(node, end))
+  }
+
+  /** Resolves when no renewal is under way any more. */
+  async stop(): Promise<void> {
+    this.#over.abort()
+    await Promise.all(this.#renewals)
+  }
+
+  async #renew(node: string, firstEnd: number): Promise<void> {
+    const { prolong } = this.#act
+    const { window, report, now } = this.#context
+    const { lastsMs, renewMs } = this.#lease
+    const { signal } = this.#over
+    // A supervisor adds the time of a slow shutdown to the lease.
+    let end = Math.max(firstEnd, now() + renewMs)
+    while (prolong && !signal.aborted) {
+      this.#ends.set(node, end)
+      const plannedEnd = Math.min(...this.#ends.values())
+      if (plannedEnd > window.plannedEnd) report({ plannedEnd })
+      await pause(end - lastsMs / 2 - now(), signal)
+      if (signal.aborted || now() > end) return
+      const next = now() + lastsMs
+      try {
+        await prolong(node, next + ALLOWANCE_MS)
+        // The old lease may have ended before the new one arrived.
+        if (now() > end) return
+        end = next
+      } catch {
+        await pause(renewMs, signal)
+      }
+    }
+  }
+}

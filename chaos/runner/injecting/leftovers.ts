@@ -1,0 +1,45 @@
+// Lifts the faults that a lost runner has left in force. Each would also end by itself, but a kill only after its whole duration.
+
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { compile } from '../../faults/compile.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { rowId } from '../../model/network/link-rules.ts'
+import { writtenName } from '../../model/values.ts'
+import type { ChaosTarget } from '../../target/target.ts'
+
+/** Returns the nodes at which something could not be lifted. `isTruncated`: the run went on after the record. Never rejects. */
+export async function liftLeftovers(
+  record: RunRecord,
+  target: ChaosTarget,
+  signal: AbortSignal,
+  isTruncated = false,
+): Promise<string[]> {
+  const { experiment, testnet, windows, starts } = record
+  const { act, maintenance, links, machines } = target
+  const faults = compile(experiment, testnet.nodes, starts)
+  // A stored journal names every hit, but may lack a leased fault of its last moments.
+  const ids = experiment.faults.flatMap(fault => [fault.name, writtenName(fault)].map(it => rowId(experiment.name, it)))
+
+  async function liftAt(node: string): Promise<void> {
+    const open = windows.filter(({ hits }) => hits?.some(hit => hit.node === node && hit.until === null))
+    const held = faults.filter(({ fault, traits }) =>
+      isTruncated ? traits.process : open.some(window => window.fault === fault.name),
+    )
+    if (held.some(({ traits }) => traits.process === 'replace')) await unlessAborted(act(node, 'restore'), signal)
+    if (held.length > 0) {
+      await unlessAborted(act(node, 'revive'), signal)
+      await unlessAborted(act(node, 'resume'), signal)
+    }
+    // A node that does not answer, as one that is starting, loses these with their leases.
+    await Promise.allSettled([
+      ...held.map(({ fault }) => maintenance?.(node).end(rowId(experiment.name, fault.name), { signal })),
+      ...[links, machines].map(async store => {
+        for (const id of await store.inForce(node, { signal }))
+          if (ids.includes(id)) await store.end(node, id, { signal })
+      }),
+    ])
+  }
+
+  const lifted = await Promise.allSettled(target.nodes.map(({ name }) => liftAt(name)))
+  return target.nodes.flatMap(({ name }, index) => (lifted[index]!.status === 'rejected' ? name : []))
+}

@@ -1,0 +1,88 @@
+// A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
+// A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
+
+import type { ProcessAct } from '../../../api/control/node-action.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { linkEvidence } from '../../faults/families/links.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { type CompiledFault, linkUnder, rowId } from '../../model/network/link-rules.ts'
+import type { NodeClient } from '../../target/node-client.ts'
+import type { ActOnNodes, ChaosTarget } from '../../target/target.ts'
+import type { Recorder } from '../recorder.ts'
+
+/** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
+const ROWS_WITHIN_MS = 3_000
+const POLL_EVERY_MS = 100
+/** The longest that a kill waits for the counters of a node. */
+const COUNTERS_WITHIN_MS = 500
+
+/** The part of a session that is needed here. */
+interface LiveRun {
+  readonly experiment: { readonly name: string }
+  readonly target: Pick<ChaosTarget, 'links'>
+  readonly processClients: ReadonlyMap<string, NodeClient>
+  readonly compiled: readonly CompiledFault[]
+  readonly record: Pick<RunRecord, 'windows'>
+  readonly recorder: Pick<Recorder, 'evidence'>
+  /** By fault, while it is in force. */
+  readonly renewals: ReadonlyMap<string, (node: string) => Promise<void>>
+}
+
+/**
+ * Returns the same `act`, which records the counters of a process before it ends it, and does not start a node while another one
+ * across a cut has started and lacks its rows.
+ */
+export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNodes {
+  /** The starts that others must wait for. A node may be started again before it has its rows. */
+  const starting = new Set<{ readonly node: string }>()
+
+  const inForce = (): CompiledFault[] => session.compiled.filter(({ fault }) => session.renewals.has(fault.name))
+  const idOf = (fault: string): string => rowId(session.experiment.name, fault)
+  const isCut = (a: string, b: string): boolean =>
+    inForce().some(fault => linkUnder(fault, a, b).drop || linkUnder(fault, b, a).drop)
+  const isAnyStartingAcross = (node: string): boolean => starting.values().some(other => isCut(node, other.node))
+
+  async function recordCounters(node: string): Promise<void> {
+    const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
+    const client = session.processClients.get(node)
+    for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
+      const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
+      if (status) session.recorder.evidence(window.fault, linkEvidence(node, status))
+      // A fault of the disk or the CPU has no row. Its counters come with each renewal.
+      const renewed = status || signal.aborted ? undefined : session.renewals.get(window.fault)?.(node)
+      if (renewed) await unlessAborted(renewed, signal).catch(() => {})
+    }
+  }
+
+  async function untilRows(node: string): Promise<void> {
+    for (const signal = AbortSignal.timeout(ROWS_WITHIN_MS); !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
+      const cuts = inForce().filter(({ link, targets }) => link.drop && targets.includes(node))
+      if (cuts.length === 0) return
+      const ids = await session.target.links.inForce(node, { signal }).catch(() => undefined)
+      if (cuts.every(({ fault }) => ids?.includes(idOf(fault.name)))) return
+    }
+  }
+
+  async function inTurn<T>(node: string, start: () => Promise<T>): Promise<T> {
+    const signal = AbortSignal.timeout(ROWS_WITHIN_MS)
+    while (isAnyStartingAcross(node) && !signal.aborted) await pause(POLL_EVERY_MS, signal)
+    const started = start()
+    const entry = { node }
+    starting.add(entry)
+    void started
+      .then(() => untilRows(node))
+      .catch(() => {})
+      .then(() => starting.delete(entry))
+    return await started
+  }
+
+  return (node, action, options) => {
+    const restarts = action === 'restart' || action === 'restore'
+    async function countAndAct(): Promise<ProcessAct> {
+      if (restarts || action === 'kill' || action === 'halt') await recordCounters(node)
+      return await act(node, action, options)
+    }
+    return restarts || action === 'revive' ? inTurn(node, countAndAct) : countAndAct()
+  }
+}

@@ -1,0 +1,307 @@
+// The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`.
+
+import { pause } from '../../../foundation/async/pause.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { faultTypeOf } from '../../faults/table.ts'
+import { reportsRounds } from '../../history/chain/consensus-rounds.ts'
+import { validatorsAt } from '../../history/chain/validator-sets.ts'
+import { commandRunOf } from '../../history/command-runs.ts'
+import { heightAt } from '../../history/rounds.ts'
+import type { FaultStart, RecordedEvent } from '../../journal/record.ts'
+import { type CompiledFault, isLasting } from '../../model/network/link-rules.ts'
+import { longestWaitMs, usualWaitMs } from '../../model/run-length.ts'
+import { heaviestNodes, matchingNodes } from '../../model/select.ts'
+import { isMomentary, isOverOnceInjected } from '../../model/traits.ts'
+import {
+  eventTypes,
+  holdsDuringDelay,
+  holdsNode,
+  isSynced,
+  type SampledState,
+  watchedNodes,
+  watchedText,
+} from '../../model/triggers.ts'
+import { type ExperimentFault, isFailpoint, type Trigger } from '../../model/values.ts'
+import { whyUnreachable } from '../observing/client-code.ts'
+import type { Session } from '../session.ts'
+import type { Failpoint } from './failpoint.ts'
+import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
+
+/** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
+const STALE_MS = 2_000
+/** Clients that named no next proposer in so many blocks never will. */
+const SILENT_BLOCKS = 3
+const NO_NEXT_PROPOSER = 'no node reports the next proposer (docs/guides/timing.md)'
+
+type Cause = NonNullable<FaultStart['cause']>
+type Picked = NonNullable<FaultStart['picked']>
+
+/**
+ * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when a signal
+ * aborts. The fault of `when.after` must be over.
+ */
+export async function waitForStart(
+  session: Session,
+  compiled: CompiledFault,
+  { startedAt, failpoint, calledOff }: { startedAt: number; failpoint: Failpoint; calledOff: AbortSignal | undefined },
+): Promise<boolean> {
+  const { record, now } = session
+  const signal = calledOff ? AbortSignal.any([session.signal, calledOff]) : session.signal
+  const { fault } = compiled
+  const { when, select } = fault
+  if (!when) await pause(startedAt + fault.atMs - now(), signal)
+  if (signal.aborted || !(when || select.pick)) return !signal.aborted
+  const start = session.recorder.start(fault.name)
+  const giveUp = (reason: string): false => {
+    if (signal.aborted) return false
+    session.recorder.start(fault.name, { failure: reason })
+    session.recorder.note(`${fault.name} did not begin: ${reason}`)
+    return false
+  }
+  if (when) {
+    const before = record.windows.find(window => window.fault === when.after?.fault)
+    const step = when.after && commandRunOf(record, when.after.fault)
+    if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
+    // A fault that is never undone is over when all its targets have it.
+    const isPermanent = session.compiled.some(
+      each => each.fault.name === before?.fault && isLasting(each) && isOverOnceInjected(each.traits),
+    )
+    const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
+    if (when.after && !overAt && !followsMissedFunction(session, when)) return false
+    // From the start of the lifting, because the first nodes are back before the last.
+    const afterAt = before ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0)) : now()
+    const stageAt = fault.stage ? startedAt + fault.stage.atMs : session.enteredAt('inject')!
+    const since = when.after ? afterAt : stageAt
+    await pause(since - now(), signal)
+    const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
+    if (typeof cause === 'string') return giveUp(cause)
+    session.recorder.start(fault.name, { cause })
+    if (!holdsDuringDelay(when)) await failpoint.release()
+    else if (select.pick === 'event-node' || when.event === 'function') failpoint.releaseAllBut(cause.node!)
+    await pause(cause.at + when.delayMs - now(), signal)
+    if (!holdsNode(compiled) && !failpoint.isKept) await failpoint.release()
+  }
+  if (select.pick && !signal.aborted) {
+    const picked = await pickTargets(session, fault, signal, start.cause)
+    if (typeof picked === 'string') return giveUp(picked)
+    session.recorder.start(fault.name, { picked })
+    session.retarget(fault.name)
+  }
+  const aimed = session.compiled.find(each => each.fault.name === fault.name)!
+  const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).trigger?.wait(aimed, session)
+  if (failure !== undefined) return giveUp(failure)
+  return !signal.aborted
+}
+
+/**
+ * Tells whether the fault waits for a function, after one that has waited in vain for another. Such faults follow each other only so that
+ * one node is hit at a time, and neither needs what the other does.
+ */
+function followsMissedFunction({ missedFunctions }: Session, { event, name, after }: Trigger): boolean {
+  const missed = after && missedFunctions.get(after.fault)
+  return event === 'function' && missed !== undefined && missed !== name
+}
+
+/** Returns what set the fault off, or the reason why nothing did. */
+async function waitForCause(
+  session: Session,
+  compiled: CompiledFault,
+  when: Trigger,
+  { since, failpoint, signal }: { since: number; failpoint: Failpoint; signal: AbortSignal },
+): Promise<Cause | string> {
+  const { height, event } = when
+  const { testnet, now } = session
+  const withinMs = longestWaitMs(compiled, session.compiled, testnet)
+  if (when.boundary !== undefined) return await waitForBoundary(session, compiled.fault.name, when, withinMs, signal)
+  const deadline = now() + withinMs
+  const end = { deadline, signal }
+  const waitFor = <T>(what: string, wait: Promise<T>): Promise<T> =>
+    session.showWait(`${what}, to begin ${compiled.fault.name}`, deadline, wait)
+  if (height !== undefined)
+    return (await waitFor(`height ${height}`, reachHeight(session, compiled, height, end)))
+      ? { at: now(), height }
+      : `no node reached height ${height}`
+  if (event === undefined) return { at: now() }
+  const refusal = isFailpoint(when) && (await failpoint.arm(deadline))
+  if (refusal) return refusal
+  const { did, heightIn, isIn, recurs } = eventTypes[event]
+  const watched = new Map(watchedNodes(compiled.fault, testnet.nodes).map(node => [node.name, node]))
+  const finalized = session.record.samples.reduce(
+    (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
+    0,
+  )
+  const first = heightIn
+    ? firstEvent(session, end, ({ node, event: report }) => {
+        if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
+        if (report.kind === 'failpoint' && report.id !== failpoint.id) return undefined
+        const held = report.kind === 'failpoint' && { heldAt: report.where }
+        const height = heightIn(report, watched.get(node)!, finalized)
+        // The node's clock may be a little ahead.
+        return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height, ...held }
+      })
+    : isIn
+      ? firstInState(session, end, watched, since, state => isIn(state, testnet))
+      : firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
+  const cause = await waitFor(`the event \`${event}\``, first)
+  if (cause) return cause
+  const isUnobservable =
+    event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
+  if (isUnobservable) return 'no node reports who produces its blocks (docs/guides/own-client.md)'
+  if (event === 'later-round' && !reportsRounds(session.record))
+    return 'no node has reported a consensus round: wait for `stalled`, or report `consensus` (docs/guides/own-client.md)'
+  const noFunction = !signal.aborted && (await whyUnreachable(session, compiled.fault))
+  if (noFunction) return noFunction
+  if (event === 'function' && when.name) session.missedFunctions.set(compiled.fault.name, when.name)
+  const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
+  return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
+}
+
+/** Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after an abort. */
+async function firstEvent<T>(
+  { recorder, now }: Session,
+  { deadline, signal }: WaitEnd,
+  find: (event: RecordedEvent) => T | undefined,
+): Promise<T | undefined> {
+  let result: T | undefined
+  const found = new AbortController()
+  const listener = (event: RecordedEvent): void => {
+    result ??= find(event)
+    if (result !== undefined) found.abort()
+  }
+  recorder.record.events.forEach(listener)
+  recorder.listeners.add(listener)
+  await pause(deadline - now(), AbortSignal.any([signal, found.signal]))
+  recorder.listeners.delete(listener)
+  return result
+}
+
+/** Waits for a sample from after `since` in which one of the nodes is in the state. */
+function firstInState(
+  { sampler }: Session,
+  { deadline, signal }: WaitEnd,
+  watched: ReadonlyMap<string, unknown>,
+  since: number,
+  isIn: (state: SampledState) => boolean,
+): Promise<Cause | undefined> {
+  const heads = new Map<string, { readonly key: string; readonly firstAt: number }>()
+  return sampler.until(
+    rounds => {
+      const round = rounds.at(-1)
+      for (const [node, { head, startedAt, consensus }] of round?.digests ?? []) {
+        const at = round?.answeredAt.get(node) ?? 0
+        if (!watched.has(node) || at < since) continue
+        const before = heads.get(node)
+        // A node that was down has not waited for a block meanwhile.
+        const key = `${startedAt} ${head.hash}`
+        const firstAt = before?.key === key ? before.firstAt : at
+        heads.set(node, { key, firstAt })
+        if (isIn({ stillMs: at - firstAt, consensus })) return { at, node, height: head.height }
+      }
+      return undefined
+    },
+    deadline,
+    signal,
+  )
+}
+
+/** Returns the start of the fault of `when.after` if it acts only then, as a restart does. Quick nodes are back before it is lifted. */
+function restartedFrom({ compiled, record }: Session, { fault: { when } }: CompiledFault): number | undefined {
+  const before = compiled.find(({ fault }) => fault.name === when?.after?.fault)
+  if (!before || !isMomentary(before.traits) || before.traits.staggerMs) return undefined
+  return record.windows.find(({ fault }) => fault === before.fault.name)?.plannedStart
+}
+
+/**
+ * Waits for a new process that first answers after `from`; one that is slow to start may be older. The first process of a node that
+ * joins is no restart.
+ */
+function firstRestart(
+  { sampler, recorder, record }: Session,
+  { deadline, signal }: WaitEnd,
+  watched: ReadonlyMap<string, unknown>,
+  since: number,
+  from: number,
+): Promise<Cause | undefined> {
+  const known = new Map<string, number>()
+  for (const { node, at, status } of record.samples) if (status && at <= from) known.set(node, status.startedAt)
+  const isNew = (node: string, startedAt: number): boolean =>
+    startedAt > (known.get(node) ?? from) && startedAt !== recorder.newcomers.byName.get(node)?.startedAt
+  return sampler.until(
+    rounds => {
+      for (const [node, { startedAt, head }] of rounds.at(-1)?.digests ?? [])
+        if (watched.has(node) && isNew(node, startedAt))
+          return { at: Math.max(startedAt, since), node, height: head.height }
+      return undefined
+    },
+    deadline,
+    signal,
+  )
+}
+
+async function reachHeight(session: Session, compiled: CompiledFault, height: number, { deadline, signal }: WaitEnd) {
+  const { sampler, recorder } = session
+  const { fault, targets } = compiled
+  const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
+  if (highest() > height)
+    recorder.note(`${fault.name} begins immediately: it waits for height ${height}, and the chain is at ${highest()}`)
+  // An old release may end before a sample shows the block, or refuse to execute it.
+  const hasHalted = (node: string): boolean => session.halts.some(halt => halt.node === node && halt.height === height)
+  return await sampler.until(() => highest() >= height || targets.every(hasHalted) || undefined, deadline, signal)
+}
+
+/** Returns the targets, or the reason why there are none. */
+async function pickTargets(
+  session: Session,
+  { select }: ExperimentFault,
+  signal: AbortSignal,
+  cause?: Cause,
+): Promise<Picked | string> {
+  const candidates = matchingNodes(session.testnet.nodes, select)
+  if (select.pick === 'event-node') return { nodes: [cause!.node!] }
+  if (select.pick === 'next-proposer') return await nextProposer(session, candidates, signal)
+  const weights = validatorsAt(session.history())
+  const weighed = candidates.map(node => ({ ...node, weight: weights.get(node.name) ?? 0 }))
+  const nodes = heaviestNodes(
+    weighed.filter(({ name, weight }) => weight > 0 && !session.isStopped(name)),
+    select.count,
+  ).map(({ name }) => name)
+  return nodes.length > 0 ? { nodes } : 'none of the selected nodes is a running validator'
+}
+
+/**
+ * Waits for a new head after which it is the turn of a running candidate. The head must be younger than half a block interval, or
+ * the next block may be on its way already.
+ */
+async function nextProposer(
+  session: Session,
+  candidates: Session['testnet']['nodes'],
+  signal: AbortSignal,
+): Promise<Picked | string> {
+  const { testnet, now } = session
+  const blocks = session.record.events.flatMap(({ event }) => (event.kind === 'block' && !isSynced(event) ? event : []))
+  const isUnreported = blocks.every(block => block.nextProposer === undefined)
+  if (isUnreported && new Set(blocks.map(({ height }) => height)).size >= SILENT_BLOCKS) return NO_NEXT_PROPOSER
+  const withinMs = usualWaitMs(testnet)
+  let newest: { hash: string; nextProposer: string; delayMs: number } | undefined
+  let highest = 0
+  /** The times of blocks may lag behind the clock: the block that arrived soonest counts as new. */
+  let leastDelayMs = Number.POSITIVE_INFINITY
+  const deadline = now() + withinMs
+  const turn = firstEvent(session, { deadline, signal }, ({ event }) => {
+    if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
+      leastDelayMs = Math.min(leastDelayMs, event.delayMs)
+      if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }
+    }
+    if (event.kind !== 'head' || event.hash !== newest?.hash || event.height <= highest) return undefined
+    highest = event.height
+    const ageMs = now() - event.at + newest.delayMs - leastDelayMs
+    const node = candidates.find(({ validator }) => validator === newest!.nextProposer)
+    if (!node || session.isStopped(node.name) || ageMs > testnet.blockIntervalMs / 2) return undefined
+    return { nodes: [node.name], height: event.height + 1 }
+  })
+  const picked = await session.showWait('the turn of a selected validator', deadline, turn)
+  if (picked) return picked
+  return newest
+    ? `within ${span(withinMs)} no new block named a selected, running node as the next proposer`
+    : NO_NEXT_PROPOSER
+}

@@ -1,0 +1,126 @@
+// What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
+
+import { can } from '../../../api/abilities.ts'
+import type { MetricsQuery } from '../../../api/observing/usage.ts'
+import { MAX_LIVE_INTERVALS } from '../../../api/results/traffic.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { readOwnSchedule } from '../../../foundation/process/process-usage.ts'
+import { CLOCK_MS } from '../../history/constants.ts'
+import { MIN_LEAK_REPETITIONS } from '../../history/nodes/leaks.ts'
+import { trafficSeriesOf } from '../../history/workload/traffic.ts'
+import { MAX_RUNNER_STALLS, MAX_USAGE_SAMPLES } from '../../journal/record.ts'
+import { namedMetrics } from '../../model/limits.ts'
+import { runLength } from '../../model/run-length.ts'
+import type { NodeClient } from '../../target/node-client.ts'
+import type { Session } from '../session.ts'
+
+const USAGE_EVERY_MS = 2_000
+/** A node that gets little CPU time answers late, and its answer is the one that shows why. */
+const USAGE_TIMEOUT_MS = 10_000
+/** A sample with all gauges has some kilobytes. */
+const MAX_GAUGE_SAMPLES = 1_000
+const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
+/** The record lacks at most this much of the beginning of a stall. */
+const STALL_TICK_MS = 100
+
+/** The figures of the workload take time with the length of the run, so a long run publishes them more rarely. */
+const TRAFFIC_EVERY_MS = { least: 3_000, most: 30_000 }
+
+/** Publishes the figures of the workload for `trellis watch` and Grafana, which do not follow a simulation. */
+export async function publishTraffic(session: Session, signal: AbortSignal): Promise<void> {
+  const { least, most } = TRAFFIC_EVERY_MS
+  for (let everyMs = least; !signal.aborted && session.record.injector !== 'simulated'; ) {
+    await pause(everyMs, signal)
+    try {
+      const traffic = session.record.operations && trafficSeriesOf(session.history(), MAX_LIVE_INTERVALS)
+      if (!traffic) continue
+      session.recorder.append({ kind: 'traffic', traffic })
+      everyMs = Math.min(most, Math.max(least, traffic.intervalMs))
+    } catch (error) {
+      // A chart must not end a run whose faults are in force.
+      return session.recorder.note(`the figures of the workload are no longer shown: ${error}`)
+    }
+  }
+}
+
+/** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
+export async function sampleUsage(
+  session: Session,
+  signal: AbortSignal,
+  { clients, recorder }: Pick<Session, 'clients' | 'recorder'> = session,
+): Promise<void> {
+  const { now } = session
+  if (!can(session.testnet, 'usage')) return
+  const { steadyMs, restMs } = runLength(session.experiment, session.compiled, session.testnet)
+  const everyMs = Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * clients.size) / MAX_USAGE_SAMPLES)
+  const pending = new Map<string, Promise<void>>()
+  const selectors = namedMetrics(session.experiment)
+  const sample = async (client: NodeClient, query: MetricsQuery): Promise<void> => {
+    const usage = await client.usage(query, { signal, timeoutMs: USAGE_TIMEOUT_MS }).catch(() => undefined)
+    if (usage) recorder.usage({ at: now(), node: client.name, ...usage })
+    pending.delete(client.name)
+  }
+  let before = readOwnSchedule()
+  const occasions = new Set<string>()
+  while (!signal.aborted) {
+    const occasion = gaugeOccasion(session, everyMs)
+    const withGauges = !!occasion && !occasions.has(occasion) && occasions.size * clients.size < MAX_GAUGE_SAMPLES
+    if (withGauges) occasions.add(occasion)
+    for (const client of clients.values())
+      if (!pending.has(client.name)) pending.set(client.name, sample(client, { selectors, withGauges }))
+    await pause(everyMs, signal)
+    const own = readOwnSchedule()
+    const ranNs = own.ranNs - before.ranNs
+    const waitedNs = own.waitedNs - before.waitedNs
+    if (waitedNs > 0 && recorder === session.recorder && (recorder.record.contention?.length ?? 0) < MAX_USAGE_SAMPLES)
+      recorder.append({ kind: 'contention', at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
+    before = own
+  }
+  await Promise.all(pending.values())
+}
+
+/**
+ * Returns a text that changes whenever all gauges are to be read: late in each repetition of a fault, when the nodes
+ * have settled, and ever more rarely before and after the faults. Undefined while no leak could be found.
+ */
+function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs: number): string | undefined {
+  const repeated = faults.filter(({ repetition }) => (repetition?.times ?? 0) >= MIN_LEAK_REPETITIONS)
+  const latest = record.phases.at(-1)
+  if (repeated.length === 0 || !latest) return undefined
+  if (latest.phase !== 'inject') return `${latest.phase} ${Math.floor(Math.log2(1 + (now() - latest.at) / everyMs))}`
+  const ending = repeated.filter(({ name, atMs, repetition }, index) => {
+    const window = record.windows.find(({ fault }) => fault === name)
+    const next = repeated[index + 1]
+    if (!window || next?.repetition?.of !== repetition!.of) return false
+    return now() + everyMs >= window.plannedStart + next.atMs - atMs
+  })
+  return `repetition ${ending.length}`
+}
+
+/**
+ * Records when this process has stood still, as it does while it judges another run of its suite (ADR 172).
+ * In the simulator the runner's timers are never late, so it records nothing there.
+ */
+export async function recordStalls(
+  { recorder, now }: Pick<Session, 'recorder' | 'now'>,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    const dueAt = performance.now() + STALL_TICK_MS
+    await pause(STALL_TICK_MS, signal)
+    const stalledMs = Math.round(performance.now() - dueAt)
+    if (stalledMs < CLOCK_MS || (recorder.record.runnerStalls?.length ?? 0) >= MAX_RUNNER_STALLS) continue
+    const to = now()
+    recorder.append({ kind: 'runner-stall', from: to - stalledMs, to })
+  }
+}
+
+/** Keeps the nodes from sending `spec.load` themselves, because the workload of the run sends it. */
+export async function holdStandingLoad({ testnet, clients }: Session, signal: AbortSignal): Promise<void> {
+  const senders = testnet.load.senders?.flatMap(name => clients.get(name) ?? []) ?? []
+  const options = { signal: new AbortController().signal, timeoutMs: LOAD_LEASE.renewalMs / 2 }
+  const hold = (ms: number) => Promise.allSettled(senders.map(client => client.yieldLoad(ms, options)))
+  for (; senders.length > 0 && !signal.aborted; await pause(LOAD_LEASE.renewalMs, signal))
+    await hold(LOAD_LEASE.lastsMs)
+  await hold(0)
+}

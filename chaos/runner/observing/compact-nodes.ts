@@ -1,0 +1,156 @@
+// The runner's side of api/observing/compact.ts, for nodes that it reaches over a real network. A node that does not know a compact form
+// answers in the plain one, or refuses and then gets the plain one.
+
+import type { LinkClass, LinkRow } from '../../../api/control/link.ts'
+import {
+  COMPACT_HEADER,
+  isWorthPacking,
+  type PackedRow,
+  peerIdsText,
+  withoutPeerIds,
+} from '../../../api/observing/compact.ts'
+import type { NodeStatus } from '../../../api/observing/observation.ts'
+import { checkedNodeStatus, consensusRoundSchema, validatorSetSchema } from '../../../api/observing/read-node.ts'
+import { dropOldest, RecentMap } from '../../../foundation/bounded-map.ts'
+import { requestText } from '../../../foundation/net/http-request.ts'
+import { isPacked, packText, streamUnpacker, textDigest, unpackText } from '../../../foundation/text/packed-text.ts'
+import { adminLinks } from '../../target/admin-port.ts'
+import type { NodeStore } from '../../target/node.ts'
+import {
+  CALL_TIMEOUT_MS,
+  callNode,
+  type NodeCallOptions,
+  NodeClient,
+  type NodeEndpoint,
+  NodeRefused,
+} from '../../target/node-client.ts'
+
+const MAX_STATUS_BYTES = 1_024 * 1_024
+const MAX_KEPT_LISTS = 256
+const MAX_KEPT_HASHES = 16_384
+/** A status waits this share of its time limit for a list that another node is sending, and then requests it from its own node. */
+const SHARED_WAIT = 1 / 4
+
+const listSchemas = { members: validatorSetSchema.shape.members, missing: consensusRoundSchema.shape.missing.unwrap() }
+type ListName = keyof typeof listSchemas
+/** An answer of a node that is still to be checked. */
+type Unchecked = { validators?: { members?: unknown }; consensus?: { missing?: unknown } } | undefined
+
+const requestCompact: NodeEndpoint['request'] = async (url, { headers, stream, ...options }) => {
+  const { status, text } = await requestText(url, {
+    ...options,
+    headers: { ...headers, [COMPACT_HEADER]: '1' },
+    ...(stream && { stream: { ...stream, onText: streamUnpacker(stream.onText, options.maxBytes) } }),
+  })
+  return { status, text: isPacked(text) ? unpackText(text, MAX_STATUS_BYTES) : text }
+}
+
+/** Reads the nodes of one testnet. Their statuses share equal lists and hashes, so that these are in memory once. */
+export class CompactReaders {
+  /** Holds checked lists by their name and digest. A promise resolves to undefined if the list did not arrive. */
+  readonly #lists = new RecentMap<string, Promise<unknown>>(MAX_KEPT_LISTS)
+  readonly #hashes = new Map<string, string>()
+
+  /** Returns the fields that make the endpoint of one node compact. */
+  forNode(statusUrl: () => string): Pick<NodeEndpoint, 'request' | 'checkStatus'> {
+    return {
+      request: requestCompact,
+      checkStatus: (value, options) => this.#completed(value as Unchecked, statusUrl(), options),
+    }
+  }
+
+  async #completed(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
+    const members = value?.validators?.members
+    const missing = value?.consensus?.missing
+    const status = checkedNodeStatus({
+      ...value,
+      ...(typeof members === 'string' && { validators: { ...value?.validators, members: [] } }),
+      ...(typeof missing === 'string' && { consensus: { ...value?.consensus, missing: [] } }),
+    })
+    const recent = status.recent.map(({ hash, height }) => ({ hash: this.#hashes.getOrInsert(hash, hash), height }))
+    dropOldest(this.#hashes, MAX_KEPT_HASHES)
+    const answeredAt = performance.now()
+    const named = async (name: ListName, digest: unknown) =>
+      typeof digest === 'string' && { [name]: await this.#list(name, digest, base, options) }
+    const [ofValidators, ofConsensus] = await Promise.all([named('members', members), named('missing', missing)])
+    // The status has become older while its lists were read.
+    const waitedMs = Math.floor(performance.now() - answeredAt)
+    return {
+      ...status,
+      recent,
+      ...(ofValidators && { validators: { ...status.validators!, ...ofValidators } }),
+      ...(ofConsensus && { consensus: { ...status.consensus!, ...ofConsensus } }),
+      ...(waitedMs > 0 && (ofValidators || ofConsensus) && { ageMs: (status.ageMs ?? 0) + waitedMs }),
+    }
+  }
+
+  async #list(name: ListName, digest: string, base: string, options: NodeCallOptions): Promise<unknown> {
+    const key = `${name} ${digest}`
+    const shared = this.#lists.get(key)
+    const known = shared && (await within(SHARED_WAIT * (options.timeoutMs ?? CALL_TIMEOUT_MS), shared))
+    if (known) return known
+    const reading = readList(name, digest, base, options)
+    const settled = reading.catch(() => undefined)
+    if (!shared) this.#lists.set(key, settled)
+    const list = await reading
+    this.#lists.set(key, settled)
+    return list
+  }
+}
+
+async function readList(name: ListName, digest: string, base: string, options: NodeCallOptions): Promise<unknown> {
+  const text = await callNode({ base, method: 'GET', path: `/v1/lists/${encodeURIComponent(digest)}` }, options)
+  // The list will also stand for those of other nodes.
+  if (textDigest(text) !== digest) throw new Error(`its list of ${name} does not have the digest that its status names`)
+  return listSchemas[name].parse(JSON.parse(text))
+}
+
+/** Resolves to undefined when the promise has not resolved in time. */
+function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
+  return new Promise(resolve => {
+    // After the timer, so that an answer that has arrived meanwhile is read first.
+    const timer = setTimeout(() => setImmediate(resolve, undefined), ms)
+    void promise.then(resolve).finally(() => clearTimeout(timer))
+  })
+}
+
+/** Many nodes may get the same classes. */
+const packed = new WeakMap<readonly LinkClass[], ReturnType<typeof packedClasses>>()
+
+/** Returns the store of the rows that a node applies itself. It packs long rows, and renews a row without sending it again. */
+export function compactLinks(endpoint: NodeEndpoint): NodeStore<LinkRow> {
+  const plain = adminLinks(new NodeClient(endpoint))
+  /** The classes that the node has accepted, by id. */
+  const accepted = new Map<string, readonly LinkClass[]>()
+  return {
+    put: async (row, options) => {
+      const { id, endsAt, classes } = row
+      const isAccepted = async (method: string, rest: string, body: object): Promise<boolean> => {
+        const { adminUrl: base, adminToken: token } = endpoint
+        try {
+          await callNode({ base, token, method, path: `/v1/faults/${encodeURIComponent(id)}${rest}`, body }, options)
+          return true
+        } catch (error) {
+          if (error instanceof NodeRefused) return false
+          throw error
+        }
+      }
+      if (accepted.get(id) === classes && (await isAccepted('POST', '/lease', { endsAt }))) return
+      // A request without an answer may have changed the row.
+      accepted.delete(id)
+      const short = packed.getOrInsertComputed(classes, packedClasses)
+      if (!short || !(await isAccepted('PUT', '', { id, endsAt, ...short }))) await plain.put(row, options)
+      accepted.set(id, classes)
+    },
+    end: (id, options) => {
+      accepted.delete(id)
+      return plain.end(id, options)
+    },
+    inForce: plain.inForce,
+  }
+}
+
+function packedClasses(classes: readonly LinkClass[]): Pick<PackedRow, 'packed' | 'peerIds'> | undefined {
+  if (!isWorthPacking(classes)) return undefined
+  return { packed: packText(JSON.stringify(withoutPeerIds(classes))), peerIds: textDigest(peerIdsText(classes)) }
+}

@@ -1,0 +1,137 @@
+// Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their own. Their
+// data is compared only before and after the faults, because those requests would count as traffic of their links.
+
+import type { ServiceReading } from '../../../api/testnet/service.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
+import { whyBehind } from '../../history/nodes/services.ts'
+import { MAX_READINGS, type RecordedReading } from '../../journal/record.ts'
+import { SAMPLE_MS, settleMs } from '../../model/run-length.ts'
+import { servicesOf } from '../../model/select.ts'
+import type { RunService } from '../../model/testnet-facts.ts'
+import type { NodeClient } from '../../target/node-client.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { Recorder } from '../recorder.ts'
+import type { Session } from '../session.ts'
+import { sampleUsage } from './background.ts'
+import { collectEvents } from './event-collector.ts'
+import { Sampler } from './sampler.ts'
+
+const READ_EVERY_MS = 500
+/** A branch that is to be reverted may last for only a moment. */
+const FORKED_READ_EVERY_MS = 200
+/** A reading is up to five requests, of at most 3 s each. */
+const READ_WITHIN_MS = 20_000
+const MAX_REASON_CHARS = 400
+
+export class ServiceWatch {
+  readonly #session: Session
+  readonly #clients: ReadonlyMap<string, NodeClient>
+  readonly #services: readonly RunService[]
+  readonly #recorder: Recorder
+  readonly #stopped = new AbortController()
+
+  constructor(session: Session) {
+    this.#session = session
+    this.#clients = session.services.clients
+    this.#services = servicesOf(session.testnet.nodes)
+    this.#recorder = session.services.recorder
+  }
+
+  get isEmpty(): boolean {
+    return this.#services.length === 0
+  }
+
+  /** Resolves when the signal has aborted. */
+  async watch(signal: AbortSignal): Promise<void> {
+    if (this.isEmpty) return
+    const session = this.#session
+    const { now } = session
+    const clients = [...this.#clients.values()]
+    const sampler = new Sampler(clients, this.#recorder, { intervalMs: session.interval(SAMPLE_MS), now })
+    sampler.start(round => {
+      session.sampled(round)
+      // A service that waits for its nodes has no status yet, and must have its rows before it starts.
+      for (const name of round.silent) for (const renew of session.renewals.values()) void renew(name)
+    })
+    await Promise.all([
+      ...clients.map(client => collectEvents(client, this.#recorder, { signal, history: true, now })),
+      sampleUsage(session, signal, session.services),
+      ...this.#services.flatMap(service => [this.#readDuringReorgs(service), this.#readAfterFaults(service)]),
+    ])
+    await sampler.stop()
+  }
+
+  /** Ends the readings, so that the record ends with the one that the judge has seen. */
+  stop(): void {
+    this.#stopped.abort()
+  }
+
+  /** Waits until each service has reached the height that its node has now. False when one has not in time; a note then says why. */
+  async untilCaughtUp(): Promise<boolean> {
+    const session = this.#session
+    const { experiment, sampler, signal, now } = session
+    const deadline = now() + experiment.steadyState.withinMs
+    const digests = sampler.lastAnswered?.digests
+    if (!this.isEmpty) session.waitUntil(deadline, 'the services to catch up')
+    const waits = this.#services.filter(isRead).map(async service => {
+      const goal = digests?.get(service.uses[0]!)?.head.height ?? 0
+      for (; ; await pause(READ_EVERY_MS, signal)) {
+        const reading = await this.#read(service, signal)
+        const why = service.hasProgress ? whyBehind(reading, goal) : undefined
+        if (why && now() < deadline && !signal.aborted) continue
+        this.#recorder.append({ kind: 'reading', reading })
+        if (why) session.recorder.note(`the service ${service.name} ${why}`)
+        return !why
+      }
+    })
+    return (await Promise.all(waits)).every(Boolean)
+  }
+
+  /** Records how far a service gets while a fault builds two branches, so that the judge knows what it had of them. */
+  async #readDuringReorgs({ name, uses, hasProgress }: RunService): Promise<void> {
+    const { signal } = this.#stopped
+    const { record, now } = this.#session
+    let known: ServiceReading['progress']
+    for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted; ) {
+      await pause(FORKED_READ_EVERY_MS, signal)
+      if (!record.windows.some(({ reorg, endedAt }) => reorg && endedAt === null)) continue
+      const asked = this.#clients.get(name)!.reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
+      const progress = (await asked.catch(() => undefined))?.progress
+      if (!progress || (progress.height === known?.height && progress.hash === known?.hash)) continue
+      // A reading from after the faults must have been compared with the node.
+      if (this.#session.enteredAt('heal') !== undefined) return
+      this.#recorder.append({ kind: 'reading', reading: { at: now(), service: name, node: uses[0]!, progress } })
+      known = progress
+      count++
+    }
+  }
+
+  async #readAfterFaults(service: RunService): Promise<void> {
+    const session = this.#session
+    const { signal } = this.#stopped
+    for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted; ) {
+      const { experiment, testnet } = session
+      const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet) + (experiment.othersMs ?? 0)
+      await pause(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)
+      if (session.enteredAt('heal') === undefined || session.stoppedForGood().has(service.name)) continue
+      const reading = await this.#read(service, signal)
+      if (!signal.aborted) this.#recorder.append({ kind: 'reading', reading })
+      count++
+    }
+  }
+
+  /** Compares the service with the first of its nodes that no fault keeps down. */
+  async #read({ name, uses }: RunService, signal: AbortSignal): Promise<RecordedReading> {
+    const stopped = this.#session.stoppedForGood()
+    const node = uses.find(each => !stopped.has(each)) ?? uses[0]!
+    const asked = { at: this.#session.now(), service: name, node }
+    try {
+      return { ...asked, ...(await this.#clients.get(name)!.reading(node, { signal, timeoutMs: READ_WITHIN_MS })) }
+    } catch (error) {
+      return { ...asked, silence: truncated(reasonOf(error), MAX_REASON_CHARS) }
+    }
+  }
+}
+
+const isRead = ({ hasProgress, hasCompare }: RunService): boolean => hasProgress || hasCompare

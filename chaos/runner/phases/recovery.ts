@@ -1,0 +1,255 @@
+// The phases after the faults: observes the network until the judge has the evidence that it needs.
+
+import { pause } from '../../../foundation/async/pause.ts'
+import { historySince } from '../../faults/history-of.ts'
+import { type BoundaryWait, boundaryWaitOf } from '../../history/chain/boundaries.ts'
+import { followsWithinMs, healOf } from '../../history/heal.ts'
+import type { RunHistory } from '../../history/history.ts'
+import { oncePerHistory } from '../../history/once.ts'
+import { boundaryText } from '../../model/calendar/calendar.ts'
+import { firstStable, type SampleRound } from '../../model/chain/convergence.ts'
+import type { CompiledFault } from '../../model/network/link-rules.ts'
+import { observeMs, settleMs } from '../../model/run-length.ts'
+import { endsProcess } from '../../model/traits.ts'
+import { hasFailedBeforeHeal, judgeStage, type OpenQuestion, openFindings } from '../../verdict/judge.ts'
+import { readHistory, targetsFirst, withinPhase } from '../observing/history.ts'
+import type { Session } from '../session.ts'
+import type { OwnWorkload } from '../user-commands/own-workload.ts'
+
+/** Shorter rounds while the network heals, to measure the time to one head. */
+const HEAL_SAMPLE_MS = 250
+/** The judge looks at a healed network after so many rounds, and at one that has not healed half as often. */
+const ROUNDS_PER_LOOK = 2
+/** Sending stops so many block intervals before the earliest end, so that the run need not wait for its last transactions. */
+const DRAIN_BLOCKS = 2
+/** So many nodes get transactions until they have accepted one after the heal, beside those that refused their last. */
+const PROBED_NODES = 8
+
+/** These findings need what the runner reads at the end, which takes many requests. */
+const readAtTheEnd: readonly OpenQuestion[] = ['transactions', 'reads', 'lookups', 'history']
+
+/** What the runner usually waits for while a finding is open. */
+const awaited: Readonly<Partial<Record<OpenQuestion, string>>> = {
+  fork: 'a final block',
+  state: 'the state of every node',
+  answers: 'the answers of every node about old blocks',
+  halt: 'a new block',
+  responsive: 'an answer of every node',
+  finalizing: 'a new final block on every node',
+  validators: 'every validator to propose or sign',
+  pace: 'enough blocks to compare the block rate',
+}
+
+/** Names the first two things that are missing. While `healed` is open it hides the others, which mostly close in that time. */
+function awaitedText(open: readonly OpenQuestion[], wait?: BoundaryWait): string {
+  if (open.includes('healed')) return 'the nodes to stay on one chain'
+  if (wait && open.includes('calendar')) return `the chain to get past ${boundaryText(wait.boundary)}`
+  if (open.length === 0) return 'the last transactions and reads'
+  return open
+    .slice(0, 2)
+    .map(id => awaited[id] ?? `evidence for the rule \`${id}\``)
+    .join(', and for ')
+}
+
+/** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
+const UNHEALED_LOOK_MS = 5_000
+/** After a look at the whole run, the runner rests so many times as long as that took. */
+const REST_FACTOR = 8
+
+/** Ends the run in order when the judge has thrown, so that its faults are lifted and its journal gets an end. */
+export function abortForJudge(session: Session, error: unknown): false {
+  session.abort(`judging the run so far threw ${error}; please report that with the journal of this run`)
+  return false
+}
+
+/** While transactions are generated, the judge looks at most this often. */
+const SENDING_LOOK_MS = 1_500
+
+/** Resolves with true once the run has failed in a way that needs no heal, and with false when the signal aborts. */
+export async function untilFailed(session: Session, signal: AbortSignal): Promise<boolean> {
+  const { now } = session
+  for (let restMs = 0; ; ) {
+    await pause(Math.max(SENDING_LOOK_MS, restMs), signal)
+    if (signal.aborted) return false
+    const lookedAt = now()
+    session.noteExits()
+    if (hasFailedBeforeHeal(session.history())) return true
+    restMs = REST_FACTOR * (now() - lookedAt)
+  }
+}
+
+/**
+ * Waits for the heal after the stages so far, and watches the nodes until every rule holds. Returns whether the next stage may begin.
+ * `next`: its faults.
+ */
+export async function healBeforeStage(session: Session, next: readonly CompiledFault[]): Promise<boolean> {
+  const { experiment, testnet, sampler, signal, now } = session
+  const { number } = next[0]!.fault.stage!
+  const since = now()
+  const earlier = sampler.rounds.length
+  const isStable = (rounds: readonly SampleRound[]) =>
+    firstStable(rounds, experiment.heal.samples, followsWithinMs(testnet))
+  while (!signal.aborted) {
+    const lookAt = now() + UNHEALED_LOOK_MS
+    await pause(sampler.intervalMs, signal)
+    const together = sampler.until(
+      rounds => isStable(rounds.slice(earlier).filter(({ at }) => at > since)),
+      lookAt,
+      signal,
+    )
+    await session.showWait(`the heal, to begin stage ${number}`, since + experiment.heal.withinMs, together)
+    session.noteExits()
+    const step = stepAfterStage(readLatest(session).history)
+    if (step === 'end') return false
+    if (step === 'next') break
+  }
+  const latest = Math.max(since + experiment.heal.withinMs, now() + settleMs(experiment, testnet))
+  return await session.showWait(
+    `all nodes at work, to begin stage ${number}`,
+    latest,
+    watchUntilWell(session, next, latest),
+  )
+}
+
+/** Returns whether all rules held by this time. A later fault must not cure a node that is unwell, so none begins until then. */
+async function watchUntilWell(session: Session, next: readonly CompiledFault[], latest: number): Promise<boolean> {
+  const { sampler, recorder, signal, now } = session
+  while (!signal.aborted) {
+    session.noteExits()
+    const lookedAt = now()
+    const history = session.history()
+    const step = stepAfterStage(history)
+    const result =
+      step === 'next' ? judgeStage(history) : { hasFailed: step === 'end', open: ['the network has split again'] }
+    const restMs = Math.max(sampler.intervalMs, REST_FACTOR * (now() - lookedAt))
+    const heal = healOf(history)
+    const isWell = !result.hasFailed && result.open.length === 0
+    const { hasFailed, open } = (isWell && (await judgeOldBlocks(session, next, latest))) || result
+    if (hasFailed) return false
+    if (open.length === 0) {
+      session.healedIn = heal?.last
+      return !signal.aborted
+    }
+    if (now() >= latest) {
+      recorder.note(`no further stage begins, because ${open[0]}`)
+      return false
+    }
+    await pause(Math.min(UNHEALED_LOOK_MS, restMs), signal)
+  }
+  return false
+}
+
+/** Reads the old blocks of one node that the next stage restarts or wipes, which might repair them. */
+async function judgeOldBlocks(session: Session, next: readonly CompiledFault[], latest: number) {
+  const { record, recorder } = session
+  const lastHit = (node: string): number => record.windows.findLastIndex(({ targets }) => targets.includes(node))
+  const ending = next.filter(({ traits }) => endsProcess(traits))
+  const wiping = ending.filter(({ traits }) => traits.loses === 'chain')
+  const names = (wiping.length > 0 ? wiping : ending).flatMap(({ targets }) => targets)
+  const [node] = names.toSorted((a, b) => lastHit(b) - lastHit(a))
+  if (node === undefined) return undefined
+  await withinPhase(session, latest, signal => readHistory(session, signal, [node]))
+  const result = judgeStage(session.history(), ['history'])
+  // The end of the run needs readings of its own.
+  if (!result.hasFailed && result.open.length === 0) recorder.set({ history: [] })
+  return result
+}
+
+/** Returns the history of the present stage. The earlier ones are read again only if it would end the run. */
+function readLatest(session: Session): { history: RunHistory; isWhole: boolean } {
+  const { healedIn, record, recorder } = session
+  const stage = healedIn && historySince(record, recorder.observations, healedIn)
+  return stage?.windows.length && stepAfterStage(stage) !== 'end'
+    ? { history: stage, isWhole: false }
+    : { history: session.history(), isWhole: true }
+}
+
+/** Returns whether the network has healed in time, the heal still has time, or the faults end here. */
+export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' => {
+  const { faults, deadline, launches, lastRoundAt, record } = history
+  const heal = healOf(history)
+  if (hasFailedBeforeHeal(history)) return 'end'
+  // No fault may have begun so far.
+  if (heal || !faults) return (heal?.at ?? 0) <= deadline ? 'next' : 'end'
+  const isLaunching = launches.some(({ to }) => to === Infinity)
+  return lastRoundAt > deadline + (isLaunching ? record.experiment.heal.withinMs : 0) ? 'end' : 'wait'
+})
+
+export async function recover(session: Session, own?: OwnWorkload): Promise<void> {
+  const { experiment, testnet, sampler, signal, now } = session
+  sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
+  const { faults, deadline: firstDeadline } = session.history()
+  const staysApart = experiment.expect === 'apart'
+  session.enter(
+    'heal',
+    staysApart ? 'the time in which the sides must stay apart' : 'one head on all nodes',
+    faults && firstDeadline,
+  )
+  if (!faults) return
+  const lookMs = ROUNDS_PER_LOOK * sampler.intervalMs
+  while (!signal.aborted) {
+    sampler.stopped = session.stoppedForGood()
+    const settledAt = session.shared.settledAt()
+    if (settledAt === undefined) {
+      await pause(lookMs, signal)
+      continue
+    }
+    const { history, isWhole } = readLatest(session)
+    // It moves when Trellis needs time to start a client.
+    const { deadline } = history
+    const heal = staysApart ? undefined : healOf(history)
+    // A script may go on long after its last fault, and the last transactions are sent only then.
+    const healedAt = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!, settledAt)
+    // What goes wrong at a boundary gets as much time to show as what the faults have caused.
+    const boundaries = boundaryWaitOf(history)
+    const since = Math.max(healedAt, boundaries?.crossedBy ?? 0)
+    // Only readings from after the deadline show that a service has missed it.
+    const latest = Math.max(
+      deadline,
+      (session.services.clients.size === 0 ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
+    )
+    const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
+    if (heal && session.enteredAt('observe') === undefined) session.enter('observe', awaitedText(['healed']), null)
+    const whole = isWhole ? history : now() >= enough && session.history()
+    const open = now() >= latest ? [] : whole ? openFindings(whole) : ['healed' as const]
+    const missing = open.filter(id => !readAtTheEnd.includes(id))
+    const isNearlyOver = missing.length === 0
+    // Few runs come near the limit of the observation, so it is shown only when they need more than the usual time.
+    const watchedUntil = Math.max(enough, boundaries?.observedUntil ?? 0)
+    if (heal) session.waitUntil(now() < watchedUntil || isNearlyOver ? null : latest, awaitedText(missing, boundaries))
+    // The time of the heal is over, and a second countdown would look like more of it.
+    else if (now() >= deadline) session.waitUntil(null, 'the last evidence')
+    // Without transactions, a chain that makes no empty blocks could not show the rest.
+    const drainsAt = (heal && testnet.emptyBlocks ? watchedUntil : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
+    const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []
+    const last = { since, nodes: nodes.map(({ name }) => name) }
+    const isDraining = isNearlyOver || now() >= drainsAt
+    if (isDraining) await own?.finish(faults.to)
+    session.workload.windDown(isDraining ? last : undefined)
+    if (isNearlyOver) await withinPhase(session, latest, over => session.workload.readTheEnd(now() >= latest, over))
+    if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
+    // A look at all stages of a long run takes time, and a few seconds more do not matter there.
+    const restMs = whole && !isWhole ? Math.min(UNHEALED_LOOK_MS, (now() - whole.began) / 100, latest - now()) : 0
+    await pause(Math.max(restMs, heal && now() + lookMs >= enough ? lookMs : 2 * lookMs), signal)
+  }
+}
+
+/** Reads the old blocks once nothing else is open. Returns whether the run can end. */
+async function readTheEnd(session: Session, isHealed: boolean, latest: number): Promise<boolean> {
+  const { record, now } = session
+  const isLate = now() >= latest
+  // A restart by hand looks like a crash until it is recorded.
+  session.noteExits()
+  let lookedAt = now()
+  let open = isLate ? [] : openFindings(session.history())
+  if (open.some(id => id !== 'history')) return false
+  // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
+  if (isHealed && (record.history.length === 0 || open.length > 0 || isLate)) {
+    await withinPhase(session, latest, signal => readHistory(session, signal))
+    lookedAt = now()
+    open = isLate ? [] : openFindings(session.history())
+    if (open.length > 0) return false
+  }
+  session.observedUntil = lookedAt
+  return true
+}

@@ -1,0 +1,215 @@
+// Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
+
+import { hasSlots } from '../../../api/testnet/promises.ts'
+import { median } from '../../../foundation/math/statistics.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import {
+  contradictionOf,
+  isFarFrom,
+  LEAST_WAITS,
+  type MeasuredInterval,
+  measureInterval,
+} from '../../history/chain/block-interval.ts'
+import { highestFinalized, problemTexts, type RunRound } from '../../history/rounds.ts'
+import { firstHaltOf, isNearFixedHeight } from '../../model/calendar/fixed-heights.ts'
+import {
+  blocksAbove,
+  checkpointBlocks,
+  firstStable,
+  headGroups,
+  highestHead,
+  isOneHead,
+  nodesBehind,
+} from '../../model/chain/convergence.ts'
+import { baselineBlocks } from '../../model/run-length.ts'
+import type { TestnetFacts } from '../../model/testnet-facts.ts'
+import { slowFinalityFix } from '../../verdict/liveness/finalizing.ts'
+import { readHistoryBefore, withinPhase } from '../observing/history.ts'
+import { needsFinalBlock } from '../obstacles.ts'
+import type { Session } from '../session.ts'
+import { PreflightFailed } from './preflight.ts'
+
+/** Where nothing is promised, the judge expects blocks of the validators that had one before the faults. They get so many intervals. */
+const PRODUCER_BLOCKS = 32
+/** A limit such as `1.5x` depends on the figures of the steady state, which so many intervals show. */
+const PACE_BLOCKS = 30
+/** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
+const MAX_FINALITY_LAG = 4
+/** A measurement of the block interval ends at this standard error, or else after half of the time for the steady state. */
+const WANTED_ERROR = 0.08
+/** So many waits for a block must agree with a declared interval. */
+const CONFIRMING_WAITS = 3
+/** While they do not and chance may explain that, the run waits for this share of the time for the steady state. */
+const COMPARING_SHARE = 0.8
+
+/** False when the steady state was not reached in time; a note then says why. Throws PreflightFailed for a wrong block interval. */
+export async function reachSteadyState(session: Session): Promise<boolean> {
+  const { experiment, now } = session
+  const { withinMs, samples, finalizing } = experiment.steadyState
+  const begun = now()
+  session.enter('steady-state', `one growing${finalizing ? ', finalizing' : ''} chain on all nodes`, begun + withinMs)
+  const isPaceKnown = await settleInterval(session, begun)
+  if (!isPaceKnown) return false
+  if (needsFinalBlock(session)) await awaitFinalBlock(session, begun + withinMs / 2)
+  const { testnet } = session
+  const producersMs =
+    testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
+  const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
+  const paceMs = isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
+  const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
+  // The transfers wait for the generator, and the baseline should have them.
+  let loadedAt = begun
+  const isSteady = (rounds: readonly RunRound[]): true | undefined => {
+    const awaitsGenerator = session.workload.awaitedGenerator !== undefined
+    if (awaitsGenerator) loadedAt = now()
+    const last = rounds.at(-1)
+    if (!last || now() - begun < baselineMs || !isOneHead(last)) return undefined
+    if (finalizing && !isFinalizing(last, testnet)) return undefined
+    const wantsMore =
+      now() - begun < paceMs ||
+      awaitsGenerator ||
+      (now() - begun < producersMs && withoutBlock(session).length > 0) ||
+      (now() - begun < withinMs / 2 && (session.workload.isOpening || now() - loadedAt < baselineMs))
+    if (wantsMore && !isNearFixedHeight(highestHead(last), testnet, session.compiled)) return undefined
+    return firstStable(rounds, samples) && true
+  }
+  const steady = await session.sampler.until(isSteady, begun + withinMs, session.signal)
+  if (!steady && !session.signal.aborted) session.recorder.note(whyUnsteady(session))
+  const idle = steady ? withoutBlock(session) : []
+  if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
+  if (steady) await withinPhase(session, begun + withinMs, signal => readHistoryBefore(session, signal))
+  return steady === true
+}
+
+/** Resolves when a node names a final block, or at the deadline. */
+async function awaitFinalBlock({ sampler, signal }: Session, deadline: number): Promise<void> {
+  await sampler.until(rounds => highestFinalized(rounds.slice(-1)) > 0 || undefined, deadline, signal)
+}
+
+/** Measures the block interval, or compares the declared one with the chain. False when too few blocks came for a measurement. */
+async function settleInterval(session: Session, begun: number): Promise<boolean> {
+  const { testnet, experiment, sampler, signal, now } = session
+  const { withinMs } = experiment.steadyState
+  const { previous } = session.record
+  if (previous) {
+    // A chain that has become slower must be compared with its start.
+    if (previous.blockIntervalError !== undefined)
+      session.setMeasuredInterval(previous.blockIntervalMs, previous.blockIntervalError)
+    return true
+  }
+  const measure = (): MeasuredInterval | undefined => measureInterval(sampler.rounds, testnet)
+  if (testnet.blockIntervalFrom === 'file') {
+    const declaredMs = testnet.blockIntervalMs
+    const compared = (): { readonly contradiction?: string } | undefined => {
+      const measured = measure()
+      const contradiction = measured && contradictionOf(measured, declaredMs)
+      if (contradiction) return { contradiction }
+      const isConfirmed = measured && measured.waits >= CONFIRMING_WAITS && !isFarFrom(measured, declaredMs)
+      return isConfirmed && now() - begun >= baselineBlocks(testnet) * declaredMs ? {} : undefined
+    }
+    const { contradiction } = (await sampler.until(compared, begun + COMPARING_SHARE * withinMs, signal)) ?? {}
+    if (contradiction) throw new PreflightFailed([contradiction])
+  }
+  if (testnet.blockIntervalFrom !== 'measurement') return true
+  const usable = (): MeasuredInterval | undefined => {
+    const measured = measure()
+    return measured && measured.waits >= LEAST_WAITS ? measured : undefined
+  }
+  const isDone = (): true | undefined => {
+    const measured = usable()
+    return (measured && (measured.error <= WANTED_ERROR || now() - begun >= withinMs / 2)) || undefined
+  }
+  await sampler.until(isDone, begun + withinMs, signal)
+  const measured = usable()
+  if (measured) session.setMeasuredInterval(Math.ceil(slotMsOf(session, measured) ?? measured.meanMs), measured.error)
+  else if (!signal.aborted)
+    session.recorder.note(
+      whyApart(session) ??
+        `too few blocks came in ${span(withinMs)} to measure their interval: raise spec.steadyState.within, and write spec.chain.blockInterval`,
+    )
+  return measured !== undefined
+}
+
+/** Returns the length of a slot by the times of the blocks, because empty slots are counted with it; undefined without slots. */
+function slotMsOf(session: Session, measured: MeasuredInterval): number | undefined {
+  const { testnet } = session
+  if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
+  const { known } = session.history().blocks
+  const gaps = [...known.values()].flatMap(({ parent, stampedAt }) =>
+    known.has(parent) ? stampedAt - known.get(parent)!.stampedAt : [],
+  )
+  const slotMs = median(gaps)
+  return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
+}
+
+function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
+  const isUnknown = testnet.finality === 'reported' && testnet.finalityDistance === undefined
+  return round.views.every(view => {
+    const finalized = finalizedOf(round, view.name)
+    return finalized > 0 && (isUnknown || blocksAbove(view, finalized) <= MAX_FINALITY_LAG * checkpointBlocks(testnet))
+  })
+}
+
+const finalizedOf = ({ digests }: RunRound, node: string): number => digests.get(node)?.finalized.height ?? 0
+
+/** Validators that have not produced a block according to the events. */
+function withoutBlock(session: Session): string[] {
+  const { record, recorder, testnet } = session
+  const makers = new Set(
+    record.events.flatMap(({ event }) => (event.kind === 'block' && event.producer !== '' ? [event.producer] : [])),
+  )
+  if (makers.size === 0 || testnet.blocks === 'leader') return []
+  return session
+    .history()
+    .nodes.flatMap(({ name, weight, validator }) =>
+      weight > 0 && validator !== undefined && !makers.has(validator) && recorder.newcomers.takesPart(name)
+        ? [name]
+        : [],
+    )
+}
+
+/** Returns why the nodes are not on one head; undefined when they are. */
+function whyApart({ sampler, record }: Session): string | undefined {
+  const last = sampler.rounds.at(-1)
+  if (!last) return 'no node was sampled yet'
+  const error = record.statusErrors?.findLast(({ node }) => last.silent.includes(node))
+  if (last.silent.length > 0)
+    return `no answer from ${listed(last.silent)}${error ? `; ${error.node} reports "${error.message}"` : ''}`
+  const [problem] = problemTexts(last)
+  if (problem) return problem
+  if (!isOneHead(last)) {
+    const groups = headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`)
+    const heads = groups.length > 1 ? `heads at ${listed(groups)}` : `the chain is at height ${highestHead(last)}`
+    const behind = nodesBehind(last)
+    const alone = [...last.digests].flatMap(([node, { peers }]) => (peers === 0 ? node : []))
+    const clause = (label: string, nodes: readonly string[]) => (nodes.length > 0 ? `; ${label}: ${listed(nodes)}` : '')
+    return `${heads}${clause('behind', behind)}${clause('without peers', alone)}`
+  }
+  return undefined
+}
+
+function whyUnsteady(session: Session): string {
+  const { experiment, testnet, sampler } = session
+  const { withinMs, finalizing } = experiment.steadyState
+  const haltHeight = firstHaltOf(testnet, session.compiled)
+  if (sampler.lastAnswered && highestHead(sampler.lastAnswered) >= haltHeight - 1)
+    return `the previous release has reached its halt at height ${haltHeight} too early: start the testnet with the run (\`--on FILE\`), or let it halt later`
+  const apart = whyApart(session)
+  if (apart) return apart
+  const { awaitedGenerator } = session.workload
+  if (awaitedGenerator) return `the generator of transactions was not ready in time: ${awaitedGenerator}`
+  const last = sampler.rounds.at(-1)!
+  const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
+  if (withinMs <= baselineMs)
+    return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`
+  if (finalizing && !isFinalizing(last, testnet)) {
+    const height = Math.min(...last.views.map(({ name }) => finalizedOf(last, name)))
+    const fix =
+      testnet.finality === 'instant'
+        ? 'with `finality: instant`, a script must report its head as `finalized`'
+        : slowFinalityFix(testnet)
+    return `finalized only up to height ${height}${fix ? `; ${fix}` : ''}`
+  }
+  return 'the height does not advance, or the heads were not equal for long enough'
+}

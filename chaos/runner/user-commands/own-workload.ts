@@ -1,0 +1,136 @@
+// Runs the team's own workload from the steady state until the drain, and passes its operations on (ADR 111).
+import { MAX_OUTPUT_CHARS } from '../../../api/experiment/commands.ts'
+import type { Operation } from '../../../api/workload/operations.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { span } from '../../../foundation/text/format.ts'
+import { OutputTail } from '../../../foundation/text/output-tail.ts'
+import { truncated } from '../../../foundation/text/truncated.ts'
+import { exitText } from '../../history/command-runs.ts'
+import { reasonOf } from '../../target/reason.ts'
+import type { WorkloadProgram } from '../../target/target.ts'
+import type { Session } from '../session.ts'
+import { chooseNode, recordedText } from './commands.ts'
+import { ReportedOperations } from './reported-operations.ts'
+
+const POLL_MS = 50
+const MAX_LINE_CHARS = 1_024 * 1_024
+const MAX_QUOTED_CHARS = 200
+const MAX_PROBLEM_CHARS = 1_000
+
+export class OwnWorkload {
+  readonly #session: Session
+  readonly #program: WorkloadProgram
+  readonly #stopped = new AbortController()
+  readonly #otherOutput = new OutputTail()
+  readonly #counts = { lines: 0, operations: 0 }
+  #unfinished = ''
+  /** When its latest operation ended. */
+  #lastAt = 0
+  #problem: string | undefined
+  #ended: Promise<void> | undefined
+
+  /** Returns the workload of the experiment or of the library; undefined without one. */
+  static of(session: Session): OwnWorkload | undefined {
+    const { workload: command } = session.experiment
+    const { commands, ownWorkload } = session.target
+    if (!command) return ownWorkload && new OwnWorkload(session, ownWorkload)
+    return new OwnWorkload(session, { ...command, run: request => commands!.run(command, request) })
+  }
+
+  private constructor(session: Session, program: WorkloadProgram) {
+    this.#session = session
+    this.#program = program
+  }
+
+  /** Starts it, and resolves with its first operation. Without one it aborts the run, which could not pass. */
+  async start(): Promise<void> {
+    const session = this.#session
+    const { target, testnet, recorder, sampler, experiment } = session
+    // Blocks are read from the first sample on, so an earlier transaction could look lost.
+    const sampledBy = session.now() + experiment.steadyState.withinMs
+    await sampler.until(rounds => rounds.at(-1)?.views[0], sampledBy, session.signal)
+    if (session.signal.aborted) return
+    const commands = target.commands!
+    const names = testnet.nodes.map(({ name }) => name)
+    const node = chooseNode(session, names)!
+    const urls = new Map(names.map(name => [name, commands.urlsOf(name)]))
+    const reader = new ReportedOperations({ urls, node, launchedAt: Date.now(), delayMs: commands.outputDelayMs ?? 0 })
+    const started = Promise.withResolvers<void>()
+    const signal = AbortSignal.any([session.signal, this.#stopped.signal])
+    const onOutput = (text: string): void => session.workload.report(this.#read(text, reader))
+    recorder.set({ ownWorkload: {} })
+    this.#ended = this.#program
+      .run({ id: 'workload', node, isLasting: true, onStart: started.resolve, onOutput, signal })
+      .then(({ exitCode, problem }) => {
+        if (!signal.aborted) this.#giveUp(`${problem ?? exitText(exitCode)}, but must run until Trellis ends it`)
+      })
+      .catch(error => this.#giveUp(`could not run: ${reasonOf(error)}`))
+      .then(() => this.#record())
+    await Promise.race([started.promise, this.#ended])
+    await this.#expectOperation(0, 'of its start')
+    if (this.#problem) session.abort(`your workload ${this.#problem}`)
+  }
+
+  /** Ends it once it has shown that it has outlived the faults. */
+  async finish(faultsEnd: number): Promise<void> {
+    if (!this.#stopped.signal.aborted) await this.#expectOperation(faultsEnd, 'after the faults')
+    await this.stop()
+  }
+
+  /** Waits for an operation after this time. `since` completes the words "within 60 s". */
+  async #expectOperation(after: number, since: string): Promise<void> {
+    const session = this.#session
+    const { timeoutMs } = this.#program
+    const deadline = Date.now() + timeoutMs
+    const fix = 'print JSON lines with a `kind`, flush each, and give requests a timeout'
+    const wait = async (): Promise<void> => {
+      while (this.#lastAt <= after && !this.#stopped.signal.aborted && !session.signal.aborted)
+        if (Date.now() < deadline) await pause(POLL_MS)
+        else this.#giveUp(`reported no operation within ${span(timeoutMs)} ${since}; ${fix}`)
+    }
+    await session.showWait('an operation of your workload', session.now() + timeoutMs, wait())
+  }
+
+  /** Ends it, and resolves when all its operations have been passed on. */
+  async stop(): Promise<void> {
+    this.#stopped.abort()
+    await this.#ended
+  }
+
+  #read(text: string, reader: ReportedOperations): Operation[] {
+    const lines = (this.#unfinished + text).split('\n')
+    this.#unfinished = lines.pop()!.slice(0, MAX_LINE_CHARS)
+    const at = Date.now()
+    const operations: Operation[] = []
+    // The operations after a wrong line could contradict the record only because that line is missing.
+    for (const line of lines.values().filter(() => !this.#problem))
+      try {
+        this.#counts.lines++
+        const found = reader.read(line, at)
+        if (!found) this.#otherOutput.add(`${line}\n`)
+        else operations.push(found)
+      } catch (error) {
+        const quoted = truncated(this.#recorded(line), MAX_QUOTED_CHARS)
+        this.#giveUp(`has a mistake in line ${this.#counts.lines}: ${(error as Error).message}. The line is ${quoted}`)
+      }
+    this.#counts.operations += operations.length
+    this.#lastAt = operations.at(-1)?.end ?? this.#lastAt
+    return operations
+  }
+
+  #giveUp(problem: string): void {
+    this.#problem ??= truncated(this.#recorded(problem), MAX_PROBLEM_CHARS)
+    this.#stopped.abort()
+  }
+
+  #record(): void {
+    const output = this.#recorded(this.#otherOutput.text, MAX_OUTPUT_CHARS)
+    const failure = this.#problem && { problem: this.#problem, output }
+    const endedAt = this.#session.now()
+    this.#session.recorder.set({ ownWorkload: { operations: this.#counts.operations, endedAt, ...failure } })
+  }
+
+  #recorded(text: string, maxChars = Infinity): string {
+    return recordedText(this.#session.target.commands!, text, maxChars)
+  }
+}

@@ -1,0 +1,149 @@
+// Reads the lines of the team's own workload as operations, with the runner's names and times. Pure.
+import { z } from 'zod'
+import { formatPath } from '../../../api/parsing/errors.ts'
+import { checkPlain } from '../../../api/parsing/parse.ts'
+import { MAX_OPERATIONS, type Operation, OWN_KEY_PREFIX, operationSchema } from '../../../api/workload/operations.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+
+/** Lines that arrive within this time may have waited in one buffer. */
+const BURST_MS = 100
+/** An operation without `start` is taken to have begun so long before the program's previous output. */
+const ASSUMED_MS = 1_000
+/** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
+const LEAST_TIME_MS = 1e11
+const KIND = /"kind"\s*:\s*"(send|lookup|read|events)"/
+/** Many languages print null for a field without a value. In these it is an answer, or its default would be a guess. */
+const KEEPS_NULL = ['value', 'outcome', 'node']
+
+const text = z.union([z.string(), z.int().transform(String)], {
+  error: 'expected a text, or a whole number below 2^53',
+})
+const time = z.union(
+  [z.number().positive().transform(inMilliseconds), z.iso.datetime({ offset: true }).transform(Date.parse)],
+  {
+    error: 'expected a time since the epoch, or a text such as 2026-01-01T00:00:00.000Z',
+  },
+)
+const [send, lookup, , events] = operationSchema.options
+const lineSchema = z
+  .strictObject({
+    ...send.shape,
+    ...lookup.shape,
+    ...events.shape,
+    id: text,
+    key: text,
+    value: text.nullable(),
+    spends: text,
+    start: time,
+    end: time,
+    kind: z.enum(['send', 'lookup', 'read', 'events']),
+    changes: z.array(z.strictObject({ key: text, add: text.optional(), set: text.nullish() })),
+    events: z.array(z.unknown()),
+  })
+  // Only Trellis sets these.
+  .omit({ cost: true, price: true, isReported: true })
+  .partial()
+  .required({ kind: true })
+type Line = z.infer<typeof lineSchema>
+
+/** Without this field, an answer could not be checked. */
+const answerFields = { send: 'id', lookup: 'found', read: 'value', events: 'events' } as const
+
+function inMilliseconds(time: number): number {
+  let ms = time < LEAST_TIME_MS ? 1_000 * time : time
+  while (ms >= 1_000 * LEAST_TIME_MS) ms /= 1_000
+  return ms
+}
+
+/** @throws Error that names the field and the fix */
+function checked<T>(schema: z.ZodType<T>, plain: unknown): T {
+  const result = checkPlain({ kind: 'operation', schema }, plain)
+  if ('value' in result) return result.value
+  const { path, message, fix } = result.violations[0]!
+  throw new Error(`\`${formatPath(path)}\`: ${message}; ${fix}`)
+}
+
+const hostOf = (url: string): string | undefined => URL.parse(url.includes('//') ? url : `http://${url}`)?.host
+
+export interface ReportingPlace {
+  /** The URLs of each node. */
+  readonly urls: ReadonlyMap<string, readonly string[]>
+  /** The node of a line that names none. */
+  readonly node: string
+  /** When the program was launched. This and all other times are on the runner's clock. */
+  readonly launchedAt: number
+  /** How long the fastest lines need to arrive from a machine with another clock; 0 on the runner's own. */
+  readonly delayMs: number
+}
+
+export class ReportedOperations {
+  readonly #place: ReportingPlace
+  readonly #writtenKeys = new Set<string>()
+  /** The nodes by their names, their URLs, and the hosts that only one of them has. */
+  readonly #nodes = new Map<string | undefined, string>()
+  /** The least difference so far between a line's arrival and its time. The program's clock is at most so far behind. */
+  #behindMs = Infinity
+  /** When the previous burst of lines began, and when the latest did. */
+  #bursts: readonly [number, number]
+
+  constructor(place: ReportingPlace) {
+    this.#place = place
+    this.#bursts = [place.launchedAt, place.launchedAt]
+    const all = [...place.urls].flatMap(([node, urls]) =>
+      [...new Set([node, ...urls, ...urls.flatMap(url => hostOf(url) ?? [])])].map(name => ({ name, node })),
+    )
+    for (const [name, [first, other]] of Map.groupBy(all, ({ name }) => name))
+      if (!other) this.#nodes.set(name, first!.node)
+  }
+
+  /** Returns the operation in a line that arrived at this time; undefined for other output. @throws Error with the fix */
+  read(printed: string, at: number): Operation | undefined {
+    const json = printed.trimStart().startsWith('{') ? (tryParseJson(printed) as object | undefined) : undefined
+    const isMeant = json && 'kind' in json && (Object.hasOwn(answerFields, `${json.kind}`) || 'outcome' in json)
+    if (!json && KIND.test(printed))
+      throw new Error('it is no JSON; print each operation alone on its line, and flush it')
+    if (!isMeant) return undefined
+    const fields = Object.entries(json).filter(([name, value]) => value !== null || KEEPS_NULL.includes(name))
+    const line = checked(lineSchema, Object.fromEntries(fields))
+    const { kind, reason, outcome = reason ? 'unknown' : 'ok' } = line
+    if (outcome === 'ok' && line[answerFields[kind]] === undefined)
+      throw new Error(`\`${answerFields[kind]}\` is missing; add it, or write \`"outcome": "unknown"\``)
+    const placed = { node: this.#nodeOf(line), ...this.#timesOf(line, at) }
+    return checked(operationSchema, { ...line, outcome, ...this.#keysOf(line), ...placed })
+  }
+
+  #nodeOf({ node = this.#place.node }: Line): string {
+    const found = this.#nodes.get(node) ?? this.#nodes.get(hostOf(node))
+    if (found) return found
+    throw new Error(`\`node\` is unknown; write the name or the URL of one of ${listed([...this.#place.urls.keys()])}`)
+  }
+
+  #keysOf({ kind, key, value, changes = [] }: Line): object {
+    if (kind === 'read' && key !== undefined) {
+      const blind = { outcome: 'unknown', reason: 'no `send` of your workload has named this key' }
+      return { key: OWN_KEY_PREFIX + key, ...(!this.#writtenKeys.has(key) && blind) }
+    }
+    if (kind !== 'send') return {}
+    if (key === undefined ? typeof value === 'string' : value === undefined)
+      throw new Error('it has only one of `key` and `value`; add the other')
+    const all = key === undefined ? changes : [...changes, { key, set: value }]
+    for (const change of all) if (this.#writtenKeys.size < MAX_OPERATIONS) this.#writtenKeys.add(change.key)
+    return { changes: all.map(change => ({ ...change, key: OWN_KEY_PREFIX + change.key })) }
+  }
+
+  /** Returns a span that contains the operation. Where the clocks differ it grows, which can only weaken a check. */
+  #timesOf({ start, end }: Line, at: number): Pick<Operation, 'start' | 'end'> {
+    const { launchedAt, delayMs } = this.#place
+    if (at - this.#bursts[1] > BURST_MS) this.#bursts = [this.#bursts[1], at]
+    this.#behindMs = Math.min(this.#behindMs, at - (end ?? start ?? -Infinity))
+    // A time in whole seconds may have been rounded down.
+    const latest = end === undefined ? at : end + Math.max(0, this.#behindMs) + (end % 1_000 === 0 ? 1_000 : 0)
+    const to = Math.max(launchedAt, Math.min(at, Math.ceil(latest)))
+    const earliest =
+      start === undefined
+        ? Math.min(to, this.#bursts[0]) - ASSUMED_MS
+        : Math.floor(start + Math.min(0, this.#behindMs - delayMs))
+    return { start: Math.min(to, Math.max(launchedAt, earliest)), end: to }
+  }
+}

@@ -1,0 +1,94 @@
+// trellis chaos judge [RUN]: judges a finished run again. trellis chaos report [RUN]: finds or writes its HTML report.
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Command } from 'commander'
+import type { Recording, StepListener } from '../../../sdk/driver.ts'
+import { numbered, secondsOf } from '../../../sdk/recorded-run.ts'
+import { judgeRecording, type RunResult, storeRecord } from '../../../sdk/run.ts'
+import { runFiles } from '../../../sdk/run-folder/files.ts'
+import { rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
+import type { SetExit } from '../../exit-codes.ts'
+import type { Terminal } from '../../terminal.ts'
+import { addPlaceOptions, type PlaceOptions } from '../place.ts'
+import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './reports.ts'
+import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
+
+type JudgeOptions = PlaceOptions & ReportOptions
+
+export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): void {
+  const add = (name: string, summary: string, description: string): Command =>
+    addReportOptions(
+      addPlaceOptions(chaos.command(`${name} [run]`).summary(summary).description(`${description} ${RUN_ARGUMENT}`)),
+    )
+  add(
+    'report',
+    'find or write the HTML report of a finished run',
+    'Prints the verdict of a finished run, or that of a soak test so far, and the path of its report. --report writes it to a file of your choice, also for a run without a folder. The exit code is 0 whatever the result.',
+  ).action(async (run: string | undefined, options: JudgeOptions) => {
+    checkReports(options)
+    const found = findRun(run, options, terminal)
+    if (typeof found !== 'string' && showStored(found, options, terminal)) return
+    const hasReport = await judgeRun(found, options, terminal, () => {})
+    if (!hasReport && !options.report) terminal.err('add `--report FILE` to write the HTML report')
+  })
+  add('judge', 'judge a finished run again', 'Judges a finished run again. The exit code is its result.').action(
+    async (run: string | undefined, options: JudgeOptions) => {
+      checkReports(options)
+      await judgeRun(findRun(run, options, terminal), options, terminal, setExit)
+    },
+  )
+}
+
+/** Prints the verdict in a folder, which may have the findings of the user's checks. False when it has no report. */
+function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: Terminal): boolean {
+  const { folder, record, verdict } = found
+  const file = folder && join(folder, runFiles.report)
+  if (!verdict || !file || !existsSync(file)) return false
+  if (record && options.record) storeRecord(record, options.record, notesTo(terminal))
+  const times = record
+    ? { seconds: secondsOf(record.phases) }
+    : judgeRecording({ reported: verdict }, notesTo(terminal))
+  report({ ...found, ...times, verdict }, options, terminal, () => {})
+  return true
+}
+
+/** Prints the verdict and writes the requested reports. Returns whether it has fetched a folder with a report. */
+async function judgeRun(
+  run: StoredRunEvidence | string,
+  options: JudgeOptions,
+  terminal: Terminal,
+  setExit: SetExit,
+): Promise<boolean> {
+  if (typeof run !== 'string') {
+    const { record, verdict, logs, threads, dataFile, folder, source } = run
+    const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
+    report(
+      { ...judgeAgain(recording, options.record, notesTo(terminal)), logs, threads, dataFile, folder, source },
+      options,
+      terminal,
+      setExit,
+    )
+    return false
+  }
+  const { compareRuns, finishedExperiment, requireRecord } = await import('../../../sdk/cluster/experiments/results.ts')
+  return await withClusterOf(options, terminal, async (cluster, progress, signal) => {
+    const over = await finishedExperiment(cluster, run, progress, signal)
+    const judgeOne = (recording: Recording, number: number): RunResult =>
+      judgeAgain(recording, options.record && numbered(options.record, number), progress)
+    const comparison = await compareRuns(cluster, over, judgeOne, progress, signal)
+    if (comparison) {
+      reportComparison(comparison, options, terminal, setExit)
+      return false
+    }
+    const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
+    const evidence = { logs: await recording.logs(), threads: await recording.threads(), folder: recording.folder }
+    report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
+    return recording.folder !== undefined
+  })
+}
+
+function judgeAgain(recording: Recording, recordFile: string | undefined, progress: StepListener): RunResult {
+  if (recording.record && recordFile) storeRecord(recording.record, recordFile, progress)
+  return judgeRecording(recording, progress)
+}

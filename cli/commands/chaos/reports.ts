@@ -1,0 +1,140 @@
+// The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
+
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import type { Command } from 'commander'
+import type { Coverage } from '../../../api/observing/coverage.ts'
+import { type Comparison, exitCodes, type Verdict } from '../../../api/results/verdict.ts'
+import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
+import { compare } from '../../../chaos/report/comparison.ts'
+import { comparisonMarkdown } from '../../../chaos/report/comparison-markdown.ts'
+import { comparisonText } from '../../../chaos/report/comparison-text.ts'
+import { verdictJson } from '../../../chaos/report/json.ts'
+import { verdictJunit } from '../../../chaos/report/junit.ts'
+import { lcovOf } from '../../../chaos/report/lcov.ts'
+import type { LineOptions } from '../../../chaos/report/lines.ts'
+import { RESTORE_NOTE } from '../../../chaos/report/scene.ts'
+import type { SummaryOptions } from '../../../chaos/report/summary.ts'
+import { verdictText } from '../../../chaos/report/text.ts'
+import { plain } from '../../../foundation/text/theme.ts'
+import { assertWritable, writeReport } from '../../../sdk/output-file.ts'
+import type { RunResult } from '../../../sdk/run.ts'
+import { reportPageOf, shownScene } from '../../../sdk/run-folder/files.ts'
+import { shownPath } from '../../../sdk/shown-path.ts'
+import { seenFrom, suiteFiles } from '../../../sdk/suite/results.ts'
+import type { ExitCode, SetExit } from '../../exit-codes.ts'
+import { encode, type Format, outputOption } from '../../output.ts'
+import { pastableCommand } from '../../pastable-command.ts'
+import type { Terminal } from '../../terminal.ts'
+
+export interface ReportOptions {
+  readonly output?: Format
+  readonly reportJson?: string
+  readonly report?: string
+  readonly junit?: string
+  readonly summary?: string
+  readonly record?: string
+  readonly coverage?: string
+  readonly verbose?: boolean
+}
+
+/** Adds the options that need only verdicts. */
+export const addResultOptions = (command: Command): Command =>
+  command
+    .option('--report <file>', 'write a report as one HTML file')
+    .option('--report-json <file>', 'write the verdict as JSON')
+    .option('--junit <file>', 'write the verdict as JUnit XML')
+    .option('--summary <file>', 'write the table of the runs as Markdown')
+    .option('-v, --verbose', 'show all findings with their evidence, and the figures')
+    .addOption(outputOption(['table', 'json', 'yaml']))
+
+export const addReportOptions = (command: Command): Command =>
+  addResultOptions(command)
+    .option('--coverage <file>', "write which of the clients' code ran, as lcov")
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
+
+/** Reports one run. Its record has been written already. `source` is the file from which it was read. */
+export function report(
+  result: RunResult & { readonly source?: string | undefined },
+  options: ReportOptions,
+  terminal: Terminal,
+  setExit: SetExit,
+): void {
+  const { record, verdict, seconds, whyNoRecord, folder, logs, source } = result
+  const scene = shownScene(result, (...words) => pastableCommand(terminal, ...words))
+  const hasReport = record !== undefined || verdict.soak !== undefined
+  const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
+  if (missing.length > 0)
+    terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
+  if (hasReport && options.report) writeReport(options.report, reportPageOf(result, scene) ?? '')
+  if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
+  if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
+  if (options.summary) {
+    const about = { experiment: verdict.experiment, testnet: verdict.testnet, combinations: 1 }
+    writeReport(options.summary, comparisonMarkdown(compare(about, [{ values: {}, seconds, verdict }])))
+  }
+  reportCoverage(coverageOfAll([record]), options, terminal)
+  // A run that was killed has left no report in its folder.
+  const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
+  const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
+  const stored = results.folder ?? source ?? (record && options.record)
+  const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
+  terminal.out(verdictFor(verdict, options, terminal, { ...results, ...scene, more }))
+  if (options.output === 'json' || options.output === 'yaml') {
+    if (scene.restore) terminal.err(`\`${scene.restore}\` ${RESTORE_NOTE}`)
+    if (folder) terminal.err(`results: ${results.folder}`)
+  }
+  setExit(exitCodes[verdict.result] as ExitCode)
+}
+
+/** Writes the file of `--coverage`, or says why there is none. */
+export function reportCoverage(coverage: Coverage | undefined, options: ReportOptions, terminal: Terminal): void {
+  if (options.coverage === undefined) return
+  const why = coverage?.unseen[0] ?? 'no run has ended on a testnet with `spec.chaos.coverage: true`'
+  if (coverage?.programs.length) writeReport(options.coverage, lcovOf(coverage))
+  else terminal.err(`nothing was written for --coverage: ${why}`)
+}
+
+/** Reports the runs of a suite. */
+export function reportComparison(
+  comparison: Comparison,
+  options: ReportOptions,
+  terminal: Terminal,
+  setExit: SetExit,
+): void {
+  const { output, verbose } = options
+  for (const [option, { textOf }] of Object.entries(suiteFiles)) {
+    const file = options[option as keyof typeof suiteFiles]
+    if (file) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
+  }
+  if (output === 'json' || output === 'yaml') terminal.out(encode(comparison, output))
+  else {
+    if (verbose) for (const { verdict } of comparison.runs) terminal.out(verdictFor(verdict, { verbose }, terminal))
+    terminal.out(comparisonText(comparison, linesFor(terminal)))
+  }
+  setExit(exitCodes[comparison.result] as ExitCode)
+}
+
+export const linesFor = ({ columns, paint }: Terminal): LineOptions => ({
+  color: paint !== plain,
+  ...(Number.isFinite(columns) && { width: columns }),
+})
+
+function verdictFor(
+  verdict: Verdict,
+  { output, verbose }: Pick<ReportOptions, 'output' | 'verbose'>,
+  terminal: Terminal,
+  results: Partial<SummaryOptions> = {},
+): string {
+  if (output === 'json' || output === 'yaml') return encode(verdict, output)
+  return verdictText(verdict, { verbose, ...results, ...linesFor(terminal) })
+}
+
+/** Called before the run. Throws UsageError when a report could not be written after it. */
+export function checkReports(
+  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'summary' | 'record' | 'coverage', string | undefined>>,
+): void {
+  const { report, reportJson, junit, summary, record, coverage } = files
+  for (const file of [report, reportJson, junit, summary, record, coverage])
+    if (file !== undefined) assertWritable(file)
+}

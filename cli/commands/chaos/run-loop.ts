@@ -1,0 +1,115 @@
+// The third step of `trellis chaos run`: it gives the runs to the loop of sdk/suite/run-all.ts, shows their progress, and collects their results.
+
+import { join } from 'node:path'
+import type { Coverage } from '../../../api/observing/coverage.ts'
+import type { ComparedRun } from '../../../api/results/verdict.ts'
+import type { Testnet } from '../../../api/testnet/testnet.ts'
+import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
+import type { RunProgress } from '../../../chaos/progress/progress.ts'
+import { valuesText } from '../../../chaos/report/comparison.ts'
+import { resultWords } from '../../../chaos/report/outcome.ts'
+import type { RunResult } from '../../../sdk/run.ts'
+import { runFiles } from '../../../sdk/run-folder/files.ts'
+import { goSideBySide, type RunAllOptions, runAll } from '../../../sdk/suite/run-all.ts'
+import { SuiteDisplay } from '../../suite-display.ts'
+import { type CommandPlan, type NumberedRun, simulatesSeeds } from './run-plan.ts'
+import type { RunCommand } from './run-setup.ts'
+import { keepResult } from './suite.ts'
+
+type EndedRun = RunResult & Pick<ComparedRun, 'repeatedAfter'>
+type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
+
+/** What the runs of one command have brought so far. It keeps no records of a suite, because they are large. */
+export class RunsOutcome {
+  /** The whole result of the only run, if runs are not compared. */
+  only: RunResult | undefined
+  coverage: Coverage | undefined
+  /** The name of the testnet that `--keep-running` has left running. */
+  keptTestnet: string | undefined
+  /** The line that names the page of the suite. */
+  pageLine: string | undefined
+  /** Both lists have a hole for each run without an entry, so that they keep the order of the plan. */
+  readonly #runs: ComparedRun[] = []
+  readonly #folders: RunInFolder[] = []
+
+  get runs(): ComparedRun[] {
+    return this.#runs.filter(Boolean)
+  }
+
+  get folders(): RunInFolder[] {
+    return this.#folders.filter(Boolean)
+  }
+
+  add({ index, values }: NumberedRun, { seconds, verdict, folder, record, repeatedAfter }: EndedRun): void {
+    const report = folder && (record ?? verdict.soak) && join(folder, runFiles.report)
+    this.#runs[index] = {
+      number: index + 1,
+      values,
+      seconds,
+      verdict,
+      ...(report && { report }),
+      ...(repeatedAfter && { repeatedAfter }),
+    }
+    this.coverage = coverageOfAll([{ coverage: this.coverage }, record])
+    if (folder) this.#folders[index] = { values, verdict, folder }
+  }
+}
+
+/** Carries out the runs, and leaves the folder of the suite. @throws the first error when no run could be carried out */
+export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Promise<RunsOutcome> {
+  const { options, driver, start, progress, stop, force } = command
+  const outcome = new RunsOutcome()
+  const { requests, suiteDisplay } = withDisplay(command, plan)
+  const onKept = ({ metadata }: Testnet): void => {
+    outcome.keptTestnet = metadata.name
+  }
+  const terms: RunAllOptions<NumberedRun> = {
+    start: start && { ...start, force },
+    onKept: options.keepRunning ? onKept : undefined,
+    jobs: plan.jobs,
+    failsFast: options.failFast,
+    progressOf: request => suiteDisplay?.begin(request) ?? progress,
+    onResult: (request, result) => {
+      outcome.add(request, result)
+      if (!plan.isCompared) outcome.only = result
+      showEnd(command, plan, { values: request.values, verdict: result.verdict }, outcome.runs.length)
+    },
+  }
+  try {
+    await runAll(driver, requests, terms, stop)
+  } finally {
+    // Also a suite of which no run could begin takes the place of the last one.
+    if (plan.isCompared && !simulatesSeeds(options))
+      outcome.pageLine = keepResult(driver.runsFolder, plan.suite, outcome.runs)
+    suiteDisplay?.close()
+  }
+  progress.clear()
+  return outcome
+}
+
+/** Connects each run with the display that shows it. Real runs that go on side by side share one, which the caller must close. */
+function withDisplay({ options, progress, display, terminal }: RunCommand, { runs, jobs, isCompared }: CommandPlan) {
+  const requests = runs.map(run => {
+    const onProgress = (now: RunProgress): void =>
+      suiteDisplay ? suiteDisplay.update(request, now) : display.update(now)
+    const request: NumberedRun = { ...run, onProgress: options.simulated && isCompared ? undefined : onProgress }
+    return request
+  })
+  const suiteDisplay: SuiteDisplay | undefined =
+    goSideBySide(runs, jobs) && !options.simulated ? new SuiteDisplay(progress, terminal.live, requests) : undefined
+  return { requests, suiteDisplay }
+}
+
+/** Erases the progress of a run that has ended. In a suite it also says how many have. */
+function showEnd(
+  { options, progress, display }: RunCommand,
+  plan: CommandPlan,
+  { values, verdict }: Pick<ComparedRun, 'values' | 'verdict'>,
+  endedRuns: number,
+): void {
+  display.reset()
+  if (!plan.isCompared) return
+  const count = `${endedRuns} of ${plan.runs.length}`
+  if (options.simulated) progress.update(`${count} runs simulated`)
+  else progress.line(`run ${count}, ${valuesText(values)}: ${resultWords[verdict.result]}: ${verdict.reason}`)
+}

@@ -1,0 +1,62 @@
+// The last step of `trellis chaos run`: it prints the verdict or the table, sets the exit code, and says where to find more.
+
+import type { ComparedRun } from '../../../api/results/verdict.ts'
+import { compare, valuesText } from '../../../chaos/report/comparison.ts'
+import { figureOf, resultWords } from '../../../chaos/report/outcome.ts'
+import { shellLine } from '../../../sdk/shell-line.ts'
+import { shownPath } from '../../../sdk/shown-path.ts'
+import { exitCode } from '../../exit-codes.ts'
+import type { Terminal } from '../../terminal.ts'
+import { report, reportComparison, reportCoverage } from './reports.ts'
+import type { RunsOutcome } from './run-loop.ts'
+import type { CommandPlan } from './run-plan.ts'
+import { type RunCommand, type RunOptions, suggestedCommand } from './run-setup.ts'
+
+export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: RunsOutcome): void {
+  const { given, options, terminal, setExit } = command
+  const { only, runs, pageLine, keptTestnet } = outcome
+  if (only) report(only, options, terminal, setExit)
+  else if (runs.length === 0 && plan.runs.length > 0) setExit(exitCode.interrupted)
+  else reportComparison(compare(plan.suite, runs), options, terminal, setExit)
+  if (pageLine) terminal.err(pageLine)
+  if (plan.isCompared) {
+    reportCoverage(outcome.coverage, options, terminal)
+    for (const line of folderLines(outcome, terminal)) terminal.err(line)
+  }
+  if (options.seeds !== undefined) for (const line of replays(runs, given, options, terminal)) terminal.err(line)
+  if (keptTestnet) terminal.err(keptLine(keptTestnet, command))
+}
+
+function keptLine(testnet: string, { cluster }: RunCommand): string {
+  const status = suggestedCommand(cluster, `status ${testnet}`)
+  const down = suggestedCommand(cluster, `down ${testnet}`)
+  return `${testnet} keeps running; ${status} shows its status, ${down} deletes it`
+}
+
+/** Names the folder of each run that did not pass, and says where the others are. */
+function folderLines({ folders }: RunsOutcome, { program }: Terminal): string[] {
+  const lines = folders
+    .filter(({ verdict }) => verdict.result !== 'passed')
+    .map(({ values, folder }) => `results of ${valuesText(values)}: ${shownPath(folder)}`)
+  return lines.length < folders.length ? [...lines, `\`${program} chaos list\` shows the folders of all runs`] : lines
+}
+
+/** Says how to repeat the slowest run, and each that did not pass. */
+function replays(
+  runs: readonly ComparedRun[],
+  file: string,
+  { on, simulated }: RunOptions,
+  { program }: Terminal,
+): string[] {
+  const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))}${simulated ? ' --simulated' : ''}`
+  const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'healed', 'tookMs') ?? 0
+  const [slowest] = runs.toSorted((a, b) => tookMs(b) - tookMs(a))
+  return runs
+    .filter(run => run === slowest || run.verdict.result !== 'passed')
+    .map(({ values: { seed, ...combination }, verdict: { result } }) => {
+      const why = result === 'passed' ? 'the slowest to heal' : resultWords[result]
+      // The command runs every combination of a matrix, so the line names this one.
+      const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
+      return `${why}${which}: \`${command} --seed ${shellLine(String(seed))}\``
+    })
+}

@@ -1,0 +1,82 @@
+// The argument of `chaos report` and `judge`: a run of this machine, or the name of an experiment in a cluster.
+
+import { statSync } from 'node:fs'
+import { resolve } from 'node:path'
+import type { Cluster } from '../../../sdk/cluster/connect.ts'
+import type { StepListener } from '../../../sdk/driver.ts'
+import { UsageError } from '../../../sdk/errors.ts'
+import { readRun } from '../../../sdk/recorded-run.ts'
+import { type RunEvidence, readRunFolder } from '../../../sdk/run-folder/files.ts'
+import { isRunOf, pastRuns, rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
+import type { Terminal } from '../../terminal.ts'
+import { clusterOf, namesCluster, type PlaceOptions } from '../place.ts'
+
+/** The text for the help of those commands. */
+export const RUN_ARGUMENT =
+  'RUN is the folder of a run, its name in `chaos list`, its journal, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
+
+/** A run of this machine. It has a record, a verdict or both; a file has only the record. */
+export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string; readonly source?: string }
+
+/** Returns the run that the argument means, or the name to look up in the cluster. @throws UsageError */
+export function findRun(
+  run: string | undefined,
+  options: PlaceOptions,
+  terminal: Terminal,
+): StoredRunEvidence | string {
+  const isName = run === undefined || /^[a-z0-9-]{1,253}$/.test(run)
+  const isInCluster = namesCluster(options, terminal)
+  const found = run === undefined ? undefined : attemptStat(run)
+  if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
+  if (!isName || found?.isFile()) return { record: readRun(run!), source: run! }
+  const past = pastRuns(rootOfRunFolders(terminal.env))
+  const named = past.find(({ name }) => name === run)
+  if (named) return inFolder(named.folder, terminal)
+  if (isInCluster && run !== undefined) return run
+  const last = past.find(each => run === undefined || isRunOf(run, each))
+  if (last) return inFolder(last.folder, terminal)
+  if (found?.isDirectory()) return inFolder(resolve(run!), terminal)
+  throw new UsageError(
+    run === undefined
+      ? 'no run has left a folder on this machine'
+      : `there is no file ${run}, and no run of that name on this machine`,
+    `\`${terminal.program} chaos list\` shows the runs; name an experiment and add --context or -n NAMESPACE for one in a cluster`,
+    'not-found',
+  )
+}
+
+/** `readRun` explains why a path cannot be read. */
+function attemptStat(path: string) {
+  try {
+    return statSync(path)
+  } catch {
+    return undefined
+  }
+}
+
+function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
+  const evidence = readRunFolder(folder)
+  if (evidence.record || evidence.verdict) return { ...evidence, folder }
+  throw new UsageError(
+    `${folder} is not the folder of a run: it has neither journal.jsonl nor verdict.json`,
+    `\`${terminal.program} chaos list\` shows the runs`,
+    'not-found',
+  )
+}
+
+/** Calls `use` with the cluster of the options, for a name that `findRun` has returned. */
+export async function withClusterOf<T>(
+  options: PlaceOptions,
+  terminal: Terminal,
+  use: (cluster: Cluster, progress: StepListener, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const cluster = (await clusterOf(options, terminal))!
+  try {
+    // Nothing is changed, so Ctrl-C may simply end the process.
+    return await use(cluster, notesTo(terminal), new AbortController().signal)
+  } finally {
+    cluster.close()
+  }
+}
+
+export const notesTo = (terminal: Terminal): StepListener => ({ update: () => {}, line: text => terminal.err(text) })

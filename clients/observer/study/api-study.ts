@@ -1,0 +1,49 @@
+// What `trellis init` finds out about a chain with a standard API, beyond what its reader reports. Nothing here changes the chain.
+import type { ObservedNode } from '../observed-node.ts'
+
+/** The kinds of consensus that `init` tells apart. sdk/init/questions.ts has the promises of each. */
+export type ConsensusKind = 'bft' | 'raft' | 'authority' | 'later' | 'work'
+
+export interface ConsensusSigns {
+  readonly kind: ConsensusKind
+  /** What shows it, as a clause such as `the headers are those of QBFT`. */
+  readonly evidence: string
+  /** Otherwise the evidence only suggests it. */
+  readonly isCertain: boolean
+  /** Whether exactly two thirds of the votes make a block final. Otherwise a BFT chain needs more than that. */
+  readonly acceptsTwoThirds?: boolean
+  /** The validators, as the reader's `identity` names them; absent where the chain lists none. */
+  readonly validators?: readonly string[] | undefined
+  /** Who made each of the newest blocks, lowest first; undefined for a block that does not say. */
+  readonly producers: readonly (string | undefined)[]
+}
+
+/** A private key in hex, or the words of a mnemonic. */
+export interface KnownSecret {
+  readonly secret: string
+  /** Completes "the key is", as in `in config/genesis.json`. */
+  readonly origin: string
+}
+
+/** Who can pay for the workload: accounts whose keys are known, the node with its own keys, or nobody because nothing is charged. */
+export type Payer =
+  | { readonly kind: 'node' | 'free' }
+  | {
+      readonly kind: 'accounts'
+      readonly accounts: readonly { readonly address: string; readonly privateKey: string }[]
+      readonly origin: string
+      /** That of the first account, in the chain's smallest unit. */
+      readonly balance: bigint
+    }
+
+/** Every call rejects when the client does not answer. */
+export interface ApiStudy {
+  /** Reads up to `count` of the newest blocks. */
+  consensus?(node: ObservedNode, count: number): Promise<ConsensusSigns>
+  /** Returns the validator whose key or address a small file has; undefined for any other text. */
+  validatorIn?(text: string): string | undefined
+  /** The keys that everybody knows, and that development chains often fund. */
+  readonly publicSecrets: readonly KnownSecret[]
+  /** Returns who pays. It prefers funded accounts, in the order of the secrets. */
+  findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined>
+}

@@ -1,0 +1,100 @@
+// The connections of a client that connects directly in a pod. Unlike on one machine, the addresses of its peers change, and the
+// gate that holds their traffic exists only while an experiment runs.
+import { createSocket } from 'node:dgram'
+import { reverse } from 'node:dns/promises'
+import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
+import { GATE } from '../../../api/control/gate.ts'
+import { RecentMap } from '../../../foundation/bounded-map.ts'
+import type { NodeProcess } from '../../../runtime/node-process.ts'
+import { DirectConnections } from './direct.ts'
+
+/** How long the answer of DNS is used. An unknown address may be that of a pod whose record is about to come. */
+const KNOWN_FOR_MS = { peer: 30_000, other: 3_000 }
+const MAX_ADDRESSES = 4_096
+const CLOSE_EVERY_MS = GATE.closedForMs / 5
+
+/** Resolves with true when the gate has taken the datagram. */
+const sendToGate = (content: string): Promise<boolean> =>
+  new Promise(resolve => {
+    const socket = createSocket('udp4').on('error', () => resolve(false))
+    socket.send(content, GATE.port, GATE.host, (error: NodeJS.ErrnoException | null) =>
+      socket.close(() => resolve(error?.code === 'EPERM')),
+    )
+  })
+
+export class PodConnections extends DirectConnections {
+  readonly #name: string
+  readonly #nodes: () => SidecarConfig['nodes']
+  readonly #known = new RecentMap<string, { readonly peerId: string | undefined; until: number }>(MAX_ADDRESSES)
+  #hasGate = false
+  #closing: NodeJS.Timeout | undefined
+  /** The last datagram for the gate. They must arrive in their order. */
+  #sent: Promise<unknown> = Promise.resolve()
+
+  /** `nodes` returns those that the testnet has now. */
+  constructor(
+    config: ConstructorParameters<typeof DirectConnections>[0],
+    node: NodeProcess,
+    nodes: () => SidecarConfig['nodes'],
+  ) {
+    super(config, node)
+    this.#name = config.name
+    this.#nodes = nodes
+    const { addresses = {} } = config.client.inPod ?? {}
+    const until = performance.now() + KNOWN_FOR_MS.peer
+    for (const { name, peerId } of config.nodes)
+      if (name !== config.name && addresses[name]) this.#known.set(addresses[name], { peerId, until })
+  }
+
+  override async start(): Promise<void> {
+    this.#hasGate = await sendToGate(GATE.close)
+    if (this.#hasGate) this.#closing = setInterval(() => this.#send(GATE.close), CLOSE_EVERY_MS)
+  }
+
+  get cannotHold(): boolean {
+    return !this.#hasGate
+  }
+
+  override open(): void {
+    clearInterval(this.#closing)
+    if (this.#hasGate) this.#send(GATE.open)
+  }
+
+  override get hasTraffic(): boolean {
+    return this.#hasGate && super.hasTraffic
+  }
+
+  override async stop(): Promise<void> {
+    clearInterval(this.#closing)
+  }
+
+  /** Returns the last answer, and renews an old one in the background. */
+  protected override peerWith(address: string): string | undefined {
+    if (address === '' || /^(0|127)\.|^\[/.test(address)) return undefined
+    const listed = this.#nodes().find(({ host }) => host === address)
+    if (listed) return listed.name === this.#name ? undefined : listed.peerId
+    const known = this.#known.get(address) ?? { peerId: undefined, until: 0 }
+    if (performance.now() > known.until) {
+      known.until = Number.POSITIVE_INFINITY
+      this.#known.set(address, known)
+      void this.#identify(address, known.peerId)
+    }
+    return known.peerId
+  }
+
+  async #identify(address: string, before: string | undefined): Promise<void> {
+    const peerId = await reverse(address).then(
+      names =>
+        this.#nodes().find(
+          ({ name, host }) => name !== this.#name && names.some(each => `${each}.`.startsWith(`${host}.`)),
+        )?.peerId,
+      // A DNS server without an answer has not said that the address belongs to another pod now.
+      () => before,
+    )
+    this.#known.set(address, { peerId, until: performance.now() + KNOWN_FOR_MS[peerId ? 'peer' : 'other'] })
+  }
+
+  #send(content: string): void {
+    this.#sent = this.#sent.then(() => sendToGate(content))
+  }
+}

@@ -1,0 +1,31 @@
+// Finds the native tracer (native/README.md), which comes built.
+import { spawnSync } from 'node:child_process'
+import { join, resolve } from 'node:path'
+import { platformFolder, platformPackage } from '../package-folder.ts'
+
+export const NATIVE_PROGRAM = 'trellis-native'
+/** The path of the build in the repository and in the platform's package. */
+export const nativeBuild = (arch: string = process.arch): string => `native/linux-${arch}/${NATIVE_PROGRAM}`
+/** This variable gives a node that runs without the tracer the reason and the fix. */
+export const NATIVE_PROBLEM_VARIABLE = 'TRELLIS_NATIVE_PROBLEM'
+
+export type FoundTracer = { readonly program: string } | { readonly problem: string }
+
+/** Returns the program, or why it does not run here and what to do. `TRELLIS_NATIVE_PROGRAM` names another build. Never throws. */
+export function findNativeTracer(env: NodeJS.ProcessEnv = process.env): FoundTracer {
+  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
+    return { problem: 'this fault needs Linux on x86-64 or arm64; run the testnet on such a machine, or in containers' }
+  const program = resolve(env.TRELLIS_NATIVE_PROGRAM || join(platformFolder(), nativeBuild()))
+  const why = whyNoTracer(program)
+  if (why === undefined) return { program }
+  const fix = `install Trellis again with its package ${platformPackage()}, in a folder that may have programs`
+  return { problem: `this fault needs the native tracer, which does not run here (${why}); ${fix}` }
+}
+
+/** Returns why the program does not start as the tracer. A folder may forbid programs. */
+export function whyNoTracer(program: string): string | undefined {
+  const { error, stderr } = spawnSync(program, { encoding: 'utf8' })
+  if (error) return error.message
+  if (stderr.startsWith(`usage: ${NATIVE_PROGRAM}`)) return undefined
+  return stderr.trim().split('\n')[0] || `${program} is another program`
+}

@@ -1,0 +1,16 @@
+// `resources.limits` on this machine. A node limits its CPU time itself (runtime/host/throttle.ts), and its supervisor watches its memory.
+
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { limitsOf, processGroupsOf } from '../../testnet/services.ts'
+import { LocalError } from '../errors.ts'
+
+/** @throws LocalError when a group has a limit that this system cannot apply */
+export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
+  const limited = processGroupsOf(testnet.spec).find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
+  if (limited && platform !== 'linux')
+    throw new LocalError(
+      'refused',
+      `group ${limited.name} has \`resources.limits.cpu\`, which Trellis can apply only on Linux`,
+      'remove that limit, or run the testnet on Linux or in a cluster',
+    )
+}

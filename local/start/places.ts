@@ -1,0 +1,28 @@
+// Where the nodes of a testnet on this machine listen and keep their data, as their configurations say it.
+
+import type { SidecarPlaces } from '../../testnet/configs/sidecar-config.ts'
+import { sharedHostOf } from '../network/plan.ts'
+import { hasNamespaces, type TestnetRecord } from '../state/record.ts'
+import { nodeDataFolder } from '../state/state-folder.ts'
+import { hasSidecar } from './program.ts'
+
+export function placesOf(folder: string, record: TestnetRecord): Omit<SidecarPlaces, 'commandOf'> {
+  const { nodes } = record
+  return {
+    addresses: new Map(
+      nodes.map(({ name, address, inside }, index) => [
+        name,
+        inside
+          ? {
+              ...address,
+              host: inside.host,
+              outerHost: address.host,
+              ...(hasSidecar(record, nodes[index]!) && { statusHost: sharedHostOf(inside.host) }),
+            }
+          : address,
+      ]),
+    ),
+    dataDirOf: node => nodeDataFolder(folder, node),
+    direct: hasNamespaces({ nodes }),
+  }
+}

@@ -1,0 +1,363 @@
+// Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
+
+import { hash, randomBytes } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { refusalsOf } from '../../api/abilities.ts'
+import { timeoutsOf } from '../../api/client/exec.ts'
+import { hasListedNodes, isAttached } from '../../api/testnet/attached.ts'
+import { joinTimeOf } from '../../api/testnet/join-time.ts'
+import type { ReleaseName } from '../../api/testnet/releases.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import { testnetsIn, type UsedProcess } from '../../api/testnet/several-testnets.ts'
+import { type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
+import { milliCores } from '../../api/values/quantity.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { findGenesisFile } from '../../clients/families/specs.ts'
+import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
+import { selectedPorts } from '../../testnet/attached.ts'
+import { withBuild } from '../../testnet/configs/client-arguments.ts'
+import { CHAIN_ID_ANNOTATION } from '../../testnet/configs/genesis.ts'
+import { processConfigs } from '../../testnet/configs/process-configs.ts'
+import { clientPorts } from '../../testnet/configs/sidecar-config.ts'
+import { namesImages, usesEngine } from '../../testnet/containers/images.ts'
+import { expand } from '../../testnet/expand.ts'
+import { lacksOf } from '../../testnet/experiments/abilities.ts'
+import { relayPorts } from '../../testnet/network/used-relays.ts'
+import { withUsedTestnets } from '../../testnet/network/used-testnets.ts'
+import { SERVICE_PROGRAM } from '../../testnet/program.ts'
+import { GENESIS_FILE_ANNOTATION } from '../../testnet/same-chain.ts'
+import { limitsOf, processesIn } from '../../testnet/services.ts'
+import type { ExpandedTestnet, ProcessSpec } from '../../testnet/spec.ts'
+import { chainTermsOf } from '../../testnet/state/chain-terms.ts'
+import { downAdvice } from '../advice.ts'
+import { fromSystemError, LocalError } from '../errors.ts'
+import { chooseNetwork } from '../network/choice.ts'
+import { assertKnownVariables, planRelays, RELAYS, relayedTestnet } from '../other-testnets/plan.ts'
+import type { SavedFile } from '../saved/manifest.ts'
+import { continuing, dataDifference, savedIdentities, whyOtherChain } from '../saved/manifest.ts'
+import { identityOf } from '../state/process-identity.ts'
+import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from '../state/record.ts'
+import {
+  claimFolder,
+  discardUnused,
+  keepFromNowOn,
+  makeRoot,
+  nodeConfigFile,
+  testnetFolder,
+} from '../state/state-folder.ts'
+import { findTestnet, type LocalTestnet, listTestnets } from '../state/testnets.ts'
+import { endOrphans, leaveStopped } from '../stop/stop-testnet.ts'
+import { planAddresses } from './addresses.ts'
+import { checkResourceLimits } from './limits.ts'
+import { placesOf } from './places.ts'
+import { nodeProgram } from './program.ts'
+import { setUp } from './setup.ts'
+
+/** Choosing addresses takes well below a second, but many testnets may wait for their turn. */
+const ADDRESSES_WITHIN_MS = 120_000
+
+export interface ProvisionOptions {
+  readonly root: string
+  readonly testnet: Testnet
+  /** The file it was read from, for people. */
+  readonly file: string
+  /** Program and first arguments of a node process. */
+  readonly program: readonly string[]
+  /** A command of a client of another project with absolute paths. Throws when its program is missing. */
+  readonly clientCommand: (node: ProcessSpec, command: readonly string[]) => string[]
+  /** The saved testnet whose data the nodes begin with. */
+  readonly from?: SavedFile | undefined
+  /** What it uses of other testnets, which run. */
+  readonly used?: readonly UsedProcess[] | undefined
+  /** It chooses the container engine. */
+  readonly env?: NodeJS.ProcessEnv
+  /** Ends the setup of the clients. */
+  readonly signal?: AbortSignal
+}
+
+export interface ProvisionedTestnet {
+  readonly folder: string
+  readonly record: TestnetRecord
+  /** True when the data of an earlier run is used. */
+  readonly resumed: boolean
+}
+
+/**
+ * Throws LocalError, and then leaves nothing behind and data of an earlier run untouched. Ends processes that an earlier
+ * run left, and reports that to `progress`.
+ */
+export async function provision(
+  { root, testnet: given, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
+  progress: (text: string) => void = () => {},
+): Promise<ProvisionedTestnet> {
+  const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
+  const attaching = hasListedNodes(given.spec) ? await import('../attached/configs.ts') : undefined
+  const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(given, 'local'))
+  if (refusal) throw new LocalError('refused', refusal.message, `leave out --from, or ${refusal.fix}`)
+  const testnet = isAttached(given.spec)
+    ? given
+    : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
+  const { name } = testnet.metadata
+  if (testnet.spec.suspend) {
+    throw new LocalError(
+      'suspended',
+      `${file} says \`suspend: true\`: no node of ${name} would run`,
+      `remove that line to start it; on this machine \`trellis down ${name} --keep-data\` stops a testnet and \`up\` resumes it`,
+    )
+  }
+  const images = namesImages(testnet.spec) ? await import('../containers/images/prepare.ts') : undefined
+  if (!images) checkResourceLimits(testnet)
+  assertKnownVariables(testnet, used)
+  const expanded = expand(testnet)
+  images?.checkForContainers(testnet, expanded)
+  for (const node of images || attaching ? [] : processesIn(expanded))
+    for (const program of programsOf(node)) clientCommand(node, [program])
+  const releasePrograms = images || attaching ? undefined : releaseProgramsOf(testnet, clientCommand)
+  const { direct, place } = await chooseNetwork(testnet, expanded, progress)
+  const engine = usesEngine(testnet.spec)
+    ? await (await import('../containers/engine.ts')).connectEngine(env)
+    : undefined
+  await images?.pullImages(engine!, testnet, progress, signal)
+  makeRoot(root)
+  const before = usable(root, testnet, engine?.host)
+  if (before?.standing === 'dead') await endOrphans(before, progress)
+  const folder = testnetFolder(root, name)
+  const { resumed, kept, record } = await withAddressLock(root, async () => {
+    const resumed = !claimFolder(root, name)
+    if (resumed && from) throw hasData(name, from)
+    // Checked again, because another `up` may have been first.
+    const kept = resumed ? usable(root, testnet, engine?.host)?.record : undefined
+    if (resumed) keepFromNowOn(folder)
+    const record = await orAsBefore(folder, kept, async () => {
+      const names = processesIn(expanded).map(node => node.name)
+      const portsOf = attaching
+        ? (name: string) => selectedPorts(expanded.nodes.find(node => node.name === name))
+        : clientPorts(expanded, direct)
+      const addresses = await planAddresses(used[0] ? [...names, RELAYS] : names, folder, usedHosts(root, name), {
+        portsOf: name => (name === RELAYS ? relayPorts(used) : portsOf(name)),
+      })
+      const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
+      for (const node of chosen.nodes) node.releasePrograms = releasePrograms?.get(node.name)
+      const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
+      if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
+      if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
+      if (from) {
+        const { nodes, block, timeJumps } = from.manifest
+        chosen.timeJumps = timeJumps
+        chosen.restored = {
+          path: from.path,
+          block,
+          identities: block ? undefined : savedIdentities(from.manifest),
+          nodes: names.filter(each => nodes.some(node => node.name === each)),
+        }
+        // A node that has joined once stays joined.
+        for (const node of chosen.nodes) if (chosen.restored.nodes.includes(node.name)) delete node.joins
+      }
+      writeRecord(folder, chosen)
+      return chosen
+    })
+    return { resumed, kept, record }
+  })
+  return await orAsBefore(folder, kept, async () => {
+    if (from) await (await import('../saved/restore.ts')).restoreData(from, folder, record)
+    if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
+    else if (!images) {
+      // The setup runs outside of the testnet's network, before there are relays.
+      const forSetup = used[0] ? expand(withUsedTestnets(testnet, used)) : expanded
+      await setUp(writeConfigs(folder, forSetup, record, clientCommand), signal)
+      if (used[0]) writeConfigs(folder, expand(relayedTestnet(record)), record, clientCommand)
+    }
+    return { folder, record, resumed: resumed && !isAttached(testnet.spec) }
+  })
+}
+
+/** Lets only one `up` at a time choose addresses, because two would find the same ones free. Throws LocalError. */
+function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> {
+  const lock = join(root, '.addresses.lock')
+  return exclusively(lock, ADDRESSES_WITHIN_MS, choose).catch(error => {
+    if (error instanceof LockBusy) throw new LocalError('no-addresses', error.message, 'end or continue that process')
+    throw fromSystemError(error, lock)
+  })
+}
+
+/**
+ * Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same name.
+ * If the file is gone, it keeps the hash of the `earlier` testnet, whose data it continues.
+ */
+function withGenesisHash(testnet: Testnet, file: string, earlier: Testnet | undefined): Testnet {
+  const { metadata, spec } = testnet
+  const path = findGenesisFile(spec.chain)
+  if (path === undefined) return testnet
+  let content = earlier?.metadata.annotations?.[GENESIS_FILE_ANNOTATION]
+  try {
+    content = hash('sha256', readFileSync(resolve(dirname(file), path)))
+  } catch {
+    // The setup reports it if the file is needed.
+  }
+  if (content === undefined) return testnet
+  const annotations = { ...metadata.annotations, [GENESIS_FILE_ANNOTATION]: content }
+  return { ...testnet, metadata: { ...metadata, annotations } }
+}
+
+/** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */
+function withSavedIdentity(root: string, testnet: Testnet, from: SavedFile | undefined): Testnet {
+  const found = findTestnet(root, testnet.metadata.name)
+  if (!from) {
+    const kept = found?.record?.testnet as Testnet | undefined
+    return kept?.metadata.annotations?.[CHAIN_ID_ANNOTATION] ? continuing(testnet, kept) : testnet
+  }
+  const why = whyOtherChain(testnet, from.manifest)
+  if (why) throw otherChain(from, why)
+  if (found) throw hasData(found.name, from)
+  return continuing(testnet, from.manifest.testnet)
+}
+
+const otherChain = ({ path, manifest }: SavedFile, why: string): LocalError =>
+  new LocalError('other-spec', `${path}: ${why}`, `use the Testnet that it was saved from, ${manifest.file}`)
+
+const hasData = (name: string, { path }: SavedFile): LocalError =>
+  new LocalError(
+    'name-in-use',
+    `testnet ${name} exists, and ${path} would overwrite its data`,
+    `${downAdvice(name)}; --name NAME starts this one under another name`,
+  )
+
+/** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
+async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    if (kept) leaveStopped(folder, kept)
+    else discardUnused(folder)
+    throw fromSystemError(error, folder)
+  }
+}
+
+/**
+ * The stopped testnet of this name, whose data `up` uses; undefined when there is none. Throws LocalError when it is
+ * running or the spec does not fit its data.
+ */
+function usable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
+  const { name } = testnet.metadata
+  const found = findTestnet(root, name)
+  const record = found?.record
+  if (found?.standing === 'running') {
+    const state = record?.phase === 'starting' ? 'is already starting' : 'is already running'
+    throw new LocalError(
+      'name-in-use',
+      `testnet ${name} ${state} (process ${record?.supervisor?.pid}, from ${record?.file})`,
+      `${downAdvice(name, hasAttachedNodes(record))}; --name NAME starts this one under another name`,
+    )
+  }
+  if (!record) return found
+  const kept = testnetSchema.safeParse(testnetsIn(record.testnet as Testnet)[0]).data
+  // Such a folder keeps no chain.
+  if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
+  if (record.engine?.host !== engine)
+    throw new LocalError(
+      'other-spec',
+      `testnet ${name} has data from a run ${record.engine ? `in the container engine at ${record.engine.host}` : 'as processes'}`,
+      `${downAdvice(name)}; --name NAME starts this one under another name`,
+    )
+  const difference = kept ? dataDifference(testnet, kept) : 'the version of Trellis'
+  if (difference) {
+    throw new LocalError(
+      'other-spec',
+      `${found.folder} keeps the data of another chain: that of ${record.file}, which differs in ${difference}`,
+      `${downAdvice(name)}; --name NAME starts this one under another name`,
+    )
+  }
+  return found
+}
+
+function recordOf(
+  testnet: Testnet,
+  expanded: ExpandedTestnet,
+  addresses: ReadonlyMap<string, NodeAddress>,
+  file: string,
+  program: readonly string[],
+  kept: TestnetRecord | undefined,
+): TestnetRecord {
+  const { genesis } = expanded
+  const { ttl } = testnet.spec
+  const now = Date.now()
+  // A node that has joined once stays joined.
+  const joined = new Set(kept?.nodes.flatMap(({ name, joins }) => (joins ? [] : [name])))
+  return {
+    version: 1,
+    name: testnet.metadata.name,
+    file,
+    testnet,
+    createdAt: now,
+    // Each `up` starts the ttl again.
+    ...(ttl !== undefined && { endsAt: now + milliseconds(ttl) }),
+    timeJumps: kept?.timeJumps,
+    genesisTime: genesis.time,
+    chain: chainTermsOf(expanded),
+    phase: 'starting',
+    program: [...program],
+    // The preparing process, until the supervisor replaces it.
+    supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
+    nodes: processesIn(expanded).map(({ name, group, role, region, peerId, joins, client, attached }) => ({
+      name,
+      group,
+      role,
+      region,
+      peerId,
+      address: addresses.get(name)!,
+      ...(attached && !attached.isSupervised && { origin: new URL(attached.url).origin }),
+      ...(isService({ role }) && { program: nodeProgram({}, SERVICE_PROGRAM) }),
+      limits: limitsOf(testnet, group),
+      ...(client && { stopTimeoutMs: timeoutsOf(client.settings.exec).stopTimeoutMs }),
+      state: 'stopped',
+      process: null,
+      restarts: 0,
+      ...(joins && !joined.has(name) && { joins: joinTimeOf(joins, now) }),
+    })),
+  }
+}
+
+function writeConfigs(
+  folder: string,
+  expanded: ExpandedTestnet,
+  record: TestnetRecord,
+  commandOf: ProvisionOptions['clientCommand'],
+): ReturnType<typeof processConfigs> {
+  const places = placesOf(folder, record)
+  // An administration port runs commands, and other users can reach it even on loopback.
+  const adminToken = randomBytes(32).toString('hex')
+  const configs = processConfigs(expanded, { ...places, commandOf })
+  for (const config of configs) {
+    mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
+    const cpu = record.nodes.find(({ name }) => name === config.name)?.limits?.cpu
+    const whole = { ...config, adminToken, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
+    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
+  }
+  return configs
+}
+
+/** What a node needs to be installed. */
+const programsOf = ({ client }: ProcessSpec): string[] =>
+  client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
+
+/** Finds the program of each node in both releases, so that a missing one shows before the start. */
+function releaseProgramsOf(testnet: Testnet, commandOf: ProvisionOptions['clientCommand']) {
+  if (!testnet.spec.releases) return undefined
+  const programsIn = (release: ReleaseName): string[] =>
+    expand(withBuild(testnet, { release })).nodes.map(node => commandOf(node, programsOf(node).slice(0, 1))[0] ?? '')
+  const previous = programsIn('previous')
+  const next = programsIn('next')
+  return new Map(
+    expand(testnet).nodes.map(({ name }, index) => [
+      name,
+      { previous: previous[index] ?? '', next: next[index] ?? '' },
+    ]),
+  )
+}
+
+/** Hosts of other testnets that may be running. */
+export function usedHosts(root: string, except: string): Set<string> {
+  const others = listTestnets(root).filter(testnet => testnet.name !== except && testnet.standing !== 'stopped')
+  return new Set(others.flatMap(testnet => testnet.record?.nodes.map(node => node.address.host) ?? []))
+}

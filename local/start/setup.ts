@@ -1,0 +1,31 @@
+// Runs the setup of a testnet's clients before any node starts, so that its errors need no wait.
+
+import type { NodeConfig } from '../../api/configs/node-config.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import { readSetupArchive, writeSetupArchive } from '../../clients/setup/archive.ts'
+import { SetupError } from '../../clients/setup/error.ts'
+import { identitiesIn } from '../../clients/setup/identities.ts'
+import { runSetup } from '../../clients/setup/run.ts'
+import { LocalError } from '../errors.ts'
+import { nodeDataFolder } from '../state/state-folder.ts'
+
+/** Gives every node the files of the setup, which runs only when no earlier `up` has left them. @throws LocalError */
+export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], signal?: AbortSignal): Promise<void> {
+  const maker = configs.find((config): config is SidecarConfig => 'client' in config && !!config.client.setup?.steps)
+  if (!maker) return
+  const { client, dataDir, nodes } = maker
+  try {
+    // The node of the setup may be new in a testnet whose data were kept.
+    const kept = configs.values().map(config => readSetupArchive(config.dataDir))
+    const archive =
+      kept.find(Boolean) ?? (await runSetup(client.setup!.steps!, { ...client, nodes, below: dataDir, signal }))
+    for (const config of configs) writeSetupArchive(config.dataDir, archive)
+  } catch (error) {
+    if (signal?.aborted) throw new LocalError('interrupted', 'interrupted during the setup', 'run it again')
+    throw error instanceof SetupError ? new LocalError('node-failed', error.message, error.fix) : error
+  }
+}
+
+/** Returns the accounts that the setup has handed over, if any, from the folder of a node. */
+export const readSetupAccounts = (folder: string, node: string) =>
+  identitiesIn(readSetupArchive(nodeDataFolder(folder, node)))?.accounts

@@ -1,0 +1,86 @@
+// Identifies processes by more than their pid, because pids are reused.
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
+import { thaw } from '../../foundation/process/freeze.ts'
+import { sendSignal, sendToGroup } from '../../foundation/process/signals.ts'
+import type { ProcessRef } from './record.ts'
+
+let bootId: string | undefined
+
+/** Boot and start time of a live process; undefined when it does not exist or is a zombie. */
+export function identityOf(pid: number): string | undefined {
+  return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid)
+}
+
+/** True while exactly the recorded process lives. */
+export function isAlive(ref: ProcessRef | null): ref is ProcessRef {
+  return ref !== null && identityOf(ref.pid) === ref.identity
+}
+
+/** Sends the signal if the recorded process still lives; false when it does not. */
+export const signalProcess = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
+  isAlive(ref) && sendSignal(ref.pid, signal)
+
+/** The same for all processes of the group that it leads, if it does: a sidecar and its client are one node. */
+export const signalGroup = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
+  isAlive(ref) && sendToGroup(ref.pid, signal)
+
+/** Ends the pause of a node if its recorded process still lives. */
+export function continueNode(ref: ProcessRef | null): void {
+  if (isAlive(ref)) thaw(ref.pid)
+}
+
+/** Live processes with an argument for which `isWanted` is true. Finds nodes that are in no record. */
+export function findByArgument(isWanted: (argument: string) => boolean): ProcessRef[] {
+  const found: ProcessRef[] = []
+  for (const [pid, args] of processTable()) {
+    if (pid === process.pid || !args.some(isWanted)) continue
+    const identity = identityOf(pid)
+    if (identity !== undefined) found.push({ pid, identity })
+  }
+  return found
+}
+
+function linuxIdentity(pid: number): string | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+    // The command name may contain blanks and parentheses, so the fields begin after the last parenthesis (proc_pid_stat(5)).
+    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    const [state] = fields
+    const startTicks = fields[19]
+    if (state === 'Z' || state === 'X') return undefined
+    bootId ??= readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+    return `${bootId}:${startTicks}`
+  } catch {
+    return undefined
+  }
+}
+
+function psIdentity(pid: number): string | undefined {
+  try {
+    const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim()
+    if (line === '' || line.startsWith('Z')) return undefined
+    return line.slice(line.indexOf(' ')).trim()
+  } catch {
+    return undefined
+  }
+}
+
+function* processTable(): Generator<[number, string[]]> {
+  if (process.platform === 'linux') {
+    for (const name of readdirSync('/proc')) {
+      if (!/^\d+$/.test(name)) continue
+      try {
+        yield [Number(name), readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0')]
+      } catch {
+        // The process ended in the meantime.
+      }
+    }
+    return
+  }
+  const table = execFileSync('ps', ['-axo', 'pid=,command='], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 })
+  for (const line of table.split('\n')) {
+    const [, pid, command] = /^\s*(\d+)\s+(.*)$/.exec(line) ?? []
+    if (pid && command) yield [Number(pid), command.split(' ')]
+  }
+}

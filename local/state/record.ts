@@ -1,0 +1,226 @@
+// testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
+
+import { statSync } from 'node:fs'
+import { z } from 'zod'
+import { lacksSchema } from '../../api/abilities.ts'
+import { linkSchema } from '../../api/control/link.ts'
+import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
+import { exitSchema } from '../../api/observing/node-exit.ts'
+import { valueAt } from '../../api/parsing/explain.ts'
+import { type JoinTime, joinTimeSchema } from '../../api/testnet/join-time.ts'
+import { releaseName } from '../../api/testnet/releases.ts'
+import { isService } from '../../api/testnet/roles.ts'
+import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../../api/testnet/several-testnets.ts'
+import { interruptionSchema } from '../../chaos/journal/record.ts'
+import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
+import { LocalError } from '../errors.ts'
+import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
+
+const MAX_RECORDED_NODES = 10_000
+/** More than the ends of all processes in the crashes after which a node is given up, so that the first one is still there. */
+export const MAX_RECORDED_EXITS = 64
+
+/** Enough for several builds of a node with the most processes. */
+export const MAX_RECORDED_PROGRAMS = 64
+
+/** An engine has this long to start a container, until the supervisor in it answers. */
+export const CONTAINER_START_MS = 120_000
+
+const process = z.object({
+  pid: z.int().positive(),
+  /** Boot and start time of the process, because a pid may be reused. */
+  identity: z.string(),
+})
+export type ProcessRef = z.infer<typeof process>
+
+/**
+ * not-joined: its group joins later. unable: runs, but cannot work until it is restarted, for example because its disk was
+ * full. waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more.
+ * silent: an attached node does not answer. finished: a one-off service has succeeded.
+ */
+const nodeStates = [
+  'not-joined',
+  'stopped',
+  'starting',
+  'ready',
+  'unable',
+  'silent',
+  'waiting',
+  'paused',
+  'killed',
+  'failed',
+  'finished',
+] as const
+export type NodeState = (typeof nodeStates)[number]
+/** Whether the node does not work and will not recover by itself. */
+export const cannotRun = ({ state }: { readonly state: string }): boolean => state === 'failed' || state === 'unable'
+
+const address = z.object({
+  host: z.string(),
+  p2p: z.int(),
+  websocket: z.int().optional(),
+  http: z.int(),
+  admin: z.int(),
+  /** Further ports, of a client of another project, by purpose. */
+  client: z.record(z.string(), z.int()).optional(),
+})
+export type NodeAddress = z.infer<typeof address>
+
+const node = z.object({
+  name: z.string(),
+  group: z.string(),
+  role: z.string(),
+  region: z.string(),
+  peerId: z.string(),
+  address,
+  /** Present for a node that already runs: its URL without the path and the credentials. `address` is that of its observer. */
+  origin: z.string().optional(),
+  /**
+   * Present when it runs in the namespaces of its testnet (network/). `host`: at which it listens and its peers reach it. The ports
+   * of `address` lead to the same ports there, and these also over UDP.
+   */
+  inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
+  /** Present once its container is known. `host`: the address at which its peers reach it. */
+  container: z.object({ id: z.string(), host: z.string() }).optional(),
+  /** The abilities that the settings of an attached container rule out. */
+  lacks: lacksSchema.optional(),
+  /** The last times that the engine or a person kept its container from running. */
+  interruptions: z.array(interruptionSchema).max(MAX_RECORDED_EXITS).optional(),
+  /** Program and first arguments of its process, where they are not those of the testnet's nodes. */
+  program: z.array(z.string()).min(1).optional(),
+  /** For a process: the absolute path of its client's program in each of `spec.releases`. */
+  releasePrograms: z.record(releaseName, z.string()).optional(),
+  /** The release that a fault has given it. */
+  release: releaseName.optional(),
+  /** `resources.limits`, as Kubernetes quantities. */
+  limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
+  /** The time that its client may take to shut down; absent without a client. */
+  stopTimeoutMs: z.number().optional(),
+  state: z.enum(nodeStates),
+  process: process.nullable(),
+  /** Restarts by the supervisor, on request or after a crash. */
+  restarts: z.int(),
+  /** The last restarts by `trellis restart`; absent without any. `to` is null while the node shuts down. */
+  manualRestarts: z
+    .array(z.object({ from: z.number(), to: z.number().nullable(), wipe: z.boolean() }))
+    .max(MAX_RECORDED_EXITS)
+    .optional(),
+  /** Why it is unable, waiting or failed. */
+  reason: z.string().optional(),
+  /** The last ends of its processes; absent without any. */
+  exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
+  /** The programs, scripts or images that its processes have run. `until`: when another build took its place. */
+  programs: z
+    .array(z.object({ path: z.string(), digest: z.string(), until: z.number().optional() }))
+    .max(MAX_RECORDED_PROGRAMS)
+    .optional(),
+  /** When it joins; absent when it has joined, and for nodes that exist from the beginning. */
+  joins: joinTimeSchema.optional(),
+})
+export type NodeRecord = z.infer<typeof node>
+
+/** Returns the time after SIGTERM at which the slowest of the nodes is killed. */
+export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
+  STOP_GRACE_MS + Math.max(0, ...nodes.map(({ stopTimeoutMs = 0 }) => stopTimeoutMs))
+
+/** Join times of the groups that have not joined yet, by name. */
+export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
+  new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
+
+export type SocketAddress = TestnetRelay['at']
+
+const record = z.object({
+  version: z.literal(1),
+  name: z.string(),
+  /** Absolute path of the file it was read from. */
+  file: z.string(),
+  /** The Testnet object as parsed, with the others of its file. */
+  testnet: z.unknown(),
+  /** What its programs use of other testnets, with the URLs of this machine. */
+  used: z.array(usedProcessSchema).optional(),
+  relays: z.array(testnetRelaySchema).optional(),
+  /** Milliseconds since the epoch. */
+  createdAt: z.number(),
+  /** End of its ttl; absent when it has none. */
+  endsAt: z.number().optional(),
+  /** These nodes have just got their data from the file of a saved testnet, and must have its block. A failure has none. */
+  restored: z
+    .object({
+      path: z.string(),
+      nodes: z.array(z.string()),
+      block: z.object({ height: z.int(), hash: z.string() }).optional(),
+      /** What the listed nodes of a failure had reported of themselves. They may not answer any more. */
+      identities: z
+        .record(z.string(), z.object({ peerId: z.string(), validator: z.string(), weight: z.number() }).partial())
+        .optional(),
+    })
+    .optional(),
+  /** The jumps of its time, which every node must have before it starts; absent without any. */
+  timeJumps: timeJumpsSchema.optional(),
+  genesisTime: z.number(),
+  chain: z.object({
+    blockIntervalMs: z.number(),
+    checkpointInterval: z.number().nullable(),
+    emptyBlocks: z.boolean().optional(),
+    isIntervalMeasured: z.boolean().optional(),
+  }),
+  /** starting: not all nodes were ready yet. stopped: nothing runs, data was kept. */
+  phase: z.enum(['starting', 'running', 'stopping', 'stopped', 'failed']),
+  reason: z.string().optional(),
+  /** Program and first arguments of a node process. */
+  program: z.array(z.string()).min(1),
+  /** Present if the nodes are containers. `owner` labels all that Trellis creates for them in the engine at `host`. */
+  engine: z.object({ host: z.string(), owner: z.string(), appliesLinks: z.boolean() }).optional(),
+  /** Why clients of other projects connect through relays. */
+  whyNoNamespaces: z.string().optional(),
+  /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */
+  regionLinks: z.array(z.object({ from: z.string(), to: z.string(), link: linkSchema })).optional(),
+  supervisor: process.nullable(),
+  /** The services follow the nodes, with a role of their own. */
+  nodes: z.array(node).max(MAX_RECORDED_NODES),
+})
+export type TestnetRecord = z.infer<typeof record>
+
+export const hasAttachedNodes = (record: Pick<TestnetRecord, 'nodes'> | undefined): boolean =>
+  record?.nodes[0]?.origin !== undefined
+
+/** Returns the nodes and services without which the testnet has not started. Compose goes on without a service that ends. */
+export function requiredNodes({ testnet, nodes }: TestnetRecord): NodeRecord[] {
+  const hasCompose = valueAt(testnet, ['spec', 'compose']) !== undefined
+  return nodes.filter(node => !node.joins && !(hasCompose && isService(node)))
+}
+
+/** Whether it starts from the data of a failure. It then runs even with nodes that do not, because those are to be examined. */
+export const restoresFailure = ({ restored }: Pick<TestnetRecord, 'restored'>): boolean =>
+  restored !== undefined && restored.block === undefined
+
+export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
+
+/** The record in a folder; undefined when there is none. Throws LocalError when it is invalid. */
+export function readRecord(folder: string): TestnetRecord | undefined {
+  const value = readJson(recordFile(folder))
+  if (value === undefined) return undefined
+  const parsed = record.safeParse(value)
+  if (parsed.success) return parsed.data
+  throw new LocalError(
+    'unreadable-state',
+    `${recordFile(folder)} is not a record of this version of trellis: ${z.prettifyError(parsed.error)}`,
+    'use the version that wrote it, or delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
+  )
+}
+
+/** Returns a `readRecord` for polling, which parses the file again only when it has changed. */
+export function recordReader(folder: string): () => TestnetRecord | undefined {
+  let known: { readonly version: string; readonly record: TestnetRecord | undefined } | undefined
+  return () => {
+    const { ino, size, mtimeMs } = statSync(recordFile(folder), { throwIfNoEntry: false }) ?? {}
+    const version = `${ino} ${size} ${mtimeMs}`
+    if (known?.version !== version) known = { version, record: readRecord(folder) }
+    return known.record
+  }
+}
+
+/** Throws LocalError (disk full, no permission). */
+export function writeRecord(folder: string, value: TestnetRecord): void {
+  writeFileWhole(recordFile(folder), `${JSON.stringify(value, null, 2)}\n`)
+}

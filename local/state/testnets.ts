@@ -1,0 +1,69 @@
+// Finds the testnets of this machine by their folders.
+import { nearestOf } from '../../api/parsing/explain.ts'
+import { LocalError } from '../errors.ts'
+import { isAlive } from './process-identity.ts'
+import { readRecord, type TestnetRecord } from './record.ts'
+import { listFolders, testnetFolder } from './state-folder.ts'
+
+/** running: its supervisor lives. stopped: only its data is left. dead: the supervisor died, nodes may still run. */
+export type LocalState = 'running' | 'stopped' | 'dead'
+
+export interface LocalTestnet {
+  readonly name: string
+  readonly folder: string
+  /** Undefined while the folder is being prepared, or when that was interrupted. */
+  readonly record: TestnetRecord | undefined
+  readonly standing: LocalState
+}
+
+/** The testnet of this name; undefined when it has no folder. Throws LocalError when its record cannot be read. */
+export function findTestnet(root: string, name: string): LocalTestnet | undefined {
+  if (!listFolders(root).includes(name)) return undefined
+  const folder = testnetFolder(root, name)
+  const record = readRecord(folder)
+  return { name, folder, record, standing: standingOf(record) }
+}
+
+/** All testnets, except for those with unreadable records. */
+export function listTestnets(root: string): LocalTestnet[] {
+  return listFolders(root).flatMap(name => {
+    try {
+      return findTestnet(root, name) ?? []
+    } catch {
+      return []
+    }
+  })
+}
+
+/** The named testnet, or without a name the only running one. Throws LocalError `not-found` or `ambiguous`. */
+export function chooseTestnet(root: string, name: string | undefined): LocalTestnet {
+  if (name !== undefined) {
+    const found = findTestnet(root, name)
+    if (found) return found
+    const names = listFolders(root)
+    const nearest = nearestOf(name, names)
+    const have = names.length === 0 ? 'none runs' : `known: ${names.slice(0, 8).join(', ')}`
+    throw new LocalError(
+      'not-found',
+      `there is no testnet ${name} on this machine (${have})`,
+      nearest ? `did you mean ${nearest}?` : 'start one with `trellis up FILE`',
+    )
+  }
+  const all = listTestnets(root)
+  const running = all.filter(testnet => testnet.standing === 'running')
+  const candidates = running.length > 0 ? running : all
+  const [only, ...others] = candidates
+  if (only === undefined)
+    throw new LocalError('not-found', 'no testnet runs on this machine', 'start one with `trellis up FILE`')
+  if (others.length === 0) return only
+  throw new LocalError(
+    'ambiguous',
+    `there are ${candidates.length} testnets: ${candidates.map(testnet => testnet.name).join(', ')}`,
+    'give the name of one',
+  )
+}
+
+function standingOf(record: TestnetRecord | undefined): LocalState {
+  if (record !== undefined && isAlive(record.supervisor)) return 'running'
+  return record?.phase === 'stopped' ? 'stopped' : 'dead'
+}

@@ -1,0 +1,18 @@
+// `trellis down`: stops a testnet, and deletes its data unless it is to be kept.
+
+import { isUnused } from '../state/state-folder.ts'
+import type { LocalTestnet } from '../state/testnets.ts'
+import { clearEngine, deleteTestnet } from './delete-testnet.ts'
+import { stopTestnet } from './stop-testnet.ts'
+
+/** Resolves with the number of node processes that had lost their supervisor. Throws LocalError. */
+export async function takeDown(
+  testnet: LocalTestnet,
+  keepData: boolean,
+  progress: (text: string) => void,
+): Promise<number> {
+  const orphans = await stopTestnet(testnet, progress)
+  await clearEngine(testnet.record, keepData && !isUnused(testnet.folder))
+  if (!keepData) deleteTestnet(testnet.folder)
+  return orphans
+}

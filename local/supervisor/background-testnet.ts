@@ -1,0 +1,139 @@
+// Runs a supervisor in a process and a session of its own, so that no signal to its owner keeps it from ending the nodes. The
+// channel between the two closes when the owner ends, however it does, and the supervisor then stops the testnet.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { closeSync, openSync, rmSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { ipcChannel } from '../../foundation/rpc/channels.ts'
+import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
+import { nodeEnvironment } from '../../testnet/program.ts'
+import { LocalError } from '../errors.ts'
+import { tailLog } from '../state/log-file.ts'
+import type { TestnetRecord } from '../state/record.ts'
+import { removalOptions, supervisorLog, testnetFolder } from '../state/state-folder.ts'
+import { type EndCause, supervise } from './supervise.ts'
+
+/**
+ * What happens to a testnet when its owner, the process that started it, ends. detached: it runs on. foreground: it stops and keeps its
+ * data. temporary: it is deleted. private: the same, and it has a state root of its own, so that its name cannot collide with another.
+ */
+export type Lifetime = 'detached' | 'foreground' | 'temporary' | 'private'
+
+interface Assignment {
+  readonly root: string
+  readonly name: string
+  readonly readyTimeoutMs: number
+  readonly needsAllNodes: boolean
+  readonly lifetime: Lifetime
+}
+
+/** `detach` makes the testnet outlive its owner. `kill` ends the nodes without waiting for a clean end. */
+type OwnerOrder = 'detach' | 'kill'
+
+type Failure = Pick<LocalError, 'code' | 'message' | 'fix' | 'detail'>
+
+interface OwnerCalls {
+  onChange(record: TestnetRecord): void
+  onReady(record: TestnetRecord): void
+  warn(message: string): void
+  onEnd(end: { readonly cause: EndCause } | Failure): void
+}
+
+/** An owner that is suspended does not confirm the last report, and reads it later. */
+const CONFIRMS_WITHIN_MS = 1_000
+
+/** The owner's end. */
+export class BackgroundTestnet {
+  readonly #child: ChildProcess
+  readonly #rpc: RpcConnection<Record<OwnerOrder, () => void>>
+  /** Resolves when the nodes are ready. It stays pending if the supervisor ends first. */
+  readonly ready: Promise<TestnetRecord>
+  /** Resolves when the process has ended, with the cause or the error. */
+  readonly ended: Promise<EndCause | LocalError>
+
+  /** Runs the program of this process again, which must then call `serveOwner`. */
+  constructor(assignment: Assignment, onChange: (record: TestnetRecord) => void, warn: (message: string) => void) {
+    const folder = testnetFolder(assignment.root, assignment.name)
+    const log = openSync(supervisorLog(folder), 'a', 0o600)
+    const child = spawn(process.execPath, [resolve(process.argv[1] ?? ''), 'supervise', JSON.stringify(assignment)], {
+      detached: true,
+      cwd: folder,
+      env: nodeEnvironment(process.env),
+      stdio: ['ignore', log, log, 'ipc'],
+    })
+    closeSync(log)
+    const ready = Promise.withResolvers<TestnetRecord>()
+    let end: EndCause | LocalError | undefined
+    const onEnd: OwnerCalls['onEnd'] = last => {
+      end = 'cause' in last ? last.cause : new LocalError(last.code, last.message, last.fix, last.detail)
+    }
+    const gone = (how: string): LocalError =>
+      new LocalError('supervisor-gone', `the supervisor ${how}`, 'run it again', tailLog(supervisorLog(folder), 10))
+    this.#child = child
+    this.ready = ready.promise
+    this.ended = new Promise(done => {
+      child.on('error', error => child.pid === undefined && done(gone(`could not be started: ${error.message}`)))
+      // `close` instead of `exit`, because a last message may arrive after `exit`.
+      child.once('close', (code, signal) => done(end ?? gone(`ended with ${signal ?? `exit code ${code}`}`)))
+    })
+    const lost = this.ended.then(() => new Error('the supervisor has ended'))
+    const calls: OwnerCalls = { onChange, onReady: ready.resolve, warn, onEnd }
+    this.#rpc = connectRpc(ipcChannel(child, lost), calls)
+  }
+
+  /** Asks the supervisor to stop the testnet, and kills the supervisor if it does not end in time. */
+  stop(withinMs: number): void {
+    // It may be detached already, when another testnet of its file fails to start.
+    for (const handle of [this.#child, this.#child.channel]) handle?.ref()
+    this.#child.kill('SIGTERM')
+    setTimeout(() => this.#child.kill('SIGKILL'), withinMs).unref()
+  }
+
+  order(order: OwnerOrder): void {
+    this.#rpc.notify(order)
+    if (order === 'detach') for (const handle of [this.#child, this.#child.channel]) handle?.unref()
+  }
+}
+
+/** The supervisor's end: supervises the testnet of the argument, and resolves with the exit code. It never throws. */
+export async function serveOwner(
+  argument: string,
+  signals: { readonly stop: AbortSignal; readonly force: AbortSignal },
+): Promise<number> {
+  let { lifetime, ...assignment } = JSON.parse(argument) as Assignment
+  const abandoned = new AbortController()
+  const killed = new AbortController()
+  const detach = (): void => {
+    lifetime = 'detached'
+  }
+  const orders = { detach, kill: () => killed.abort() }
+  const owner = connectRpc<OwnerCalls>(ipcChannel(process), orders, { timeoutMs: CONFIRMS_WITHIN_MS })
+  void owner.closed.then(() => lifetime !== 'detached' && abandoned.abort())
+  let isReady = false
+  const last = await supervise({
+    ...assignment,
+    stop: AbortSignal.any([signals.stop, abandoned.signal]),
+    force: AbortSignal.any([signals.force, killed.signal]),
+    isTemporary: () => lifetime === 'temporary' || lifetime === 'private',
+    isUnwanted: () => abandoned.signal.aborted && lifetime !== 'foreground',
+    onChange: record => (!isReady || lifetime === 'foreground') && owner.notify('onChange', record),
+    onReady: record => {
+      isReady = true
+      owner.notify('onReady', record)
+    },
+    warn: message => {
+      console.error(message)
+      owner.notify('warn', message)
+    },
+  }).then(cause => ({ cause }), failureReport)
+  if (abandoned.signal.aborted && lifetime === 'private') rmSync(assignment.root, removalOptions)
+  if ('message' in last) console.error(last.message)
+  await owner.call.onEnd(last).catch(() => {})
+  owner.close()
+  return 'message' in last ? 1 : 0
+}
+
+function failureReport(error: Error): Failure {
+  const { code, message, fix, detail } =
+    error instanceof LocalError ? error : new LocalError('supervisor-gone', String(error.stack ?? error), 'report it')
+  return { code, message, fix, detail }
+}

@@ -1,0 +1,108 @@
+// How the supervisor of a testnet reaches a node. A built-in node is its child; sidecars.ts has the handle of a client.
+
+import { spawn } from 'node:child_process'
+import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import type { OtherBuild } from '../../api/control/node-action.ts'
+import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../../api/observing/node-exit.ts'
+import { NATIVE_PROBLEM_VARIABLE } from '../../foundation/programs/native-program.ts'
+import { type Readiness, readinessOf } from '../../runtime/readiness.ts'
+import { commandLine, withOtherBuild, writeClientCommand } from '../../runtime/supervisor/command-line.ts'
+import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
+import { childLife, type NodeLife } from '../../runtime/supervisor/node-life.ts'
+import { NodeSupervisor, type ProcessStatus } from '../../runtime/supervisor/node-supervisor.ts'
+import { niceSession } from '../../runtime/supervisor/priority.ts'
+import { nodeEnvironment } from '../../testnet/program.ts'
+import { fromSystemError } from '../errors.ts'
+import type { Namespaces } from '../network/namespaces.ts'
+import { nativeTracer, niceOf, sidecarEnvironment } from '../start/program.ts'
+import { appendToLog, boundLog, tailLog } from '../state/log-file.ts'
+import type { NodeRecord, TestnetRecord } from '../state/record.ts'
+import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from '../state/state-folder.ts'
+import { wakeAt } from '../stop/wake.ts'
+
+export interface SupervisedHandle extends Pick<NodeSupervisor, 'start' | 'act' | 'limitMemory'> {
+  stop(force: boolean): Promise<void>
+  /** Resolves with undefined when the node does not answer. */
+  readiness(): Promise<Readiness | undefined>
+}
+
+export interface NodeReports {
+  /** `logStart` is the size of the log at the node's last start. */
+  status(status: ProcessStatus, logStart: number): void
+  exits(exits: readonly ProcessExit[]): void
+  programs(programs: NodeRecord['programs']): void
+  container(facts: Pick<NodeRecord, 'container' | 'interruptions' | 'programs'>): void
+}
+
+interface ChildSite {
+  readonly folder: string
+  readonly record: TestnetRecord
+  readonly network?: Namespaces | undefined
+  readonly isStarting: () => boolean
+}
+
+/** Returns the handle of a node that runs as a child of this process. */
+export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildSite): SupervisedHandle {
+  const { folder, record, network, isStarting } = site
+  const { name, address, stopTimeoutMs = 0, program: own = record.program } = node
+  const cwd = nodeFolder(folder, name)
+  const dataDir = nodeDataFolder(folder, name)
+  const log = nodeLogFile(folder, name)
+  let logStart = 0
+
+  function begin(build: OtherBuild | undefined): NodeLife {
+    const tracer = nativeTracer()
+    const nice = niceOf(record)
+    let fd: number | undefined
+    try {
+      boundLog(log)
+      fd = openSync(log, 'a', 0o600)
+      logStart = fstatSync(fd).size
+      const [program = '', ...args] = commandLine(nodeCommand(own, nodeConfigFile(folder, name), build), {
+        nice,
+        enter: network?.enter(node, cwd),
+        tracer: 'program' in tracer ? [tracer.program, address.client ? 'above' : 'beside'] : undefined,
+      })
+      const env = {
+        ...nodeEnvironment(process.env),
+        ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
+        ...(address.client && { ...sidecarEnvironment, ...daemonMark(cwd) }),
+      }
+      // In a new session, so that Ctrl-C reaches only the supervisor, which then ends the nodes in order.
+      const child = spawn(program, args, { cwd, env, detached: true, stdio: ['ignore', fd, fd] })
+      if (child.pid) void niceSession(child.pid, nice, () => child.exitCode === null && child.signalCode === null)
+      return childLife(child, dataDir)
+    } catch (error) {
+      throw fromSystemError(error, log)
+    } finally {
+      if (fd !== undefined) closeSync(fd)
+    }
+  }
+
+  const supervised = new NodeSupervisor({
+    dataDir,
+    stopTimeoutMs,
+    begin,
+    cleanUp: () => address.client && killDaemons(cwd),
+    lastLines: () => tailLog(log, LAST_WORDS_LINES, logStart),
+    onStatus: status => reports.status(status, logStart),
+    onExits: (exits, at, askedBy) => {
+      reports.exits(exits)
+      appendToLog(log, at, exitLine(name, exits[0]!, askedBy))
+    },
+    isStarting,
+    isEnding: () => network?.isEnding === true,
+    // In namespaces the node ends with its supervisor.
+    ...(!network && { wakeAt }),
+  })
+  return Object.assign(supervised, { readiness: () => readinessOf(address.host, address.http) })
+}
+
+/** Returns the command of a node. With an execution client, another build is that of the client, in a second file. */
+function nodeCommand(own: readonly string[], config: string, build: OtherBuild | undefined): string[] {
+  const { client }: Partial<SidecarConfig> = build ? JSON.parse(readFileSync(config, 'utf8')) : {}
+  if (!client) return [...own.slice(0, -1), build?.command ?? own.at(-1)!, '--config', config]
+  return [...own, '--config', config, ...writeClientCommand(dirname(config), withOtherBuild(client.command, build))]
+}

@@ -1,0 +1,94 @@
+// The variables of `trellis env` for the commands of a run in a cluster. Only the pods know some of them.
+
+import { type Endpoints, environmentAt, type ServedBy, type ServedChain } from '../../../api/access.ts'
+import type { ChainVariables } from '../../../api/testnet/bridge.ts'
+import { servesApplications } from '../../../api/testnet/roles.ts'
+import { variablesOfOther } from '../../../api/testnet/several-testnets.ts'
+import type { ChaosTarget } from '../../../chaos/target/target.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { commandSecrets } from '../../../testnet/network/endpoints.ts'
+import { processesIn } from '../../../testnet/services.ts'
+import { readPodAccess } from '../../testnet/planning/pod-access.ts'
+import type { NodePods } from '../pods/pod-addresses.ts'
+import { SelectedPods } from '../selected/pods.ts'
+import { InvalidInputError, type RunInput, type Secrets } from '../stored.ts'
+
+const ANSWER_WITHIN_MS = 30_000
+const RETRY_MS = 500
+
+export interface ChainInPods {
+  readonly given: RunInput
+  readonly secrets: Secrets
+  readonly target: ChaosTarget
+  readonly pods: NodePods
+}
+
+/** What the commands on one chain get to know. */
+export interface CommandView {
+  /** The keys and passwords among the variables of all chains. */
+  readonly secrets: readonly string[]
+  readonly endpointsOf: (node: string) => Endpoints
+  /** In a run on several testnets, they include the variables that name each. */
+  readonly variablesAt: (node: string) => ChainVariables
+}
+
+/** Asks the pods once, before faults can silence them, and returns a view for each chain. @throws InvalidInputError */
+export async function readCommandViews(
+  chains: readonly ChainInPods[],
+  namespace: string,
+  signal: AbortSignal,
+): Promise<CommandView[]> {
+  const named: Record<string, string> = {}
+  const secrets: string[] = []
+  return await Array.fromAsync(chains, async (chain): Promise<CommandView> => {
+    const { testnet, expanded } = chain.given
+    const access = await readAccess(chain, namespace, signal)
+    const ownVariablesAt = (node: string): ChainVariables => {
+      const present = withPresentUrls(access, chain)
+      return environmentAt(present, nodeIn(present, node))
+    }
+    const usual = expanded.nodes.find(node => servesApplications(node) && !node.joins) ?? expanded.nodes[0]
+    if (usual && chains.length > 1) Object.assign(named, variablesOfOther(expanded.name, ownVariablesAt(usual.name)))
+    secrets.push(...commandSecrets(testnet, access))
+    return {
+      secrets,
+      endpointsOf: node => nodeIn(withPresentUrls(access, chain), node).endpoints,
+      variablesAt: node => ({ ...named, ...ownVariablesAt(node) }),
+    }
+  })
+}
+
+function nodeIn({ testnet, nodes }: ServedChain, name: string): ServedBy {
+  const node = nodes.find(each => each.name === name)
+  if (!node) throw new Error(`${testnet} has no node ${name}`)
+  return node
+}
+
+/** A selected pod has no lasting name, so its URL has its present address. */
+function withPresentUrls(access: ServedChain, { pods }: ChainInPods): ServedChain {
+  if (!(pods instanceof SelectedPods)) return access
+  return { ...access, nodes: access.nodes.map(node => ({ ...node, endpoints: { rpc: pods.urlOf(node.name) } })) }
+}
+
+function askPods({ given: { testnet, expanded }, target }: ChainInPods, namespace: string, signal: AbortSignal) {
+  const asked = processesIn(expanded).map((each, index) => ({
+    ...each,
+    statusUrl: target.nodes[index]!.endpoint.statusUrl,
+  }))
+  return readPodAccess(testnet, namespace, asked, signal)
+}
+
+/** Waits for the services and for one node, because the run would lack their variables to its end. */
+async function readAccess(chain: ChainInPods, namespace: string, signal: AbortSignal) {
+  const { expanded } = chain.given
+  for (const deadline = Date.now() + ANSWER_WITHIN_MS; ; await pause(RETRY_MS, signal)) {
+    const access = await askPods(chain, namespace, signal)
+    const isSilent = ({ name }: { readonly name: string }): boolean => access.silent.includes(name)
+    const missing = expanded.nodes.every(isSilent) ? expanded.nodes[0] : expanded.services?.find(isSilent)
+    if (!missing) return access
+    if (Date.now() > deadline || signal.aborted)
+      throw new InvalidInputError(
+        `${expanded.name}/${missing.name} does not answer: see its log, and run the experiment again`,
+      )
+  }
+}

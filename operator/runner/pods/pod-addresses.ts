@@ -1,0 +1,115 @@
+// The present addresses of a testnet's pods, kept up to date by a watch.
+
+import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { processesIn } from '../../../testnet/services.ts'
+import type { ExpandedTestnet } from '../../../testnet/spec.ts'
+import { OWN_IMAGE_ANNOTATION, podOfNode, testnetSelector } from '../../build/names.ts'
+import { NODE_CONTAINER } from '../../build/stateful-set.ts'
+import type { Api } from '../../runtime/api.ts'
+import { Informer } from '../../runtime/informers/informer.ts'
+import { type Event, keyOf, type Pod, resources } from '../../runtime/resource.ts'
+import { isTerminating } from '../../testnet/observing/pods.ts'
+import { PodHistory, type PodHistoryOptions } from './pod-history.ts'
+import { PodImages } from './pod-images.ts'
+
+export interface PodAddress {
+  readonly name: string
+  readonly uid: string
+  readonly ip: string
+  /** The address of its machine. */
+  readonly machineIp: string
+  /** Image of the node. */
+  readonly image: string
+  /** The image with which the pod was made, when a fault has replaced it. */
+  readonly ownImage?: string | undefined
+}
+
+/** `container`: that of the node in a selected pod. */
+export type OnPodLeaving = (node: string, pod: Pod, container?: string) => void
+
+/** The pods in which the nodes run, also those that a Testnet only selects. */
+export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'images'>
+
+export class PodAddresses {
+  /** Fed by the same watch. */
+  readonly images = new PodImages()
+  readonly history: PodHistory
+  readonly #events: Informer<Event>
+  readonly #informer: Informer<Pod>
+  readonly #names: ReadonlyMap<string, string>
+  readonly #keys: ReadonlyMap<string, string>
+  readonly #listeners = new Set<(node: string) => void>()
+
+  /** `onLeaving` is called when a pod begins to go, which is the last chance to read its log. */
+  constructor(
+    api: Api,
+    namespace: string,
+    testnet: Pick<ExpandedTestnet, 'name' | 'nodes' | 'services'>,
+    onLeaving?: OnPodLeaving,
+    memoryLimits?: PodHistoryOptions['memoryLimits'],
+  ) {
+    this.history = new PodHistory({ memoryLimits })
+    const name = testnet.name
+    const nodes = processesIn(testnet)
+    this.#events = new Informer<Event>(api, resources.events, {
+      selection: { namespace, fieldSelector: 'reason=Killing' },
+      onChange: ({ kind, object: { regarding, note = '' } }) => {
+        const node = this.#names.get(regarding?.name ?? '')
+        // The status of a pod has all other reasons.
+        if (node !== undefined && kind !== 'deleted' && this.#events.hasSynced && /probe|sandbox/.test(note))
+          this.history.explain(node, 'Killing', note, Date.now())
+      },
+    })
+    this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podOfNode(name, node) })]))
+    this.#names = new Map(nodes.map(node => [podOfNode(name, node), node.name]))
+    const [[label, value]] = Object.entries(testnetSelector(name)) as [[string, string]]
+    this.#informer = new Informer<Pod>(api, resources.pods, {
+      selection: { namespace, labelSelector: `${label}=${value}` },
+      onChange: change => {
+        const node = this.#names.get(change.object.metadata.name)
+        if (node !== undefined) this.images.note(node, change.object)
+        if (node !== undefined)
+          this.history.see(node, change.kind === 'deleted' ? undefined : change.object, Date.now())
+        const before = change.kind === 'updated' ? podAddressOf(change.before) : undefined
+        const after = change.kind === 'deleted' ? undefined : podAddressOf(change.object)
+        if (node !== undefined && before && !after) onLeaving?.(node, change.object)
+        const same = before?.ip === after?.ip && before?.uid === after?.uid
+        if (node !== undefined && !same) for (const listener of this.#listeners) listener(node)
+      },
+    })
+  }
+
+  /** Resolves when all pods are known. */
+  async start(signal: AbortSignal): Promise<void> {
+    void this.#informer.run(signal)
+    void this.#events.run(signal)
+    await unlessAborted(this.#informer.synced, signal)
+  }
+
+  /** Undefined while the node has no pod with an address. */
+  of(node: string): PodAddress | undefined {
+    const pod = this.#informer.store.get(this.#keys.get(node) ?? '')
+    return pod && podAddressOf(pod)
+  }
+
+  /** The listener is called with the node's name when its pod's address has changed or is gone. */
+  onChange(listener: (node: string) => void): void {
+    this.#listeners.add(listener)
+  }
+}
+
+export function podAddressOf(pod: Pod): PodAddress | undefined {
+  const { metadata, spec, status } = pod
+  if (isTerminating(pod) || !status?.podIP || ['Succeeded', 'Failed'].includes(status.phase ?? '')) return undefined
+  return {
+    name: metadata.name,
+    uid: metadata.uid ?? '',
+    ip: status.podIP,
+    machineIp: status.hostIP ?? '',
+    image: spec?.containers.find(({ name }) => name === NODE_CONTAINER)?.image ?? '',
+    ownImage: metadata.annotations?.[OWN_IMAGE_ANNOTATION],
+  }
+}
+
+/** The address as part of a URL. */
+export const inUrl = (ip: string): string => (ip.includes(':') ? `[${ip}]` : ip)

@@ -1,0 +1,149 @@
+// Kills, pauses and restarts nodes in pods: by a request to the pod's supervisor, by deleting the pod, or by changing its image.
+// An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
+
+import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../../api/control/node-action.ts'
+import type { ReleaseName } from '../../../api/testnet/releases.ts'
+import type { TargetNode } from '../../../chaos/target/node.ts'
+import { NodeRefused } from '../../../chaos/target/node-client.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import { span } from '../../../foundation/text/format.ts'
+import type { PodControl } from './pod-control.ts'
+import type { PodHistory } from './pod-history.ts'
+
+const AGAIN_MS = 100
+/** The longest wait for a container: the longest back-off of a kubelet, or the pull of a large image. */
+export const CONTAINER_STARTS_WITHIN_MS = 330_000
+/** A supervisor answers within this time after its container has started. An image may have none. */
+const ANSWERS_WITHIN_MS = 10_000
+/** A wiped node stays down for so long, until its pod is deleted. */
+const HOLD_MS = 5_000
+/** With these reasons, no container starts unless somebody changes something. */
+const HOPELESS = ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'CreateContainerConfigError']
+
+/** The part of a node that depends on who has made its pod. */
+export type PodNode = Required<Pick<TargetNode, 'act' | 'poll'>>
+
+export interface PodNodeOptions {
+  readonly supervisors: PodControl
+  readonly history: PodHistory
+  /** Deletes the node's present pod. */
+  readonly deletePod: (node: string) => Promise<void>
+  /** Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image. */
+  readonly imageChange: (node: string, image: string | null) => (() => Promise<void>) | undefined
+  /** Returns the whole command of the node's client in this release, or with these arguments. */
+  readonly commandWith: (node: string, build: OtherBuild) => readonly string[]
+  /** Returns the image of the node in this release. */
+  readonly imageIn: (node: string, release: ReleaseName) => string | undefined
+  /** The absolute end of the run, milliseconds since the epoch. */
+  readonly endsBy: number
+  /** When it aborts, nothing waits for Kubernetes any more. */
+  readonly stop: AbortSignal
+  /** Ends all requests. */
+  readonly signal: AbortSignal
+}
+
+/** Returns a node whose pod the operator has made. */
+export function podNode(
+  node: string,
+  { supervisors, history, deletePod, imageChange, commandWith, imageIn, endsBy, stop, signal }: PodNodeOptions,
+): PodNode {
+  /** Waits for a container that the experiment has requested, and for its supervisor. */
+  async function untilStarted(): Promise<void> {
+    for (const deadline = Date.now() + CONTAINER_STARTS_WITHIN_MS; Date.now() < deadline; await pause(AGAIN_MS, stop)) {
+      const last = history.lastOf(node)
+      if (stop.aborted || !last?.isRequested || Date.now() > (last.to ?? Infinity) + ANSWERS_WITHIN_MS) return
+      if (last.to !== null && (await supervisors.read(node).catch(() => undefined))) return
+    }
+  }
+
+  /** Retries, because the container may be new. A kill and a pause also end by themselves. */
+  async function undo(action: 'revive' | 'resume' | 'restore'): Promise<ProcessAct> {
+    await untilStarted()
+    for (const deadline = Date.now() + ANSWERS_WITHIN_MS; ; await pause(AGAIN_MS, signal))
+      try {
+        return await supervisors.act(node, action, signal)
+      } catch (error) {
+        if (error instanceof NodeRefused || signal.aborted) throw error
+        if (Date.now() >= deadline || stop.aborted) return noProcess
+      }
+  }
+
+  async function replacePod(wipe = false): Promise<ProcessAct> {
+    // The data is wiped while the volume is still mounted.
+    const wiped = wipe && (await supervisors.act(node, 'kill', signal, { until: Date.now() + HOLD_MS, wipe }))
+    const last = await supervisors.read(node, signal).catch(() => undefined)
+    await deletePod(node)
+    return wiped || { pid: last?.pid ?? null }
+  }
+
+  async function replace({
+    release,
+    args,
+    image = release && imageIn(node, release),
+  }: OtherBuild): Promise<ProcessAct> {
+    const changesCommand = Boolean(release ?? args)
+    if (!image && !changesCommand) throw new Error('in a cluster, another build needs `image` or `args`')
+    const [command, ...words] = changesCommand ? commandWith(node, { release, args }) : []
+    // Like an image, the arguments may last until the end of the run, because nobody knows how long a container needs to start.
+    const terms = changesCommand ? { build: { command, args: words }, until: endsBy } : undefined
+    await untilStarted()
+    const swapped = image ? await swap(image, terms) : undefined
+    return swapped ?? (terms ? await supervisors.act(node, 'restart', signal, terms) : noProcess)
+  }
+
+  /** Waits for nothing first, because the own image must come back even if the other one never starts. */
+  async function restore(): Promise<ProcessAct> {
+    const swapped = await swap(null)
+    const restored = await undo('restore')
+    return swapped ?? restored
+  }
+
+  /** Gives the pod this image, or its own with null. Returns undefined if it has that. `terms` name other arguments. */
+  async function swap(image: string | null, terms?: ActionOptions): Promise<ProcessAct | undefined> {
+    const change = imageChange(node, image)
+    if (!change) return undefined
+    const old = await supervisors.read(node, signal)
+    // The supervisor shuts the node down, so that its end is recorded as in any restart.
+    const halts = terms !== undefined || (old !== undefined && old.state !== 'killed')
+    const until = Date.now() + CONTAINER_STARTS_WITHIN_MS
+    const { pid } = halts ? await supervisors.act(node, 'halt', signal, { until, inNextContainer: terms }) : noProcess
+    if (halts) await supervisors.read(node, signal)
+    // The own image must not start with the arguments of the other.
+    if (old && image === null) await supervisors.act(node, 'restore', signal)
+    const since = Date.now()
+    await change().catch(async error => {
+      if (terms) await undo('restore')
+      if (halts) await undo('revive')
+      throw error
+    })
+    for (; !stop.aborted; await pause(AGAIN_MS, stop)) {
+      const present = await supervisors.read(node, signal).catch(() => undefined)
+      if (present && present.startedAt !== old?.startedAt) return { pid, at: Math.max(since, present.startedAt) }
+      const last = history.lastOf(node)
+      const { to = null, reasons = [] } = last && last.from >= since ? last : {}
+      const hasEnded = history.exitsOf(node).some(({ at, askedBy }) => at > since && !askedBy)
+      if ((image !== null && hasEnded) || Date.now() > (to ?? Infinity) + ANSWERS_WITHIN_MS) break
+      const { reason, message } = reasons.at(-1) ?? {}
+      const why = `${reason ?? 'no reason is given'}${message ? `: ${message}` : ''}`
+      // A pod that gets its own image back may still report the problem of the other.
+      if (image !== null && HOPELESS.includes(reason ?? '')) throw new Error(`Kubernetes cannot start ${image}: ${why}`)
+      if (Date.now() > since + CONTAINER_STARTS_WITHIN_MS)
+        throw new Error(`Kubernetes has not started its container within ${span(CONTAINER_STARTS_WITHIN_MS)}: ${why}`)
+    }
+    return { pid, at: since }
+  }
+
+  return {
+    async act(action, { how, build, ...options } = {}) {
+      if (action === 'revive' || action === 'resume') return await undo(action)
+      if (action === 'restore') return await restore()
+      // In a pod, another build lasts until `endsBy` from the start.
+      if (action === 'extend-build') return noProcess
+      if (how === 'pod') return await replacePod(options.wipe)
+      if (build) return await replace(build)
+      await untilStarted()
+      return await supervisors.act(node, action, signal, options)
+    },
+    poll: () => supervisors.read(node),
+  }
+}

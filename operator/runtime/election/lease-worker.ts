@@ -1,0 +1,27 @@
+// The thread of leader-thread.ts. It competes for the lease until it gets a message, and then releases it and ends.
+
+import { parentPort, workerData } from 'node:worker_threads'
+import { threadChannel } from '../../../foundation/rpc/channels.ts'
+import { connectRpc } from '../../../foundation/rpc/connection.ts'
+import { Api } from '../api.ts'
+import { credentials } from '../credentials.ts'
+import { Leader } from './leader.ts'
+import { HEARTBEAT_MS, type LeaseListener, type LeaseWorkerInput, processClockMs } from './leader-thread.ts'
+
+/** The main thread counts as hung after so many heartbeats. The thread then ends, so that another replica can lead. */
+const MAX_MISSED_BEATS = 60
+
+const { options, writesUntil, missedBeats } = workerData as LeaseWorkerInput
+const stop = new AbortController()
+const { notify } = connectRpc<LeaseListener>(threadChannel(parentPort!), { release: () => stop.abort() })
+const leader = new Leader(new Api(credentials()), {
+  ...options,
+  onNote: note => notify('note', note),
+  // The clock is read first, so that a pause between the two readings can only shorten the time.
+  onDeadline: leftMs => Atomics.store(writesUntil, 0, BigInt(Math.floor(processClockMs() + leftMs()))),
+})
+setInterval(() => Atomics.add(missedBeats, 0, 1) >= MAX_MISSED_BEATS && stop.abort(), HEARTBEAT_MS)
+await leader.run(stop.signal)
+// The main thread has stopped its writes, unless it hangs. Then the lease has to expire.
+if (Atomics.load(missedBeats, 0) <= MAX_MISSED_BEATS) await leader.release().catch(() => {})
+process.exit(0)

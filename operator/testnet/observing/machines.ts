@@ -1,0 +1,43 @@
+// Detects lost machines of the cluster. A kubelet renews its lease every ten seconds. Kubernetes itself reports a node as not
+// ready only after 40 s, which is too late for a testnet's status. Pure, except for its own table.
+import type { KubeNode, Lease } from '../../runtime/resource.ts'
+
+/** Two missed renewals and some tolerance. */
+export const STALE_LEASE_MS = 25_000
+
+export class Machines {
+  /** Holds for each node name the last renewal, and when it was observed. Clocks of different machines are never compared. */
+  readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenAt: number }>()
+  #listeningSince = Number.NEGATIVE_INFINITY
+
+  /** A lease was added or changed; `now` is monotonic. */
+  renewed({ metadata, spec }: Lease, now: number): void {
+    const renewTime = String(spec?.renewTime ?? '')
+    if (this.#renewals.get(metadata.name)?.renewTime === renewTime) return
+    this.#renewals.set(metadata.name, { renewTime, seenAt: now })
+  }
+
+  removed({ metadata }: Lease): void {
+    this.#renewals.delete(metadata.name)
+  }
+
+  /** The leases are watched (again). Renewals missed while they were not say nothing about the machines. */
+  listening(now: number): void {
+    this.#listeningSince = now
+  }
+
+  /** The lost machines by name, each with the reason. */
+  lost(nodes: readonly KubeNode[], now: number): Map<string, string> {
+    const lost = new Map<string, string>()
+    for (const { metadata, status } of nodes) {
+      const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+      const renewal = this.#renewals.get(metadata.name)
+      const silentMs = renewal ? now - Math.max(renewal.seenAt, this.#listeningSince) : 0
+      if (ready && ready.status !== 'True')
+        lost.set(metadata.name, `it is not ready: ${ready.message || ready.reason || 'no reason is given'}`)
+      else if (silentMs > STALE_LEASE_MS)
+        lost.set(metadata.name, `its kubelet has not renewed its lease for ${Math.round(silentMs / 1_000)} s`)
+    }
+    return lost
+  }
+}

@@ -1,0 +1,99 @@
+// The view of a node, from the state of its pod and from its own status.
+
+import type { NodeView, NodeViewState } from '../../../api/cluster/read-api.ts'
+import { type JoinTime, joinText } from '../../../api/testnet/join-time.ts'
+import { isTwin, TWIN_NOTE } from '../../../api/testnet/roles.ts'
+import type { ProcessSpec } from '../../../testnet/spec.ts'
+import { reportedView, withNewestSet } from '../../../testnet/state/reported-view.ts'
+import { nodeContainerName } from '../../attach/members.ts'
+import { podOfNode, ports } from '../../build/names.ts'
+import type { Pod } from '../../runtime/resource.ts'
+import { findingsByPod } from '../reporting/causes.ts'
+import type { PodProblem } from '../reporting/pod-problem.ts'
+import type { StatusAnswer, TestnetWorld } from '../world.ts'
+import { isReady, isTerminating, isUp, nodeContainer } from './pods.ts'
+
+/** Causes that do not disappear without a change. */
+const failures: ReadonlySet<string> = new Set(['ImagePull', 'CannotStart', 'VolumeNotBound'])
+
+/**
+ * The views of `nodes`, in their order. `awaited`: groups that join later, by name. `now`: milliseconds since the epoch.
+ */
+export function nodeViews(
+  world: TestnetWorld,
+  nodes: readonly ProcessSpec[],
+  awaited: ReadonlyMap<string, JoinTime>,
+  now: number,
+): NodeView[] {
+  const { testnet, pods, rounds } = world
+  const byName = new Map(pods.map(pod => [pod.metadata.name, pod]))
+  const findings = findingsByPod(world, now)
+  const newest = withNewestSet([...rounds.latest.values()].map(({ status }) => status))
+  return nodes.map(node => {
+    const { name, role, group, region, peerId } = node
+    const pod = byName.get(podOfNode(testnet.metadata.name, node))
+    const finding = pod && findings.get(pod.metadata.name)
+    const answer = rounds.latest.get(name)
+    const status = answer?.status ?? rounds.earlier.get(name)?.status
+    const joins = awaited.get(group)
+    const silent = answer !== undefined && status === undefined && !isTwin({ role })
+    // An observer is ready only while its node answers.
+    const isUnread = node.attached && silent && pod && isUp(pod)
+    const state = joins ? 'not-joined' : isUnread ? 'silent' : stateOf(testnet.spec.suspend, pod, finding, silent)
+    const ip = pod?.status?.podIP
+    return {
+      name,
+      role,
+      group,
+      region,
+      state,
+      ...reportedView(status, newest),
+      restarts: (pod && nodeContainer(pod)?.restartCount) ?? 0,
+      peerId,
+      url: ip ? `http://${ip.includes(':') ? `[${ip}]` : ip}:${ports.http}` : '',
+      pod: pod?.metadata.name ?? '',
+      machine: pod?.spec?.nodeName ?? '',
+      ...(node.attached && selectedPodView(world, node)),
+      reason: joins
+        ? joinText(joins)
+        : state === 'ready'
+          ? isTwin({ role })
+            ? TWIN_NOTE
+            : ''
+          : (answer?.status?.storeFailure ?? reasonOf(state, isUnread ? undefined : finding, answer)),
+    }
+  })
+}
+
+/** Returns the fields that describe the node's own pod instead of its observer. Only the leader watches that pod. */
+function selectedPodView(
+  { testnet, attachment }: TestnetWorld,
+  node: ProcessSpec,
+): Pick<NodeView, 'pod' | 'machine' | 'restarts'> {
+  const member = testnet.status?.members?.find(({ name }) => name === node.name)
+  const pod = attachment?.pods.find(({ metadata }) => metadata.uid === member?.uid)
+  const container = pod && nodeContainerName(testnet.spec.groups.find(({ name }) => name === node.group)!.pods!, pod)
+  const restarts = pod?.status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0
+  return { pod: member?.pod ?? '', machine: pod?.spec?.nodeName ?? '', restarts }
+}
+
+function stateOf(
+  suspended: boolean,
+  pod: Pod | undefined,
+  finding: PodProblem | undefined,
+  silent: boolean,
+): NodeViewState {
+  if (suspended) return 'stopped'
+  if (!pod?.spec?.nodeName) return finding && failures.has(finding.reason) ? 'failed' : 'pending'
+  if (finding?.reason === 'NodeLost') return 'silent'
+  if (isTerminating(pod)) return 'stopped'
+  if (isReady(pod)) return silent ? 'silent' : 'ready'
+  if (finding?.reason === 'NotWorking' || finding?.reason === 'WrongAdapter') return 'unable'
+  if (finding && failures.has(finding.reason)) return 'failed'
+  return finding?.reason === 'CrashLoop' || finding?.reason === 'OOMKilled' ? 'waiting' : 'starting'
+}
+
+function reasonOf(state: NodeViewState, finding: PodProblem | undefined, answer: StatusAnswer | undefined): string {
+  if (finding) return `${finding.reason}: ${finding.what}`
+  return state === 'silent' ? (answer?.error ?? '') : ''
+}

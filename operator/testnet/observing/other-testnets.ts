@@ -1,0 +1,117 @@
+// Finds what a Testnet needs of the others that it names. It has no objects until those that it uses are ready. What it has read of
+// them stays in its Secret, so that it can restart while they are down (ADR 126).
+
+import { isDeepStrictEqual } from 'node:util'
+import { usableNodeNames } from '../../../api/check/clients/services.ts'
+import { checkAmong } from '../../../api/check/several-testnets.ts'
+import { selectsPods } from '../../../api/cluster/pod-members.ts'
+import { isService } from '../../../api/testnet/roles.ts'
+import { foreignUses, namedTestnets, neededTestnets } from '../../../api/testnet/several-testnets.ts'
+import { testnetDocument } from '../../../api/testnet/testnet.ts'
+import { expand } from '../../../testnet/expand.ts'
+import { usedProcessOf } from '../../../testnet/network/used-testnets.ts'
+import { processesIn } from '../../../testnet/services.ts'
+import { USED_FILE, usedProcessesIn } from '../../build/configuration.ts'
+import type { OtherTestnets } from '../../build/input.ts'
+import { podName, ports, ROLE_LABEL } from '../../build/names.ts'
+import { whyNotWithSelected } from '../../build/other-testnets.ts'
+import { inUrl } from '../../runner/pods/pod-addresses.ts'
+import { digest } from '../../runtime/drift.ts'
+import { BY_TESTNET } from '../../runtime/informers/informer-set.ts'
+import { byAge, keyOf, resources } from '../../runtime/resource.ts'
+import { problemLines } from '../../stored-document.ts'
+import { readPodAccess } from '../planning/pod-access.ts'
+import { linkedIn, type StoredTestnets, testnets } from '../stored-testnet.ts'
+import type { TestnetWorld, ValidTestnet } from '../world.ts'
+import { storedSecretText } from './observe.ts'
+import { isReady } from './pods.ts'
+import type { Stores } from './stores.ts'
+
+/** A service whose pod is replaced may prepare again, with other outputs. */
+function versionOf({ metadata, status }: ValidTestnet, stores: Stores): string {
+  const pods = stores.of(resources.pods, metadata.namespace!)?.by(BY_TESTNET, keyOf(metadata)) ?? []
+  const ofServices = pods.filter(pod => isService({ role: pod.metadata.labels?.[ROLE_LABEL] }))
+  return digest([metadata.uid, status?.specDigest, ofServices.map(pod => `${pod.metadata.uid} ${isReady(pod)}`).sort()])
+}
+
+/** Returns `world.others` itself while nothing has changed, because a blueprint is cached by it. */
+export async function findOtherTestnets(
+  world: TestnetWorld,
+  sources: { readonly stores: Stores; readonly checked: StoredTestnets },
+  signal: AbortSignal,
+): Promise<TestnetWorld['others']> {
+  const { metadata } = world.testnet
+  if (namedTestnets(world.testnet).length === 0 && !world.testnet.spec.bridges) return undefined
+  const linked = linkedIn(sources.stores.of(testnets, metadata.namespace!), metadata).flatMap(
+    each => sources.checked.check(each).valid ?? [],
+  )
+  const found = whyUnusable(world.testnet, linked) ?? (await readUsed(world, linked, sources.stores, signal))
+  return isDeepStrictEqual(found, world.others) ? world.others : found
+}
+
+function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): TestnetWorld['others'] {
+  // All Testnets must see one order, so that only the later one reports a name that is taken.
+  const all = [testnet, ...linked].sort(byAge).map(testnetDocument)
+  const own = all.find(({ metadata }) => metadata.name === testnet.metadata.name)!
+  const missing = namedTestnets(own).find(name => !all.some(({ metadata }) => metadata.name === name))
+  if (missing)
+    return {
+      reason: 'TestnetMissing',
+      message: `this namespace has no valid Testnet ${missing}: apply it, or correct the name`,
+    }
+  const problems = [...problemLines(checkAmong(own, all)), ...whyNotWithSelected(own, all)]
+  return problems.length > 0 ? { reason: 'Invalid', message: problems.join('; ') } : undefined
+}
+
+async function readUsed(
+  { testnet, stored, hold }: TestnetWorld,
+  linked: readonly ValidTestnet[],
+  stores: Stores,
+  signal: AbortSignal,
+): Promise<TestnetWorld['others']> {
+  const kept = usedProcessesIn(storedSecretText(testnet, stored, USED_FILE))
+  const used: OtherTestnets['used'][number][] = []
+  // Selected pods have their own settings.
+  for (const name of selectsPods(testnet.spec) ? [] : neededTestnets(testnet)) {
+    const other = linked.find(({ metadata }) => metadata.name === name)!
+    const names = [...new Set(foreignUses(testnet).flatMap(use => (use.testnet === name ? use.name : [])))]
+    const known = names.flatMap(each => kept.filter(it => it.testnet === name && it.name === each))
+    const isComplete = known.length === names.length
+    const isCurrent = isComplete && (hold !== undefined || known[0]!.version === versionOf(other, stores))
+    const read = isCurrent ? known : await readOther(other, names, stores, signal)
+    if (typeof read !== 'string') used.push(...read)
+    else if (isComplete) used.push(...known)
+    else return { reason: 'WaitingForTestnet', message: `it starts after Testnet ${name}: ${read}` }
+  }
+  return {
+    named: linked.filter(({ metadata }) => namedTestnets(testnet).includes(metadata.name)).map(testnetDocument),
+    earlier: linked.filter(each => byAge(each, testnet) < 0).map(testnetDocument),
+    used,
+  }
+}
+
+/** Returns the named nodes and services, or why they cannot be read yet. */
+async function readOther(other: ValidTestnet, names: readonly string[], stores: Stores, signal: AbortSignal) {
+  const { name, namespace = '', generation } = other.metadata
+  const provisioned = other.status?.conditions?.find(
+    it => it.type === 'Provisioned' && it.observedGeneration === generation,
+  )
+  if (provisioned?.status !== 'True') return provisioned?.message ?? 'it has no status yet'
+  const document = testnetDocument(other)
+  const version = versionOf(other, stores)
+  const processes = processesIn(expand(document))
+  // A service reports no parameters of the chain.
+  const first = usableNodeNames(other.spec)[0]
+  const asked = processes
+    .filter(each => isService(each) || each.name === first || names.includes(each.name))
+    .map(each => {
+      const pod = stores.of(resources.pods, namespace)?.get(keyOf({ namespace, name: podName(name, each.name) }))
+      return { ...each, statusUrl: pod && isReady(pod) ? `http://${inUrl(pod.status!.podIP!)}:${ports.http}` : '' }
+    })
+  const chain = await readPodAccess(document, namespace, asked, signal)
+  if (chain.silent[0]) return `${chain.silent[0]} does not answer`
+  return names.map(each => ({
+    ...usedProcessOf(chain, chain.nodes.find(node => node.name === each)!),
+    version,
+  }))
+}

@@ -1,0 +1,129 @@
+// The data of the read API, from the stores and the poller of this process. Replicas that do not lead serve it too: they
+// poll the nodes of those testnets that a client reads.
+
+import { setTimeout as delay } from 'node:timers/promises'
+import type { NodeView, TestnetView } from '../../../api/cluster/read-api.ts'
+import type { Branch } from '../../../api/observing/branch.ts'
+import { RecentMap } from '../../../foundation/bounded-map.ts'
+import type { ReadSource, TestnetName } from '../../read-api/source.ts'
+import type { TestnetController } from '../controller.ts'
+import { testnets } from '../stored-testnet.ts'
+import type { StoredTestnet, TestnetWorld } from '../world.ts'
+import type { NodePoller } from './poller.ts'
+import type { Stores } from './stores.ts'
+
+/**
+ * Views are cached for so long, because making those of thousands of nodes for each client would delay the renewal of the
+ * lease.
+ */
+const MAX_AGE_MS = 250
+/** Testnets whose views are cached; that of 5,000 nodes has about 3 MB. */
+const MAX_REMEMBERED = 8
+/** The first answer about a testnet waits at most so long for a poll round: less than clients wait for the answer. */
+const FIRST_ROUND_MS = 5_000
+
+interface CachedView {
+  /** Monotonic. */
+  readonly at: number
+  readonly nodes: readonly NodeView[]
+  readonly heads: readonly Branch[]
+}
+
+const keyOf = ({ namespace, name }: TestnetName): string => `${namespace}/${name}`
+
+export class TestnetReadSource implements ReadSource {
+  readonly #stores: Stores
+  readonly #controller: TestnetController
+  readonly #poller: NodePoller
+  readonly #listeners = new Map<string, Set<() => void>>()
+  readonly #remembered = new RecentMap<string, CachedView>(MAX_REMEMBERED)
+
+  constructor(stores: Stores, controller: TestnetController, poller: NodePoller) {
+    this.#stores = stores
+    this.#controller = controller
+    this.#poller = poller
+  }
+
+  /** Something about that testnet changed. */
+  changed(key: string): void {
+    for (const listener of this.#listeners.get(key) ?? []) listener()
+  }
+
+  unready(): string | undefined {
+    const unlisted = this.#stores.required.places.map(place => place.find(({ hasSynced }) => !hasSynced))
+    const pending = unlisted.find(informer => informer && informer.problem === undefined)
+    if (pending) return `${pending.name} are not listed yet`
+    // Answers for the other namespaces when the objects of one cannot be listed.
+    const refused = unlisted.every(informer => informer) ? unlisted[0] : undefined
+    return refused && `${refused.name} cannot be listed: ${refused.problem}`
+  }
+
+  testnets(): readonly TestnetView[] {
+    return this.#stores.required.list(testnets).map(stored => this.#view(stored))
+  }
+
+  testnet({ namespace, name }: TestnetName): TestnetView | undefined {
+    const stored = this.#stores.of(testnets, namespace)?.get(keyOf({ namespace, name }))
+    return stored && this.#view(stored)
+  }
+
+  async polled(of: TestnetName): Promise<void> {
+    const key = keyOf(of)
+    if (this.#poller.observedAt(key) !== undefined) return
+    this.#world(of)
+    await Promise.race([this.#poller.polled(key), delay(FIRST_ROUND_MS, undefined, { ref: false })])
+    this.#remembered.delete(key)
+  }
+
+  nodes(of: TestnetName): readonly NodeView[] | undefined {
+    return this.testnet(of) && this.#seen(of).nodes
+  }
+
+  heads(of: TestnetName): readonly Branch[] | undefined {
+    return this.testnet(of) && this.#seen(of).heads
+  }
+
+  subscribe(of: TestnetName, onChange: () => void): () => void {
+    const key = keyOf(of)
+    const listeners = this.#listeners.get(key) ?? new Set()
+    this.#listeners.set(key, listeners.add(onChange))
+    this.#world(of)
+    return () => {
+      listeners.delete(onChange)
+      if (listeners.size === 0 && this.#listeners.get(key) === listeners) this.#listeners.delete(key)
+    }
+  }
+
+  #seen(of: TestnetName): CachedView {
+    const key = keyOf(of)
+    const at = performance.now()
+    const known = this.#remembered.get(key)
+    if (known && at - known.at < MAX_AGE_MS) return known
+    const world = this.#world(of)
+    const { planner } = this.#controller
+    const seen = world
+      ? { at, nodes: planner.nodeViews(world, Date.now()), heads: this.#poller.branches(key) }
+      : { at, nodes: [], heads: [] }
+    this.#remembered.set(key, seen)
+    return seen
+  }
+
+  /** The current state of the testnet. Its nodes are polled from now on, for FOLLOW_MS. */
+  #world(of: TestnetName): TestnetWorld | undefined {
+    const key = keyOf(of)
+    const world = this.#controller.world(key)
+    if (world) this.#poller.follow(key, this.#controller.following(world))
+    return world
+  }
+
+  #view({ metadata, status }: StoredTestnet): TestnetView {
+    const { namespace = '', name, creationTimestamp = '' } = metadata
+    return {
+      namespace,
+      name,
+      createdAt: Date.parse(creationTimestamp) || 0,
+      status: status ?? {},
+      observedAt: this.#poller.observedAt(`${namespace}/${name}`) ?? null,
+    }
+  }
+}

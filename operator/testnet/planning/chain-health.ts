@@ -1,0 +1,25 @@
+// Whether the chain is healthy enough for the next step of a rollout.
+
+import { listed } from '../../../foundation/text/listed.ts'
+import { greatestOf, hasGrown, oneChain } from '../../../testnet/state/convergence.ts'
+import type { PollAnswers } from '../observing/answers.ts'
+import type { ChainHealth } from './rollout.ts'
+
+/** `answers`: of the nodes that are ready. */
+export function chainHealth(answers: PollAnswers, blockIntervalMs: number): ChainHealth {
+  const { asked, latest, earlier, silent, maxLag, earlierAt, headAgeMs } = answers
+  const agreed = oneChain(latest, maxLag)
+  const height = greatestOf(latest, ({ head }) => head.height) ?? 0
+  const split = !asked
+    ? 'the nodes to be polled'
+    : silent.length > 0
+      ? `an answer from ${listed(silent)}`
+      : `the heads to agree: ${agreed.reason}`
+  return {
+    split: asked && silent.length === 0 && agreed.holds ? undefined : split,
+    still: hasGrown(latest, earlier) ? undefined : `the height to advance beyond ${height}`,
+    earlierAt,
+    headAgeMs,
+    blockIntervalMs,
+  }
+}

@@ -1,0 +1,100 @@
+// Keeps a testnet unchanged while an experiment runs on it: the operator works with the spec for which the run was planned,
+// and reports the changes that wait. Pure.
+import type { Testnet } from '../../../api/testnet/testnet.ts'
+import { RecentMap } from '../../../foundation/bounded-map.ts'
+import { tryParseJson } from '../../../foundation/json/json.ts'
+import { groupObject } from '../../build/names.ts'
+import { TEMPLATE_ANNOTATION } from '../../build/revision.ts'
+import { digest } from '../../runtime/drift.ts'
+import { resources } from '../../runtime/resource.ts'
+import { checkStored } from '../stored-testnet.ts'
+import type { ExperimentHold, TestnetWorld, ValidTestnet } from '../world.ts'
+import type { Blueprint } from './blueprint.ts'
+
+type Spec = Testnet['spec']
+
+/** Reason of the condition `Provisioned` while changes wait. */
+export const EXPERIMENT_RUNNING = 'ExperimentRunning'
+/** Held specs that are cached, because a blueprint is cached by the identity of its spec. */
+const MAX_REMEMBERED = 256
+const MAX_SEEN = 4_096
+
+const digests = new WeakMap<Spec, string>()
+/** Leaves out the ttl, which is never held back. */
+export const specDigest = (spec: Spec): string =>
+  digests.getOrInsertComputed(spec, () => digest({ ...spec, ttl: undefined }))
+
+interface HeldSpec {
+  readonly wanted: Spec
+  readonly planned: string
+  readonly spec: Spec
+  readonly changes: readonly string[]
+}
+
+export class HeldSpecs {
+  readonly #known = new RecentMap<string, HeldSpec>(MAX_REMEMBERED)
+  /** The specs that Testnets have really had, by uid and digest. */
+  readonly #seen = new RecentMap<string, true>(MAX_SEEN)
+
+  /** The testnet as the experiment expects it, and the changes that wait. `now`: milliseconds since the epoch. */
+  hold(
+    testnet: ValidTestnet,
+    experiment: ExperimentHold | undefined,
+    now: number,
+  ): Pick<TestnetWorld, 'testnet' | 'hold'> {
+    this.#seen.set(`${testnet.metadata.uid} ${specDigest(testnet.spec)}`, true)
+    // Another testnet may have taken the name of a deleted one.
+    if (!experiment || now >= experiment.until || experiment.testnet.uid !== testnet.metadata.uid)
+      return { testnet, hold: undefined }
+    const { spec, changes } = this.#specOf(testnet, experiment.testnet.spec)
+    const { experiment: name, until } = experiment
+    return { testnet: { ...testnet, spec }, hold: { experiment: name, until, changes } }
+  }
+
+  #specOf(testnet: ValidTestnet, planned = ''): Pick<HeldSpec, 'spec' | 'changes'> {
+    const { uid = '' } = testnet.metadata
+    const wanted = testnet.spec
+    const known = this.#known.get(uid)
+    if (known?.wanted === wanted && known.planned === planned) return known
+    const before = checkStored({ ...testnet, spec: tryParseJson(planned) }).valid?.spec
+    // The plan is in the experiment's status, which someone may have written who may not change the Testnet.
+    const wasReal = (spec: Spec) =>
+      this.#seen.get(`${uid} ${specDigest(spec)}`) || testnet.status?.specDigest === specDigest(spec)
+    // The end of a testnet is never held back.
+    const kept = before && wasReal(before) && { ...before, ttl: wanted.ttl }
+    const changes = kept ? changesBetween(kept, wanted) : []
+    const held = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
+    this.#known.set(uid, held)
+    return held
+  }
+}
+
+/** What a person changed, in a few words each; empty when the specs are equal. */
+function changesBetween(before: Spec, after: Spec): string[] {
+  if (digest(before) === digest(after)) return []
+  const known = new Map(before.groups.map(group => [group.name, group]))
+  const names = new Set(after.groups.map(({ name }) => name))
+  const changes = [
+    ...(after.suspend && !before.suspend ? ['suspend'] : []),
+    ...after.groups.flatMap(({ name, count }) => {
+      const group = known.get(name)
+      if (!group) return [`new group ${name}`]
+      return group.count === count ? [] : [`${count} instead of ${group.count} nodes in group ${name}`]
+    }),
+    ...before.groups.flatMap(({ name }) => (names.has(name) ? [] : [`removal of group ${name}`])),
+  ]
+  const settings = ({ suspend: _, groups, ...rest }: Spec) => ({
+    ...rest,
+    groups: groups.flatMap(({ count: _, ...group }) => (known.has(group.name) && names.has(group.name) ? [group] : [])),
+  })
+  return digest(settings(before)) === digest(settings(after)) ? changes : [...changes, 'new settings']
+}
+
+/** Whether this operator would restart nodes although their Testnet has not changed: it has another version or image. */
+export function waitsWithTemplates({ hold, stored, testnet }: TestnetWorld, { groups }: Blueprint): boolean {
+  if (!hold) return false
+  return groups.some(({ name, template }) => {
+    const set = stored.get(`${resources.statefulSets.plural}/${groupObject(testnet.metadata.name, name)}`)
+    return set !== undefined && set.metadata.annotations?.[TEMPLATE_ANNOTATION] !== template
+  })
+}

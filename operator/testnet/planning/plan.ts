@@ -1,0 +1,253 @@
+// Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan is empty.
+
+import { type Condition, SAME_BUILD, testnetConditions } from '../../../api/cluster/conditions.ts'
+import { AIM_EVERY_MS } from '../../../api/cluster/pod-members.ts'
+import type { NodeView } from '../../../api/cluster/read-api.ts'
+import type { TestnetStatus } from '../../../api/cluster/status.ts'
+import { joinsText } from '../../../api/testnet/join-time.ts'
+import { protocolOf } from '../../../api/testnet/testnet.ts'
+import { milliseconds } from '../../../api/values/units.ts'
+import { BUILD_ID } from '../../../foundation/programs/build-id.ts'
+import { processesIn } from '../../../testnet/services.ts'
+import { chainTermsOf } from '../../../testnet/state/chain-terms.ts'
+import type { OperatorConfig } from '../../config.ts'
+import { nodesOfOtherBuilds, otherBuildsText } from '../../other-builds.ts'
+import { withConditions } from '../../runtime/conditions.ts'
+import { nodeViews } from '../observing/node-views.ts'
+import { type Assessment, assess } from '../reporting/assess.ts'
+import { causesOf } from '../reporting/causes.ts'
+import { afterGenesis, transitions } from '../reporting/notices.ts'
+import { withProgress } from '../reporting/progress.ts'
+import { testnetStatus, worthWriting } from '../reporting/status.ts'
+import { assessConditions } from '../reporting/testnet-conditions.ts'
+import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from '../world.ts'
+import { type Blueprint, Blueprints } from './blueprint.ts'
+import { type ObjectChanges, planChanges } from './changes.ts'
+import { specDigest, waitsWithTemplates } from './experiment-hold.ts'
+import { addressesOf } from './exposure.ts'
+import { awaitedGroups, nextJoinMs } from './joining.ts'
+import { type Rollout, rollOut } from './rollout.ts'
+
+/** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
+const REQUEUE_MS = 5_000
+/** Problems of a spec that are listed in the status. */
+const MAX_PROBLEMS = 8
+
+const nothing: TestnetPlan = {
+  apply: [],
+  remove: [],
+  status: undefined,
+  notices: [],
+  requeueAfterMs: undefined,
+  expire: false,
+}
+
+/** Plans for one operator. Its cache (the expanded testnets and their objects) only saves work. */
+export class Planner {
+  readonly #blueprints: Blueprints
+  readonly #build: string | undefined
+
+  constructor(settings: OperatorConfig, build = BUILD_ID) {
+    this.#build = build
+    this.#blueprints = new Blueprints(settings)
+  }
+
+  /** `now`: milliseconds since the epoch. */
+  plan(world: TestnetWorld, now: number): TestnetPlan {
+    const { testnet } = world
+    // The garbage collector deletes its objects; creating any again would interfere.
+    if (testnet.metadata.deletionTimestamp) return nothing
+    const leftMs = timeLeft(world, now)
+    if (leftMs !== undefined && leftMs <= 0) return { ...nothing, expire: true }
+    const blueprint = this.#blueprints.of(world)
+    const seen = assess(world, blueprint, now)
+    const rollout = rollOut(seen.groups, seen.health, now, changedAt(testnet, now))
+    const changes = planChanges(world, blueprint, rollout, seen.awaited, now)
+    const conditions = conditionsOf(world, { blueprint, seen, rollout, changes }, now)
+    const status = testnetStatus({
+      generation: testnet.metadata.generation ?? 0,
+      stack: protocolOf(testnet.spec) === 'trellis' ? testnet.spec.network.stack : undefined,
+      specDigest: specDigest(testnet.spec),
+      conditions: [...conditions, ...buildConditions(world, this.#build, now)],
+      groups: seen.groups.map(({ name, replicas, ready }) => ({
+        name,
+        desired: replicas,
+        ready,
+        ...addressesOf(world, blueprint, name),
+      })),
+      nodes: countNodes(seen),
+      members: world.attachment?.members,
+      answered: seen.answers.asked ? seen.answers.latest : undefined,
+      previous: testnet.status,
+    })
+    const settled = testnet.spec.suspend || conditions[0]?.status === 'True'
+    return withStatus(world, status, now, {
+      apply: changes.apply,
+      remove: changes.remove,
+      notices: transitions(testnet.status, status, blueprint.expanded.joinedAfterGenesis),
+      requeueAfterMs: earliest(
+        leftMs,
+        nextJoinMs(seen.awaited, now),
+        settled ? undefined : REQUEUE_MS,
+        world.attachment && AIM_EVERY_MS,
+      ),
+    })
+  }
+
+  /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
+  nodeViews(world: TestnetWorld, now: number): NodeView[] {
+    return nodeViews(world, processesIn(this.#blueprints.of(world).expanded), awaitedGroups(world, now), now)
+  }
+}
+
+/** Reports in the status that the spec is invalid to this operator, and changes nothing else. */
+export function invalidPlan(
+  testnet: StoredTestnet,
+  problems: readonly string[],
+  written: Pick<TestnetWorld, 'statusWrittenAt'>,
+  now: number,
+): TestnetPlan {
+  if (testnet.metadata.deletionTimestamp) return nothing
+  const { generation = 0 } = testnet.metadata
+  const before = testnet.status
+  const rest = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : []
+  const message = `this operator does not understand the spec: ${[...problems.slice(0, MAX_PROBLEMS), ...rest].join('; ')}`
+  const verdict = { status: 'False', reason: 'Invalid', message } as const
+  const said = withConditions(
+    before?.conditions ?? [],
+    [
+      { type: 'Provisioned', ...verdict },
+      { type: 'Ready', ...verdict },
+    ],
+    generation,
+    now,
+  )
+  // The other conditions stay as they were.
+  const conditions = testnetConditions.flatMap(
+    type =>
+      said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
+  )
+  const status = { ...before, observedGeneration: generation, conditions: withProgress({ testnet, conditions }, now) }
+  return withStatus({ testnet, ...written }, status, now, { notices: transitions(before, status, []) })
+}
+
+/** Milliseconds until the ttl is over; undefined without one. */
+function timeLeft({ testnet: { metadata, spec } }: TestnetWorld, now: number): number | undefined {
+  const madeAt = Date.parse(metadata.creationTimestamp ?? '')
+  return spec.ttl === undefined || Number.isNaN(madeAt) ? undefined : madeAt + milliseconds(spec.ttl) - now
+}
+
+/** When the testnet stopped being provisioned as its spec wants, as far as its status says. */
+function changedAt({ metadata, status }: ValidTestnet, now: number): number {
+  const provisioned = status?.conditions?.find(({ type }) => type === 'Provisioned')
+  const isKnown = status?.observedGeneration === metadata.generation && provisioned?.status === 'False'
+  return isKnown ? Date.parse(provisioned.lastTransitionTime) : now
+}
+
+/** The pod of a service or of a bridge is no node. */
+function countNodes({ groups }: Assessment): { desired: number; ready: number } {
+  const ofNodes = groups.filter(({ isService }) => !isService)
+  return {
+    desired: ofNodes.reduce((total, { replicas }) => total + replicas, 0),
+    ready: ofNodes.reduce((total, { ready }) => total + ready, 0),
+  }
+}
+
+interface Decision {
+  readonly blueprint: Blueprint
+  readonly seen: Assessment
+  readonly rollout: Rollout
+  readonly changes: ObjectChanges
+}
+
+function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }: Decision, now: number): Condition[] {
+  const { metadata, spec, status } = world.testnet
+  const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
+  const { joinedAfterGenesis } = blueprint.expanded
+  const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
+  const causes = causesOf(world, now)
+  const problem = world.attachment?.problem
+  const nodes = countNodes(seen)
+  const conditions = assessConditions({
+    provision: {
+      hold: holdOf(world, blueprint),
+      suspended: spec.suspend,
+      withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
+      isAttached: world.attachment !== undefined,
+      blocked: changes.blocked ?? (problem && { reason: problem.reason, message: `${problem.what}: ${problem.fix}` }),
+      causes,
+      rollout: rollout.progress,
+      pods: desired,
+      ...nodes,
+      waiting: seen.waiting,
+      remark: remarks.filter(remark => remark !== '').join('; '),
+    },
+    answers: seen.answers,
+    terms: chainTermsOf(blueprint.expanded),
+    previous: status?.conditions ?? [],
+    generation: metadata.generation ?? 0,
+    now,
+  })
+  const { testnet, hold, pods } = world
+  const { blockIntervalMs } = seen
+  return withProgress(
+    {
+      testnet,
+      conditions,
+      causes,
+      experiment: hold?.experiment,
+      pods: pods.length,
+      readyNodes: nodes.ready,
+      blockIntervalMs,
+    },
+    now,
+  )
+}
+
+/** Returns the condition that names the nodes of other builds, if there are any. */
+function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string | undefined, now: number): Condition[] {
+  const { metadata, spec, status } = testnet
+  // A fault may run another build for a while.
+  if (hold) return status?.conditions?.filter(({ type }) => type === SAME_BUILD) ?? []
+  // A single request may be lost.
+  const nodes = [...rounds.latest].flatMap(([name, answer]) => answer.status ?? rounds.earlier.get(name)?.status ?? [])
+  const others = nodesOfOtherBuilds(metadata, spec, nodes, build)
+  if (!others) return []
+  const condition = {
+    type: SAME_BUILD,
+    status: 'False',
+    reason: others.reason,
+    message: otherBuildsText(others),
+  } as const
+  return withConditions(status?.conditions ?? [], [condition], metadata.generation ?? 0, now)
+}
+
+/** Returns the hold with all changes that wait; undefined when none does. */
+function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold'] {
+  if (!world.hold) return undefined
+  const ofOperator = waitsWithTemplates(world, blueprint) ? ['new image or settings of the operator'] : []
+  const changes = [...world.hold.changes, ...ofOperator]
+  return changes.length > 0 ? { ...world.hold, changes } : undefined
+}
+
+/** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
+function withStatus(
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
+  status: TestnetStatus,
+  now: number,
+  more: Partial<TestnetPlan>,
+): TestnetPlan {
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
+  return {
+    ...nothing,
+    ...more,
+    status: worth === 'now' ? status : undefined,
+    requeueAfterMs: earliest(more.requeueAfterMs, typeof worth === 'object' ? worth.afterMs : undefined),
+  }
+}
+
+/** The least of the defined times. */
+export function earliest(...times: readonly (number | undefined)[]): number | undefined {
+  const given = times.filter(time => time !== undefined)
+  return given.length === 0 ? undefined : Math.min(...given)
+}

@@ -1,0 +1,179 @@
+// Rolls out a new revision: decides which pods of each group may have it. There is one partition step at a time in the whole
+// testnet, and only while the chain is healthy. Pure, and computed from the stored objects each time: while the template of a
+// StatefulSet is the wanted one, its partition only falls; a new template starts above the highest ready pod.
+import { TEMPLATE_ANNOTATION } from '../../build/revision.ts'
+import type { Pod, StatefulSet } from '../../runtime/resource.ts'
+import { isObserved, isReady, isTerminating, madeAt, ordinalOf, readinessSince, revisionOf } from '../observing/pods.ts'
+
+/** Share of all nodes that one step may replace; one node at least. */
+const STEP_SHARE = 0.05
+/** Pods removed at a time that the StatefulSet controller would not replace, or only one by one. */
+const MAX_REPLACED = 10
+/** A node that was not ready for so long before the rollout began does not delay it. */
+const DOWN_BEFORE_MS = 30_000
+/** After so long, or so many block intervals, a step counts as paused. */
+const PATIENCE_MS = 45_000
+const PATIENCE_BLOCKS = 20
+
+export interface RolloutGroup {
+  readonly name: string
+  readonly replicas: number
+  /** Digest of the wanted template. */
+  readonly template: string
+  readonly stored: StatefulSet | undefined
+  /** The pods of that StatefulSet. */
+  readonly pods: readonly Pod[]
+}
+
+/** The state of the chain by the nodes' answers. */
+export interface ChainHealth {
+  /** What to wait for; undefined when all expected nodes answer and follow one chain. */
+  readonly split: string | undefined
+  /** What to wait for; undefined when the highest head has risen since the round that began at `earlierAt`. */
+  readonly still: string | undefined
+  /** Milliseconds since the epoch; undefined without an earlier round. */
+  readonly earlierAt: number | undefined
+  /** Milliseconds since the newest head was made; infinite when that is not known. */
+  readonly headAgeMs: number
+  readonly blockIntervalMs: number
+}
+
+export interface Rollout {
+  /** For each group, the pods from this index on get the wanted revision. */
+  readonly partitions: ReadonlyMap<string, number>
+  /** Pods to remove, so that they are created again with the wanted revision. */
+  readonly replace: readonly Pod[]
+  /** Undefined when there is no rollout, or it is complete. */
+  readonly progress: RolloutProgress | undefined
+}
+
+export interface RolloutProgress {
+  /** Nodes of all groups with the newest revision. */
+  readonly updated: number
+  readonly total: number
+  /** What the next step waits for; undefined when it does not wait. */
+  readonly waitsFor: string | undefined
+  /** It has waited for longer than a step should take. */
+  readonly overdue: boolean
+  /** The last change is still being carried out: pods with a problem may be about to be replaced. */
+  readonly isActing: boolean
+}
+
+interface Course extends RolloutGroup {
+  /** Pods from this index on have, or are to get, the wanted revision. */
+  readonly from: number
+  /** Pods of the wanted revision that this rollout created. */
+  readonly updated: ReadonlySet<Pod>
+  readonly rolling: boolean
+}
+
+/** `now`, and `changedAt`, when the last change of the Testnet was seen: milliseconds since the epoch. */
+export function rollOut(groups: readonly RolloutGroup[], chain: ChainHealth, now: number, changedAt: number): Rollout {
+  const courses = groups.map(courseOf)
+  const partitions = new Map(courses.map(({ name, from }) => [name, from]))
+  const replace = courses.flatMap(leftBehind).slice(0, MAX_REPLACED)
+  const rolling = courses.filter(course => course.rolling)
+  const total = sum(courses, ({ replicas }) => replicas)
+  if (rolling.length === 0) return { partitions, replace, progress: undefined }
+
+  const waitsFor = obstacle(courses, chain, now)
+  // From the last group to the first, as from the last node to the first, because bootstrap nodes usually come first.
+  const next = rolling.findLast(({ from }) => from > 0)
+  if (waitsFor === undefined && next) {
+    const share = Math.floor(total * STEP_SHARE)
+    const updated = sum(rolling, course => course.updated.size)
+    partitions.set(next.name, Math.max(0, next.from - Math.max(1, Math.min(updated, share))))
+  }
+  const overdue = waitsFor !== undefined && now - Math.max(lastMove(courses), changedAt) > patience(chain)
+  const isActing = replace.length > 0 || courses.some(({ stored, template }) => stored && !isTakenUp(stored, template))
+  const updated = sum(courses, course => course.updated.size)
+  return { partitions, replace, progress: { updated, total, waitsFor, overdue, isActing } }
+}
+
+const none: ReadonlySet<Pod> = new Set()
+
+const isOf = (template: string, stored: StatefulSet | undefined): stored is StatefulSet =>
+  stored?.metadata.annotations?.[TEMPLATE_ANNOTATION] === template
+
+const isTakenUp = (stored: StatefulSet, template: string): boolean => isOf(template, stored) && isObserved(stored)
+
+const partitionOf = ({ spec }: StatefulSet): number => spec?.updateStrategy?.rollingUpdate?.partition ?? 0
+
+function courseOf(group: RolloutGroup): Course {
+  const { stored, replicas, template } = group
+  const pods = group.pods.filter(pod => ordinalOf(pod) < replicas)
+  // No pod runs: the testnet or the group is new, suspended or being resumed.
+  if (replicas === 0 || (stored?.spec?.replicas ?? 0) === 0)
+    return { ...group, pods, from: 0, updated: none, rolling: false }
+  if (!isOf(template, stored)) {
+    // Pods above the highest ready one may be replaced at once: they do not work, and the new template may fix them.
+    const from = Math.max(-1, ...pods.filter(isReady).map(ordinalOf)) + 1
+    return { ...group, pods, from, updated: none, rolling: true }
+  }
+  const from = Math.min(partitionOf(stored), replicas)
+  const { currentRevision, updateRevision } = stored.status ?? {}
+  const seen = isObserved(stored)
+  const newest = (pod: Pod) => seen && !isTerminating(pod) && revisionOf(pod) === updateRevision
+  const updated = new Set(pods.filter(newest))
+  // There is nothing to roll out for the first revision of a StatefulSet, nor for a change that was reverted in time.
+  const first = currentRevision === undefined
+  // A pod that is replaced by one of the same revision is not part of a rollout.
+  const alike = seen && currentRevision === updateRevision && pods.every(pod => revisionOf(pod) === updateRevision)
+  if (first || alike) return { ...group, pods, from: 0, updated, rolling: false }
+  const done = from === 0 && updated.size === replicas && pods.every(isReady)
+  return { ...group, pods, from, updated, rolling: !done }
+}
+
+/** What the next step has to wait for; undefined when it can be made now. */
+function obstacle(courses: readonly Course[], chain: ChainHealth, now: number): string | undefined {
+  const unseen = courses.find(({ stored }) => stored && !isObserved(stored))
+  if (unseen) return `the StatefulSet of group ${unseen.name} to be processed by its controller`
+  const made = courses.flatMap(({ rolling, updated }) => (rolling ? [...updated].map(madeAt) : []))
+  const began = Math.min(now, ...made)
+  for (const course of courses) {
+    const missing = missingNode(course, began)
+    if (missing !== undefined) return missing
+  }
+  if (chain.split !== undefined) return chain.split
+  // A chain that stood still before the rollout began does not delay it: the new revision may fix it.
+  const stoodStill = Number.isFinite(chain.headAgeMs) && now - chain.headAgeMs < began - patience(chain)
+  if (chain.still !== undefined && !stoodStill) return chain.still
+  // Kubernetes drops fractions of a second.
+  const settled = Math.max(0, ...courses.flatMap(({ pods }) => pods.filter(isReady).map(readinessSince))) + 1_000
+  return (chain.earlierAt ?? 0) < settled ? 'the height to advance since the last step' : undefined
+}
+
+function missingNode({ name, replicas, from, rolling, pods, updated }: Course, began: number): string | undefined {
+  const byOrdinal = new Map(pods.map(pod => [ordinalOf(pod), pod]))
+  const fresh = rolling ? updated : none
+  for (let ordinal = replicas - 1; ordinal >= 0; ordinal--) {
+    const pod = byOrdinal.get(ordinal)
+    const node = `node ${name}-${ordinal}`
+    if (!pod) return `${node} to be created`
+    if (rolling && ordinal >= from && !fresh.has(pod)) return `${node} to be replaced`
+    // A node that was down before the rollout began does not delay it: the new revision may fix it.
+    const wasDown = !fresh.has(pod) && !isTerminating(pod) && readinessSince(pod) < began - DOWN_BEFORE_MS
+    if (!isReady(pod) && !wasDown) return `${node} to be ready`
+  }
+  return undefined
+}
+
+/** Pods that should have the wanted revision, have an older one and are not ready. They can be removed at once. */
+function leftBehind({ stored, from, pods, template, updated }: Course): Pod[] {
+  if (!isOf(template, stored) || !isObserved(stored) || partitionOf(stored) !== from) return []
+  return pods
+    .filter(pod => ordinalOf(pod) >= from && !updated.has(pod) && !isTerminating(pod) && !isReady(pod))
+    .sort((a, b) => ordinalOf(b) - ordinalOf(a))
+}
+
+/** When a pod was last created or became ready. */
+const lastMove = (courses: readonly Course[]): number =>
+  Math.max(
+    0,
+    ...courses.flatMap(({ pods }) => pods.flatMap(pod => [madeAt(pod), isReady(pod) ? readinessSince(pod) : 0])),
+  )
+
+const patience = ({ blockIntervalMs }: ChainHealth): number => Math.max(PATIENCE_MS, PATIENCE_BLOCKS * blockIntervalMs)
+
+const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
+  items.reduce((total, item) => total + of(item), 0)

@@ -1,0 +1,41 @@
+// Kubernetes events for changes of a Testnet's conditions, one for each change. Pure.
+import { type Condition, type TestnetCondition, testnetConditions } from '../../../api/cluster/conditions.ts'
+import type { TestnetStatus } from '../../../api/cluster/status.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
+import type { Notice } from '../world.ts'
+
+/** Part of every start and every change, so not worth a warning. */
+const ordinary: ReadonlySet<string> = new Set(['Starting', 'RollingOut', 'Suspended', EXPERIMENT_RUNNING])
+/** Conditions whose changes become events. */
+const reportedConditions: readonly TestnetCondition[] = ['Provisioned', 'Converged', 'Finalizing']
+
+/** The events for the change from one status to the next. `joinedAfterGenesis`: nodes that the genesis does not contain. */
+export function transitions(
+  before: TestnetStatus | undefined,
+  after: TestnetStatus,
+  joinedAfterGenesis: readonly string[],
+): Notice[] {
+  const changes = reportedConditions.flatMap(type => notice(of(before, type), of(after, type)))
+  const isNews = before?.observedGeneration !== after.observedGeneration && joinedAfterGenesis.length > 0
+  return isNews
+    ? [...changes, { type: 'Warning', reason: 'AfterGenesis', note: afterGenesis(joinedAfterGenesis) }]
+    : changes
+}
+
+export const afterGenesis = (joinedAfterGenesis: readonly string[]): string =>
+  `not in the genesis: ${listed(joinedAfterGenesis)}. Such validators have no weight and produce no blocks; such load nodes have no funds`
+
+const of = (status: TestnetStatus | undefined, type: TestnetCondition): Condition | undefined =>
+  status?.conditions?.find(condition => condition.type === type)
+
+function notice(before: Condition | undefined, after: Condition | undefined): Notice[] {
+  if (!after || (before?.status === after.status && before.reason === after.reason)) return []
+  const { type, status, reason, message } = after
+  if (status === 'True') return before?.status === 'True' ? [] : [{ type: 'Normal', reason: type, note: message }]
+  // While a network starts these do not hold yet: only their loss is worth an event.
+  if (type !== testnetConditions[0]) return before?.status === 'True' && reason !== 'Suspended' ? [warning(after)] : []
+  return [ordinary.has(reason) ? { type: 'Normal', reason, note: message } : warning(after)]
+}
+
+const warning = ({ reason, message }: Condition): Notice => ({ type: 'Warning', reason, note: message })

@@ -1,0 +1,138 @@
+// The conditions of a Testnet as they are stored in its status. What holds has a message without numbers, so that a healthy
+// network causes no writes.
+
+import type { Condition, TestnetCondition } from '../../../api/cluster/conditions.ts'
+import { pluralIs } from '../../../foundation/text/format.ts'
+import { type ChainTerms, healthy, networkConditions } from '../../../testnet/state/convergence.ts'
+import { type ConditionContent, withConditions } from '../../runtime/conditions.ts'
+import type { PollAnswers } from '../observing/answers.ts'
+import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
+import type { RolloutProgress } from '../planning/rollout.ts'
+import type { TestnetWorld } from '../world.ts'
+import type { Cause } from './causes.ts'
+import { connectionFix } from './connection-fix.ts'
+
+export interface Provision {
+  /** The experiment for which changes wait; undefined when none do. */
+  readonly hold?: TestnetWorld['hold']
+  readonly suspended: boolean
+  /** Whether its pods only observe those of others. */
+  readonly isAttached?: boolean
+  /** Groups whose data is deleted with their pods. */
+  readonly withoutStorage: readonly string[]
+  /** Why no objects are applied; undefined when they are. */
+  readonly blocked: Pick<ConditionContent, 'reason' | 'message'> | undefined
+  readonly causes: readonly Cause[]
+  readonly rollout: RolloutProgress | undefined
+  /** The wanted pods, with those of services. */
+  readonly pods: number
+  readonly desired: number
+  readonly ready: number
+  /** Names of nodes and services that are not ready. */
+  readonly waiting: readonly string[]
+  /** About nodes that joined after the genesis and groups that join later; may be empty. */
+  readonly remark: string
+}
+
+const MAX_LISTED = 3
+
+const no = (reason: string, message: string): ConditionContent => ({ status: 'False', reason, message })
+const yes = (reason: string, message: string): ConditionContent => ({ status: 'True', reason, message })
+
+/** Whether every object is applied and every pod has the wanted revision and is ready. */
+export function provisioned(of: Provision): ConditionContent {
+  const { hold, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = of
+  if (blocked) return no(blocked.reason, blocked.message)
+  const [cause, ...others] = causes
+  const trouble = cause && causeText(cause, others, pods)
+  if (hold) return no(EXPERIMENT_RUNNING, `${holdText(hold)}${trouble ? `. ${cause.reason}: ${trouble}` : ''}`)
+  if (suspended)
+    return cause?.reason === 'AdmissionRefused' || cause?.reason === 'QuotaExceeded'
+      ? no(cause.reason, trouble ?? '')
+      : no('Suspended', suspension(of))
+  // An object is refused. If that is a StatefulSet, its rollout never begins.
+  if (cause?.pods === 0) return no(cause.reason, trouble ?? '')
+  if (rollout) {
+    const progress = `${rollout.updated} of ${rollout.total} nodes have the new revision`
+    if (!rollout.waitsFor) return no('RollingOut', progress)
+    if (!rollout.isActing && (trouble || rollout.overdue))
+      return no(
+        'RolloutPaused',
+        `${progress}; waits for ${rollout.waitsFor}${trouble ? `. ${cause.reason}: ${trouble}` : `. ${PAUSE_ADVICE}`}`,
+      )
+    return no('RollingOut', `${progress}; waits for ${rollout.waitsFor}`)
+  }
+  if (cause) return no(cause.reason, trouble ?? '')
+  if (waiting.length > 0)
+    return no('Starting', `${ready} of ${pluralIs(desired, 'node')} ready, waiting for ${some(waiting)}`)
+  return yes('AllReady', `${pluralIs(desired, 'node')} ready${remark && `; ${remark}`}`)
+}
+
+function holdText({ experiment, until, changes }: NonNullable<Provision['hold']>): string {
+  const end = new Date(until).toISOString()
+  return `${some(changes)}: waits until experiment ${experiment} is over, at ${end} at the latest. To change the testnet now, abort the experiment: \`kubectl trellis chaos abort ${experiment}\``
+}
+
+const PAUSE_ADVICE = 'It continues by itself; to roll out without waiting, suspend the testnet and resume it'
+
+function causeText({ message, pods }: Cause, others: readonly Cause[], desired: number): string {
+  const also = others.map(({ reason, pods }) => (pods > 0 ? `${reason} (${pods})` : reason)).join(', ')
+  return `${pods > 0 ? `${pods} of ${desired} pods, ` : ''}${message}${also && `. Also: ${also}`}`
+}
+
+function suspension({ withoutStorage, isAttached }: Provision): string {
+  if (isAttached) return 'no observer runs, and the selected pods are left alone'
+  const lost =
+    withoutStorage.length === 0 ? '' : `; ${some(withoutStorage)} will start without data, because it has no storage`
+  return `no node runs, and stored data is kept${lost}`
+}
+
+export interface ConditionInput {
+  readonly provision: Provision
+  readonly answers: PollAnswers
+  readonly terms: ChainTerms
+  readonly previous: readonly Condition[]
+  readonly generation: number
+  /** Milliseconds since the epoch. */
+  readonly now: number
+}
+
+/** All of them, in the order in which a network comes up. `Ready` repeats the first that does not hold. */
+export function assessConditions(input: ConditionInput): Condition[] {
+  const { provision, answers, terms, previous, generation, now } = input
+  const before = (type: TestnetCondition) => previous.find(condition => condition.type === type)
+  const network = networkConditions(answers, terms, type => before(type)?.status === 'True')
+  const parts = [
+    { type: 'Provisioned' as const, ...provisioned(provision) },
+    ...network.map(({ name, holds, code, reason }) => ({
+      type: name,
+      ...(provision.suspended
+        ? no('Suspended', provision.isAttached ? 'no observer runs' : 'no node runs')
+        : !answers.asked
+          ? unchanged(before(name))
+          : holds
+            ? yes(code, steadyMessages[name] ?? reason)
+            : no(code, code === 'NodesAlone' ? `${reason}${connectionFix(answers.present)}` : reason)),
+    })),
+  ]
+  const missing = parts.find(({ status }) => status !== 'True')
+  const { code, reason } = healthy(terms)
+  const ready = missing ?? yes(code, reason)
+  return withConditions(previous, [...parts, { ...ready, type: 'Ready' }], generation, now)
+}
+
+const steadyMessages: Partial<Record<TestnetCondition, string>> = {
+  Converged: 'all nodes follow one chain, and it grows',
+  Finalizing: 'finality keeps up with the chain',
+}
+
+/** Returns the condition before the first round of requests of this process. */
+function unchanged(before: Condition | undefined): ConditionContent {
+  if (before && before.reason !== 'Suspended') return before
+  return { status: 'Unknown', reason: 'NotAsked', message: 'no node has been polled yet' }
+}
+
+function some(names: readonly string[]): string {
+  const rest = names.length - MAX_LISTED
+  return `${names.slice(0, MAX_LISTED).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`
+}

@@ -1,0 +1,31 @@
+// Reads the output of `nft -j list …` for the agent's table.
+import { isRecord, list } from '../json.ts'
+import type { TableContent } from './nft-script.ts'
+
+export interface Count {
+  readonly packets: number
+  readonly bytes: number
+}
+export const noCount: Count = { packets: 0, bytes: 0 }
+export const add = (a: Count, b: Count): Count => ({ packets: a.packets + b.packets, bytes: a.bytes + b.bytes })
+
+/** Names of the maps and counters. @throws SyntaxError when it is no JSON */
+export function parseContent(json: string): TableContent {
+  const maps = entries(json).flatMap(({ map }) => (isRecord(map) ? [String(map.name)] : []))
+  return { maps: new Set(maps), counters: new Set(parseCounters(json).keys()) }
+}
+
+/** The named counters. @throws SyntaxError when it is no JSON */
+export function parseCounters(json: string): Map<string, Count> {
+  const counters = new Map<string, Count>()
+  for (const { counter } of entries(json)) {
+    if (!isRecord(counter)) continue
+    counters.set(String(counter.name), { packets: Number(counter.packets), bytes: Number(counter.bytes) })
+  }
+  return counters
+}
+
+function entries(json: string): Readonly<Record<string, unknown>>[] {
+  const value: unknown = JSON.parse(json)
+  return isRecord(value) ? list(value.nftables).filter(isRecord) : []
+}

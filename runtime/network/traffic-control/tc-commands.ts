@@ -1,0 +1,121 @@
+// Turns a plan into commands for `tc -batch` on one network device.
+//
+// Traffic that no rule steers into a class is not affected by the root (`default 0`). So after an interrupted batch, or without
+// the agent, the remaining classes receive no packets once the sets' members have expired.
+
+import type { ClassSettings } from '../nftables/steering.ts'
+import type { KernelPlan } from '../plan.ts'
+import { BLACKHOLE_MINOR, classId, hex, INNER_HANDLES, ROOT_HANDLE } from './tc-names.ts'
+
+export interface Device {
+  readonly name: string
+  /** Bytes. */
+  readonly mtu: number
+}
+
+/** The agent's objects on the device. */
+export interface Present {
+  readonly root: boolean
+  readonly classes: ReadonlySet<number>
+  /** Handles of the schedulers inside of classes. */
+  readonly handles: ReadonlySet<number>
+}
+
+export interface TcCommands {
+  /** Run before packets are steered. */
+  readonly add: readonly string[]
+  /** Run when no packets are steered there any more. */
+  readonly remove: readonly string[]
+}
+
+/** A class needs a rate: this one is above that of any device. */
+const UNLIMITED = 'rate 100gbit ceil 100gbit burst 16mb cburst 16mb quantum 60000'
+/** Packets that the delay of one class may hold. */
+const MAX_DELAYED_PACKETS = 100_000
+/** Shortest queue of a slow link. Queues are short, so that they empty soon after the fault. */
+const QUEUE_SECONDS = 0.3
+const MIN_QUEUE_PACKETS = 4
+const ETHERNET_BYTES = 18
+
+/** Commands that change the device from its present objects to the plan. */
+export function compileTc({ name, mtu }: Device, plan: KernelPlan, present: Present): TcCommands {
+  const wanted = new Map(plan.steering.map(({ minor, shape }) => [minor, shape]))
+  if (wanted.size === 0 && !plan.loses) {
+    return { add: [], remove: present.root ? [`qdisc del dev ${name} root`] : [] }
+  }
+  const has = (handle: number): boolean => present.root && present.handles.has(handle)
+  const add: string[] = []
+  if (!present.root) add.push(`qdisc add dev ${name} root handle ${ROOT_HANDLE}: htb default 0 direct_qlen 10000`)
+  const addClass = (minor: number): void => {
+    if (!present.root || !present.classes.has(minor)) {
+      add.push(`class add dev ${name} parent ${ROOT_HANDLE}: classid ${classId(minor)} htb ${UNLIMITED}`)
+    }
+  }
+  if (plan.loses) {
+    addClass(BLACKHOLE_MINOR)
+    if (!has(BLACKHOLE_MINOR)) {
+      add.push(`qdisc add dev ${name} parent ${classId(BLACKHOLE_MINOR)} handle ${hex(BLACKHOLE_MINOR)}: blackhole`)
+    }
+  }
+  for (const [minor, shape] of wanted) {
+    addClass(minor)
+    for (const { handle, parent, qdisc } of inside(minor, shape, mtu)) {
+      if (!has(handle)) add.push(`qdisc add dev ${name} parent ${parent} handle ${hex(handle)}: ${qdisc}`)
+    }
+  }
+  const remove = [...present.classes]
+    .filter(minor => present.root && !wanted.has(minor) && !(minor === BLACKHOLE_MINOR && plan.loses))
+    .map(minor => `class del dev ${name} classid ${classId(minor)}`)
+  return { add, remove }
+}
+
+interface Inside {
+  readonly handle: number
+  readonly parent: string
+  readonly qdisc: string
+}
+
+/** The schedulers of a class, the outer one first: packets are delayed before the limit sends them one by one. */
+function inside(minor: number, shape: ClassSettings, mtu: number): Inside[] {
+  const outer = { handle: minor, parent: classId(minor) }
+  if (!Number.isFinite(shape.rate)) return [{ ...outer, qdisc: netem(shape, mtu) }]
+  const limit = { ...outer, qdisc: tbf(shape, mtu) }
+  const { rate: _, ...others } = shape
+  if (Object.values(others).every(value => value === 0)) return [limit]
+  return [limit, { handle: INNER_HANDLES + minor, parent: `${hex(minor)}:1`, qdisc: netem(shape, mtu) }]
+}
+
+/** Unlike a class's own limit, a token bucket splits large packets, which devices would segment later, into those of the wire. */
+function tbf({ rate }: ClassSettings, mtu: number): string {
+  const packet = mtu + ETHERNET_BYTES
+  const burst = Math.max(2 * packet, Math.round(rate * 0.005))
+  const queue = Math.max(MIN_QUEUE_PACKETS * packet, Math.round(rate * QUEUE_SECONDS))
+  return `tbf rate ${Math.round(rate * 8)}bit burst ${burst} limit ${queue}`
+}
+
+function netem(shape: ClassSettings, mtu: number): string {
+  const { delayMs, jitterMs, correlation, reordering, corruption, rate, ...others } = shape
+  // A property of a class that no scheduler applies does not compile.
+  others satisfies Record<string, never>
+  const delay = `delay ${microseconds(delayMs)}`
+  const jitter = jitterMs > 0 ? ` ${microseconds(jitterMs)}` : ''
+  const correlated = jitterMs > 0 && correlation > 0 ? ` ${percent(correlation)}` : ''
+  const distribution = jitterMs > 0 ? ' distribution normal' : ''
+  const reorder = reordering > 0 ? ` reorder ${percent(reordering)}` : ''
+  const corrupt = corruption > 0 ? ` corrupt ${percent(corruption)}` : ''
+  const limit = packetsHeld(delayMs + 4 * jitterMs, rate, mtu)
+  return `netem limit ${limit} ${delay}${jitter}${correlated}${distribution}${reorder}${corrupt}`
+}
+
+const percent = (fraction: number): string => `${Number((fraction * 100).toFixed(4))}%`
+
+/** Packets delayed at one time with this rate; the maximum without a rate. */
+function packetsHeld(delayMs: number, rate: number, mtu: number): number {
+  if (!Number.isFinite(rate)) return MAX_DELAYED_PACKETS
+  const packets = Math.ceil((rate * (delayMs / 1_000 + QUEUE_SECONDS)) / mtu) + MIN_QUEUE_PACKETS
+  // With small packets, more of them are in flight at one time.
+  return Math.min(MAX_DELAYED_PACKETS, packets * 4)
+}
+
+/** Writes microseconds with fractions, because tc accepts them; a delay above 0 is at least a nanosecond. */
+const microseconds = (ms: number): string => `${Number(Math.max(ms > 0 ? 0.001 : 0, ms * 1_000).toFixed(3))}us`

@@ -1,0 +1,364 @@
+// Starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has ended. This is the
+// same for built-in nodes, clients, services and their commands, on one machine and in a pod (ADR 101).
+
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import {
+  type ActionOptions,
+  type NodeAction,
+  noProcess,
+  type OtherBuild,
+  type ProcessAct,
+} from '../../api/control/node-action.ts'
+import { memoryExit } from '../../api/control/out-of-memory.ts'
+import { WIPE_FILE } from '../../api/control/wipe.ts'
+import { lastWords } from '../../api/observing/json-log.ts'
+import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/observing/node-exit.ts'
+import { memoryBytes } from '../../api/values/quantity.ts'
+import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
+import type { DataPaths } from '../host/data-files.ts'
+import { applyFileLoss } from '../host/lose-data.ts'
+import { storeJumps } from '../host/time-jumps.ts'
+import { type EndingAction, NodeHold } from './hold.ts'
+import { limitedMemoryBytes, oomKills } from './memory.ts'
+import type { LifeEnd, NodeLife } from './node-life.ts'
+import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE, STOP_GRACE_MS } from './restart-policy.ts'
+
+const MAX_REASON_CHARS = 300
+/** A shell ends with this code when SIGKILL has ended its command. */
+const KILLED_IN_SHELL = 137
+
+/** waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more. */
+type SupervisedState = 'stopped' | 'running' | 'waiting' | 'paused' | 'killed' | 'failed'
+
+export interface ProcessStatus {
+  readonly state: SupervisedState
+  /** Why it is waiting or has failed. */
+  readonly reason?: string | undefined
+  readonly pid: number | null
+  /** The starts after the first one, on request or after a crash. */
+  readonly restarts: number
+  /** Whether it has crashed since it was last started on request. */
+  readonly hasCrashed: boolean
+  /** The build that runs in place of the one in the node's configuration. */
+  readonly build?: OtherBuild | undefined
+}
+
+/** What differs between one machine and a pod. */
+export interface ProcessSite<Life = NodeLife> extends DataPaths {
+  readonly dataDir: string
+  /** The time that the node's client may take to shut down; 0 without a client. */
+  readonly stopTimeoutMs: number
+  /** Starts the node, in its own build or in this one. @throws Error with the reason */
+  begin(build: OtherBuild | undefined): Life
+  /** Ends what the process has left outside of its group. */
+  cleanUp(): void
+  /** Returns the last lines that the latest process wrote. */
+  lastLines(): readonly string[]
+  onStatus(status: ProcessStatus): void
+  onExits(exits: readonly ProcessExit[], at: number, askedBy?: EndRequest['askedBy']): void
+  /** Whether somebody still waits for the testnet to be ready. */
+  isStarting?(): boolean
+  /** Whether it is expected to exit until its peers exist, so that crashes do not add up. */
+  awaitsPeers?(): boolean
+  /** Whether all processes are being ended, so that an end is no crash. */
+  isEnding?(): boolean
+  /** Makes sure that a pause ends even without the supervisor. Returns the function that cancels this. */
+  wakeAt?(pid: number, until: number): () => void
+}
+
+/** A program inside a node has no data and no log of its own, and its owner decides what follows a crash. */
+interface ProgramSite<Life> extends Pick<ProcessSite<Life>, 'begin'> {
+  /** Gets an end that nobody asked for. The program then waits for a start. */
+  onCrash(exit: ProcessExit, life: Life, wasRunning: boolean): void
+}
+
+export class NodeSupervisor<Life extends NodeLife = NodeLife> {
+  /** How its last life has ended. */
+  exits: readonly ProcessExit[] = []
+  /** Reports an end whose last output is still being read, without waiting for that. */
+  reportEnd = (): void => {}
+  readonly #site: Pick<ProcessSite<Life>, 'begin'> & Partial<ProcessSite<Life> & ProgramSite<Life>>
+  #state: SupervisedState = 'stopped'
+  #reason: string | undefined
+  /** It stays until its output is complete. */
+  #life: Life | undefined
+  /** The same life, until it ends. */
+  #running: Life | undefined
+  /** The build that runs instead of the node's own until it is restored, and the one that has become its own. */
+  #otherBuild: OtherBuild | undefined
+  #keptBuild: OtherBuild | undefined
+  #exited: Promise<void> = Promise.resolve()
+  #restartTimer: NodeJS.Timeout | undefined
+  readonly #hold = new NodeHold({
+    end: (action, options) => this.#takeDown(action, options),
+    start: was => (was === 'down' ? this.#startAgain() : this.#reviveCrashed()),
+    freeze: ({ until }) => this.#freeze(until),
+    thaw: () => this.#thaw(),
+    dropOtherBuild: () => this.#dropOtherBuild(),
+    extendOtherBuild: until => this.setBuild(this.#otherBuild, until),
+  })
+  /** Ends another build, unless an action that is under way replaces it. */
+  readonly #leases = new LeaseKeeper({
+    undo: () => this.act('restore'),
+    inTurn: expire => this.#hold.untilIdle().then(expire),
+  })
+  #cancelWake: (() => void) | undefined
+  #crashes: number[] = []
+  #restarts = 0
+  /** The limit of the memory for which the supervisor has killed the process. */
+  #exceededLimit: string | undefined
+  #oomKillsAtStart = 0
+  /** Who has asked the process to end, and the signals that it got. */
+  #request: EndRequest | undefined
+  /** True once the supervisor ends, so that a restart which still waits for a shutdown starts nothing. */
+  #isOver = false
+  /** Whether the process should run, so that its end is a crash. */
+  #isWanted = false
+
+  constructor(site: ProcessSite<Life> | ProgramSite<Life>) {
+    this.#site = site
+  }
+
+  get status(): ProcessStatus {
+    const hasCrashed = this.#crashes.length > 0
+    const build = this.#otherBuild ?? this.#keptBuild
+    return { state: this.#state, reason: this.#reason, pid: this.pid, restarts: this.#restarts, hasCrashed, build }
+  }
+
+  /** The present life, until its output is complete. */
+  get life(): Life | undefined {
+    return this.#life
+  }
+
+  /** Null while no process runs. */
+  get pid(): number | null {
+    return this.#running?.pid ?? null
+  }
+
+  /** Starts the process unless it is running. An error makes a node `failed`; that of a program is thrown. */
+  start(): void {
+    this.#isWanted = true
+    clearTimeout(this.#restartTimer)
+    if (this.#life !== undefined) return
+    this.#exceededLimit = undefined
+    this.#oomKillsAtStart = oomKills()
+    this.#hold.forget()
+    const { dataDir, onCrash } = this.#site
+    try {
+      if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
+      this.#life = this.#running = this.#site.begin(this.status.build)
+      this.#exited = this.#watch(this.#life)
+      this.#set('running')
+    } catch (error) {
+      if (onCrash) throw error
+      this.#set('failed', (error as Error).message)
+    }
+  }
+
+  /** Ends the process for good: by SIGTERM, and after its grace period (or immediately with `force`) by SIGKILL. */
+  async stop(force = false): Promise<void> {
+    this.#isOver = true
+    this.#leases.forget('build')
+    this.#hold.stop()
+    this.#release()
+    await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
+    if (this.#state !== 'failed') this.#set('stopped')
+  }
+
+  /**
+   * Resolves when the action is done, without waiting until the node is ready. Killing a killed node or pausing a paused
+   * one only changes the end. @throws the system's error for a file
+   */
+  async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
+    const { dataDir } = this.#site
+    // A jump has its moment, so it must not wait for a shutdown that is under way.
+    if (action === 'store-jumps' && dataDir) storeJumps(dataDir, options.jumps)
+    if (action === 'store-jumps' || this.#isOver) return noProcess
+    return await this.#hold.act(action, options)
+  }
+
+  /** Makes the next start run this build, or the node's own. */
+  setBuild(build: OtherBuild | undefined, until?: number): void {
+    this.#leases.forget('build')
+    const whole = build && { ...this.#keptBuild, ...build }
+    if (build?.keep) this.#keptBuild = whole
+    this.#otherBuild = build?.keep ? undefined : whole
+    if (this.#otherBuild) this.#leases.keep('build', undefined, until)
+  }
+
+  /** Kills the node like a crash if it has more memory than this quantity. */
+  async limitMemory(limit: string): Promise<void> {
+    const life = this.#running
+    let bytes = 0
+    for (const pid of life?.roots ?? []) bytes += await limitedMemoryBytes(pid)
+    if (bytes <= memoryBytes(limit) || this.#running !== life) return
+    this.#exceededLimit = limit
+    life?.kill()
+  }
+
+  /** Starts a node that has ended by itself, and does nothing to another. */
+  #reviveCrashed(): void {
+    // Earlier crashes may be due to the fault that has just ended.
+    this.#crashes = []
+    if (this.#state === 'waiting' || this.#state === 'failed') this.#startAgain()
+  }
+
+  /** Starts the process on request, whatever keeps it down. */
+  #startAgain(): void {
+    if (this.#isOver) return
+    if (this.#life === undefined) this.#restarts++
+    this.#crashes = []
+    this.start()
+  }
+
+  #dropOtherBuild(): boolean {
+    const hasOther = this.#otherBuild !== undefined
+    this.setBuild(undefined)
+    return hasOther
+  }
+
+  /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
+  async #freeze(until: number | undefined): Promise<ProcessAct> {
+    const life = this.#life
+    const pid = this.#state === 'paused' ? null : this.pid
+    if (pid !== null) this.#set('paused')
+    this.#cancelWake?.()
+    if (this.#state !== 'paused') this.#hold.forget()
+    if (this.pid === null) return { pid }
+    if (until !== undefined) this.#cancelWake = this.#site.wakeAt?.(this.pid, until)
+    const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
+    return { pid, runningThreads: (await life!.pause(isPaused)) || undefined }
+  }
+
+  #thaw(): void {
+    if (this.#state !== 'paused') return
+    this.#cancelWake?.()
+    this.#running?.resume()
+    this.#set('running')
+  }
+
+  /** A kill at the end of a shutdown fails the run, so our own node gets as long as a client does. */
+  get #graceMs(): number {
+    return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
+  }
+
+  async #takeDown(
+    action: EndingAction,
+    { byHand, graceMs, wipe, loss, build, until }: ActionOptions,
+  ): Promise<ProcessAct> {
+    const { pid } = this
+    const began = Date.now()
+    this.#release()
+    await this.#end(byHand ? 'user' : 'experiment', action === 'kill' ? 0 : (graceMs ?? this.#graceMs))
+    if (this.#isOver) return { pid }
+    if (action !== 'restart') this.#set('killed')
+    // The time of another build counts from the end of the shutdown.
+    if (build) this.setBuild(build, until && until + (Date.now() - began))
+    if (wipe) this.#wipe()
+    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
+  }
+
+  /** Marks the data folder. The node itself deletes its chain when it starts, because only it knows its files. */
+  #wipe(): void {
+    writeFileSync(join(this.#site.dataDir!, WIPE_FILE), '')
+  }
+
+  /** Cancels all that would start or continue the process. */
+  #release(): void {
+    this.#isWanted = false
+    clearTimeout(this.#restartTimer)
+    this.#cancelWake?.()
+  }
+
+  /** Sends the stop signal, and SIGKILL after the grace period. Without one it only kills. */
+  async #end(askedBy: EndRequest['askedBy'], graceMs: number): Promise<void> {
+    if (this.#life === undefined) return
+    const note = (signal: NonNullable<EndRequest['sent']>[number]): void => {
+      const { sent = [], ...first }: EndRequest = this.#request ?? { askedBy, at: Date.now() }
+      this.#request = { ...first, sent: sent.includes('SIGKILL') ? sent : [...new Set([...sent, signal])] }
+    }
+    const kill = (): void => {
+      note('SIGKILL')
+      this.#running?.kill()
+    }
+    if (graceMs === 0) {
+      kill()
+    } else {
+      note(this.#life.stopSignal ?? 'SIGTERM')
+      this.#running?.terminate()
+      // A paused process handles the signal only after it was resumed.
+      this.#running?.resume()
+    }
+    const timer = setTimeout(kill, graceMs)
+    await this.#exited
+    clearTimeout(timer)
+  }
+
+  /** Resolves when the process has ended and its output is complete. */
+  async #watch(life: Life): Promise<void> {
+    const end = await life.ended
+    this.#running = undefined
+    // A request that comes while the last output is read has not ended the process.
+    const request = this.#request
+    const hasCrashed = this.#isWanted && !this.#site.isEnding?.()
+    this.#site.cleanUp?.()
+    this.reportEnd = () => {
+      if (this.#life !== life) return
+      this.#life = this.#request = undefined
+      if (hasCrashed || request) this.#report(life, end, request, hasCrashed)
+    }
+    await life.closed.then(this.reportEnd)
+  }
+
+  /** Returns the end of a node that was killed for memory. Only the supervisor knows its limit, so a kill by the kernel is for the machine's. */
+  #explainByMemory(exits: readonly ProcessExit[], at: number): ProcessExit | undefined {
+    if (this.#exceededLimit) return memoryExit(at, { ownLimit: this.#exceededLimit })
+    const isKilled = exits.some(({ sent, signal, code }) => !sent && (signal === 'SIGKILL' || code === KILLED_IN_SHELL))
+    return isKilled && oomKills() > this.#oomKillsAtStart ? memoryExit(at, { isMachineShort: true }) : undefined
+  }
+
+  #report(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
+    const { failure, ...end } = whole
+    const { at, code, signal } = end
+    const lines = this.#site.lastLines?.() ?? []
+    const exit =
+      life.describe?.(whole, request) ?? (failure && { at, code: null, reason: `cannot be started: ${failure}` })
+    const exits = exit ? [exit] : readExits(end, lines, request)
+    const forMemory = this.#explainByMemory(exits, at)
+    this.exits = forMemory ? [forMemory] : exits
+    this.#site.onExits?.(this.exits, at, request?.askedBy)
+    if (!hasCrashed || !this.#isWanted) return
+    if (this.#site.onCrash) {
+      this.#set('waiting')
+      this.#site.onCrash(this.exits[0]!, life, failure === undefined)
+      return
+    }
+    const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
+    const ofClient = end.client?.error?.slice(0, MAX_REASON_CHARS)
+    const own = signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`
+    const how = failure ?? forMemory?.reason ?? ofClient ?? own
+    if (this.#site.awaitsPeers?.()) this.#crashes = this.#crashes.slice(-2)
+    const decision =
+      failure === undefined
+        ? decideRestart(this.#crashes, at, code, Math.random, this.#site.isStarting?.())
+        : ({ kind: 'give-up', reason: 'could not be started' } as const)
+    this.#crashes = [...this.#crashes.filter(earlier => at - earlier < CRASH_WINDOW_MS), at]
+    if (decision.kind === 'give-up') {
+      const explained = ofClient ?? words?.replace(/^cannot run: /, '')
+      this.#set('failed', (code === EXIT_UNUSABLE && explained) || `${decision.reason} (${how})`)
+      return
+    }
+    this.#set('waiting', how)
+    this.#restartTimer = setTimeout(() => {
+      this.#restarts++
+      this.start()
+    }, decision.delayMs)
+  }
+
+  #set(state: SupervisedState, reason?: string): void {
+    this.#state = state
+    this.#reason = reason
+    this.#site.onStatus?.(this.status)
+  }
+}

@@ -1,0 +1,127 @@
+// The runs that the store of results keeps: their folders, and their experiments once those are deleted.
+
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { LogLine } from '../../../api/observing/log-line.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
+import { parseJournal } from '../../../chaos/journal/lines.ts'
+import type { RunRecord } from '../../../chaos/journal/record.ts'
+import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.ts'
+import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
+import { type KeptResult, STORE_RESTART_MS } from '../../../operator/results/protocol.ts'
+import { readStoredJournal } from '../../../operator/runner/reporting/journal-storage.ts'
+import {
+  evidenceFiles,
+  type FailureScene,
+  readRunFolder,
+  readShortJournal,
+  recordFiles,
+  runFiles,
+} from '../../run-folder/files.ts'
+import { pruneRunFolders } from '../../run-folder/store.ts'
+import type { Cluster } from '../connect.ts'
+import { ResultReader } from './result-reader.ts'
+
+/** A soak has its verdict in place of a record. */
+type FetchedOutcome =
+  | { readonly record: RunRecord; readonly soak?: undefined }
+  | { readonly record?: undefined; readonly soak: Verdict }
+
+export type FetchedRun = FetchedOutcome &
+  Pick<FailureScene, 'threads'> & {
+    readonly journal?: string | undefined
+    readonly logs: readonly LogLine[]
+    readonly folder?: string
+  }
+
+/**
+ * Returns the record and the logs, or why there are none, to follow "no recorded run:". With `runsFolder` the folder of the run stays
+ * there. It throws only when the signal aborts, because a missing record must not cost the verdict.
+ */
+export async function fetchRecord(
+  cluster: Cluster,
+  over: StoredExperiment,
+  signal: AbortSignal,
+  runsFolder?: string,
+): Promise<FetchedRun | { readonly none: string }> {
+  const { status } = over
+  if (status?.record === undefined)
+    return (await fromConfigMaps(cluster, over, signal)) ?? { none: status?.evidence ?? 'the runner stored none' }
+  let draft: string | undefined
+  try {
+    const reader = new ResultReader(cluster, STORE_RESTART_MS)
+    const kept = await reader.find(status.record, signal)
+    if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
+    draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
+    const evidence = [...recordFiles, runFiles.logs, runFiles.threads, runFiles.verdict]
+    const wanted = kept.parts.filter(part => runsFolder || evidence.includes(part))
+    await reader.download({ ...kept, parts: wanted }, draft, signal)
+    const { record, verdict, logs = [], threads } = readRunFolder(draft)
+    const outcome = record ? { record } : verdict?.soak && { soak: verdict }
+    if (!outcome) return { none: `${kept.id} has no ${runFiles.journal}` }
+    if (!runsFolder) return { ...outcome, logs, threads, journal: readShortJournal(draft) }
+    const folder = join(runsFolder, kept.id)
+    if (!existsSync(folder)) renameSync(draft, folder)
+    pruneRunFolders(runsFolder, folder, Date.now())
+    return { ...outcome, logs, threads, folder }
+  } catch (error) {
+    signal.throwIfAborted()
+    return (await fromConfigMaps(cluster, over, signal)) ?? { none: (error as Error).message }
+  } finally {
+    if (draft) rmSync(draft, { recursive: true, force: true })
+  }
+}
+
+/** Returns the journal that the store does not have, which lasts as long as its experiment. It comes without logs. */
+async function fromConfigMaps(
+  cluster: Cluster,
+  over: StoredExperiment,
+  signal: AbortSignal,
+): Promise<FetchedRun | undefined> {
+  try {
+    const journal = await readStoredJournal(cluster.api, over, signal)
+    const record = parseJournal(journal)
+    // The run was refused, or its runner has judged more than was copied.
+    const isPartial = over.status?.verdict ? over.status.phase === 'Passed' : record.windows.length === 0
+    if (record.cutOffAt !== undefined && isPartial) return undefined
+    return { record, journal, logs: [] }
+  } catch {
+    signal.throwIfAborted()
+    return undefined
+  }
+}
+
+/** Returns a kept result in the form of the experiment that it was, with its id as the name. */
+export function experimentOfResult({ id, summary, parts }: KeptResult, namespace: string): StoredExperiment {
+  const { uid, createdAt, testnet, series, values, status } = summary
+  return {
+    metadata: {
+      name: id,
+      namespace,
+      uid,
+      creationTimestamp: createdAt,
+      ...(series && { labels: { [SERIES_LABEL]: series } }),
+      ...(values && { annotations: { [VALUES_ANNOTATION]: values } }),
+    },
+    spec: { testnet },
+    status: { ...status, ...(parts.some(part => evidenceFiles.includes(part)) && { record: id }) },
+  }
+}
+
+/** Returns the runs that a name means: one with that id, or all of that experiment or series. */
+export const resultsNamed = (all: readonly KeptResult[], name: string): KeptResult[] =>
+  all.filter(({ id, summary }) => [id, summary.name, summary.series].includes(name))
+
+/** Returns the results of the namespace, the oldest first. If they cannot be read, it returns none and the reason. */
+export async function listKept(
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<{ readonly kept: KeptResult[]; readonly notes: string[] }> {
+  try {
+    return { kept: await new ResultReader(cluster).list(signal), notes: [] }
+  } catch (error) {
+    signal.throwIfAborted()
+    return { kept: [], notes: [`the results of deleted experiments are unknown: ${(error as Error).message}`] }
+  }
+}

@@ -1,0 +1,101 @@
+// Lets the operator run an experiment, and fetches its record.
+import { randomBytes } from 'node:crypto'
+import { MAX_SERIES_NAME } from '../../../chaos/experiment/schema.ts'
+import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION, type ScriptState } from '../../../chaos/experiment/script.ts'
+import { pause } from '../../../foundation/async/pause.ts'
+import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
+import { isForbidden } from '../../../operator/runtime/api-error.ts'
+import type { Recording, RunRequest, StepListener } from '../../driver.ts'
+import type { Script } from '../../script.ts'
+import type { Cluster } from '../connect.ts'
+import { followExperiment } from './follow.ts'
+import { applyExperiment, findExperiment, patchExperiment, removeExperiment } from './objects.ts'
+import { assertBegun, readRecording } from './results.ts'
+
+const SYNC_SCRIPT_MS = 200
+
+/**
+ * Runs one experiment. Unless it is to be kept, it gets a name of its own, and is deleted once it has a verdict.
+ * @throws UsageError or InterruptedError when it did not begin, ApiError
+ */
+export async function recordInCluster(
+  cluster: Cluster,
+  env: NodeJS.ProcessEnv,
+  request: RunRequest,
+  progress: StepListener,
+  stop: AbortSignal,
+): Promise<Recording> {
+  const { keep, script, force = new AbortController().signal } = request
+  const stored = await submitExperiment(cluster, request, progress, force)
+  const close = async (): Promise<void> => {
+    if (!keep) await removeExperiment(cluster, stored, force).catch(error => progress.line(String(error)))
+  }
+  const ended = new AbortController()
+  if (script) void syncScript(cluster, stored, script, ended.signal)
+  try {
+    const over = await followExperiment(cluster, env, stored, request, progress, stop).finally(() => ended.abort())
+    const recording = await readRecording(cluster, over, progress, force)
+    if (!recording.record) assertBegun(over, progress)
+    if (!recording.record && over.status?.record) progress.line(`the record was not fetched: ${recording.whyNoRecord}`)
+    return { ...recording, close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+/** Applies the experiment. The signal is not that of the run: an abort must not leave an experiment that nobody follows. */
+export async function submitExperiment(
+  cluster: Cluster,
+  request: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<StoredExperiment> {
+  const { written, keep } = request
+  const document = keep ? written! : underOwnName(request)
+  const apply = (wanted: typeof document) => applyExperiment(cluster, wanted, keep?.replace === true, signal)
+  // A script may come to a step later, so it takes the privilege for that if its user has it.
+  const { experiment, applied } = await apply(request.script ? withPrivilegedScript(document) : document).catch(
+    error => {
+      if (request.script && isForbidden(error)) return apply(document)
+      throw error
+    },
+  )
+  const what = applied === 'unchanged' && !keep?.detach ? 'is already running; following it' : applied
+  progress.line(`${experiment.metadata.name} ${what} ${cluster.place}`)
+  return experiment
+}
+
+function underOwnName({ written, testnet, script }: RunRequest): NonNullable<RunRequest['written']> {
+  const { name, annotations } = written!.metadata
+  const metadata = {
+    ...written!.metadata,
+    name: `${name.slice(0, MAX_SERIES_NAME - 1)}-${randomBytes(3).toString('hex')}`,
+    annotations: { ...annotations, ...(script && annotationOf(script.state)) },
+  }
+  return { metadata, spec: { seed: name, ...(written!.spec as object), testnet: testnet.metadata.name } }
+}
+
+const withPrivilegedScript = ({ metadata, spec }: NonNullable<RunRequest['written']>) => ({
+  metadata: { ...metadata, annotations: { ...metadata.annotations, [PRIVILEGED_SCRIPT_ANNOTATION]: 'true' } },
+  spec,
+})
+
+const annotationOf = (state: ScriptState) => ({ [SCRIPT_ANNOTATION]: JSON.stringify(state) })
+
+/** Publishes the script's changes and reads the runner's reports until the signal aborts. A failed request is repeated. */
+async function syncScript(cluster: Cluster, stored: StoredExperiment, script: Script, signal: AbortSignal) {
+  let published: ScriptState | undefined
+  for (; !signal.aborted; await pause(SYNC_SCRIPT_MS, signal))
+    try {
+      const { state } = script
+      if (state !== published) await patchExperiment(cluster, stored, { annotations: annotationOf(state) }, signal)
+      published = state
+      const { status } = (await findExperiment(cluster, stored.metadata.name, signal)) ?? {}
+      for (const { name, state: now, picked } of status?.faults ?? [])
+        if (status?.endedAt === undefined && (now === 'active' || now === 'lifting' || now === 'over'))
+          script.report(name, { isOver: now === 'over', picked })
+    } catch {
+      // `followExperiment` reports a server that stays away.
+    }
+}

@@ -1,0 +1,115 @@
+// Feeds the dashboard from a cluster: objects and experiments from watches of the API server, nodes from the operator's stream.
+
+import { linkedTestnets } from '../../../api/testnet/several-testnets.ts'
+import { experiments, type StoredExperiment, testnetsOfRun } from '../../../operator/chaos/stored-experiment.ts'
+import { testnets } from '../../../operator/testnet/stored-testnet.ts'
+import { clusterReport } from '../../model/cluster-report.ts'
+import { clusterRow, inOrder } from '../../model/experiment-rows.ts'
+import { createFeed, type Feed, type FeedSource, type OnFeed } from '../../watch/feed.ts'
+import { testnetNameOf } from '../../watch/state.ts'
+import type { Cluster } from '../connect.ts'
+import { tailPod } from '../pod-logs.ts'
+import { ReadApiClient } from '../read-api.ts'
+import { chooseClusterTestnet } from '../testnet-objects.ts'
+import { ClusterTestnet } from './testnet-feed.ts'
+import { WatchedObjects } from './watched-objects.ts'
+
+/** Shortest and longest time between two pictures. They are sent even without a change, because faults count down. */
+const MIN_EMIT_MS = 250
+const EMIT_MS = 1_000
+const LOG_MS = 3_000
+
+interface Session {
+  readonly key: string
+  readonly testnet: ClusterTestnet
+  readonly blockCount: () => number
+  readonly emit: OnFeed
+}
+
+export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: OnFeed): Feed {
+  const closed = new AbortController()
+  const emit: OnFeed = event => {
+    if (!closed.signal.aborted) emitAll(event)
+  }
+  const operator = new ReadApiClient(cluster, env)
+  const { namespace } = cluster
+  const sessions = new Set<Session>()
+  let timer: NodeJS.Timeout | undefined
+  const change = (): void => {
+    timer ??= setTimeout(turn, MIN_EMIT_MS)
+  }
+  const stored = new WatchedObjects(cluster, testnets, closed.signal, change)
+  const chaos = new WatchedObjects(cluster, experiments, closed.signal, change)
+
+  function turn(): void {
+    timer = undefined
+    const at = Date.now()
+    const { broken, known } = stored
+    if (known && broken === undefined) {
+      const reports = stored
+        .list()
+        .map(each => ({ ...clusterReport(each, undefined, cluster.context, at), conditions: [] }))
+      const note = `no testnet runs ${cluster.place}; start one with ${cluster.command('up FILE')}`
+      emit({ kind: 'testnets', at, reports, note })
+    }
+    const reason = broken === undefined ? undefined : `the API server: ${broken}`
+    for (const session of sessions) emitSession(session, reason, at)
+    if (sessions.size === 0 && reason !== undefined) emit({ kind: 'lost', at, reason })
+  }
+
+  /** `reason`: why the API server does not answer. */
+  function emitSession({ key, testnet, blockCount, emit }: Session, reason: string | undefined, at: number): void {
+    const name = { namespace, name: testnetNameOf(key) }
+    const object = stored.get(name)
+    const isGone = stored.known && reason === undefined && object === undefined
+    const lost = isGone ? `there is no testnet ${name.name} ${cluster.place}` : testnet.lost
+    const picture = lost === undefined ? testnet.picture(object, ofTestnet(chaos.list(), name.name), at) : undefined
+    if (!picture) {
+      const why = lost ?? reason
+      if (why !== undefined) emit({ kind: 'lost', at, reason: why })
+      return
+    }
+    const linked = [key, ...linkedTestnets(stored.list(), name.name).map(it => `${namespace}/${it.metadata.name}`)]
+    emit({ kind: 'testnet', picture: { ...picture, linked } })
+    const blocks = blockCount() > 0 ? testnet.blocks(picture.report.finalized) : []
+    if (blocks.length > 0) emit({ kind: 'blocks', at, testnet: key, blocks })
+  }
+
+  const source: FeedSource = {
+    follow: ({ testnet: key, blocks: blockCount, ...scope }) => {
+      const options = { ...scope, cluster, operator, namespace, onChange: change }
+      if (!key) return
+      const testnet = new ClusterTestnet({ ...options, name: testnetNameOf(key) })
+      const session = { key, blockCount, testnet, emit: scope.emit }
+      sessions.add(session)
+      scope.signal.addEventListener('abort', () => sessions.delete(session))
+    },
+    peers: (key, node, signal) =>
+      operator.peers({ namespace, name: testnetNameOf(key) }, node, signal).catch(error => {
+        throw new Error(`the operator ${error.message}`)
+      }),
+    log: async (key, node, lines, signal) =>
+      await tailPod(cluster, await chooseClusterTestnet(cluster, testnetNameOf(key), signal), node, lines, signal),
+    logEveryMs: LOG_MS,
+  }
+  const feed = createFeed(source, emit)
+  const ticks = setInterval(change, EMIT_MS)
+  return {
+    setFocus: next => {
+      feed.setFocus(next)
+      change()
+    },
+    close: () => {
+      clearInterval(ticks)
+      clearTimeout(timer)
+      feed.close()
+      closed.abort()
+    },
+  }
+}
+
+/** The experiments of a testnet, running ones first. */
+function ofTestnet(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
+  const own = new Map(all.filter(each => testnetsOfRun(each).includes(testnet)).map(each => [each.metadata.name, each]))
+  return inOrder([...own.values()].map(each => clusterRow(each, Date.now()))).flatMap(({ name }) => own.get(name) ?? [])
+}

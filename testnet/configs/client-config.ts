@@ -1,0 +1,147 @@
+// What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
+
+import { exceptPanic } from '../../api/client/alarm.ts'
+import { apiSettingsOf, mapApiFiles, requestVariables } from '../../api/client/client-api.ts'
+import { type ExecSettings, timeoutsOf, walletRequestsOf } from '../../api/client/exec.ts'
+import { fill, placeholdersIn, setupPlaceholders } from '../../api/client/placeholders.ts'
+import type { ClientConfig, SetupSteps } from '../../api/configs/sidecar-config.ts'
+import { changeSettingsOf } from '../../api/experiment/validator-changes.ts'
+import { mergeLayers } from '../../api/testnet/config-layers.ts'
+import { describeApi } from '../../clients/families/specs.ts'
+import type { Client, ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
+import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../../clients/presets/endpoints.ts'
+import { CHAIN_FILE } from '../../clients/presets/exec.ts'
+import { renderFile, renderFiles } from '../../clients/presets/files.ts'
+import { formsOf } from '../network/direct.ts'
+import type { NodeSpec } from '../spec.ts'
+import type { Placeholders } from './placeholders.ts'
+
+type ClientOwner = Pick<NodeSpec, 'name' | 'client'>
+
+interface PlacedClient {
+  readonly node: ClientOwner
+  readonly place: ClientNode
+  readonly launch: Launch
+}
+
+export interface TestnetParts {
+  readonly placeholders: Placeholders
+  /** Returns the content of `{genesis}`. */
+  readonly chainDocument: () => Fields
+  /** The node that runs the setup; undefined without one. */
+  readonly setupNode: string | undefined
+  /** Returns a command as it is to be run: on one machine, with absolute paths. */
+  readonly commandOf: (node: ClientOwner, command: readonly string[]) => string[]
+}
+
+/** Returns the node that runs the testnet's setup: one that knows the most of it and, if possible, starts with the testnet. */
+export function setupNodeOf(nodes: readonly NodeSpec[]): string | undefined {
+  const byFile = nodes.filter(({ client }) => client!.settings.exec?.setup)
+  const able = byFile.length > 0 ? byFile : nodes.filter(({ client }) => client!.client.hasSetup)
+  return (able.find(({ joins, twinOf }) => !joins && !twinOf) ?? able[0])?.name
+}
+
+/** Returns the file's alarms, except for the panics that every server of the client's API has by design. */
+export function alarmSettingsOf(exec: ExecSettings | undefined, presetApi?: Client['api']): ExecSettings['alarms'] {
+  const { intendedPanic } = describeApi(presetApi ?? apiSettingsOf(exec?.api).standard)
+  return intendedPanic ? exceptPanic(exec?.alarms, intendedPanic) : exec?.alarms
+}
+
+export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
+  const { node, place, launch } = placed
+  const { client, settings } = node.client!
+  const { peer, member } = formsOf(node.client!)
+  const { setup: _, processes = [], alarms: _alarms, ...written } = settings.exec ?? {}
+  const alarms = alarmSettingsOf(settings.exec, client.api)
+  const values = parts.placeholders.of(place, peer, member)
+  const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
+  const program = programOf(node)
+  const { host, ...ports } = place.listen
+  const { watch, stored } = exec
+  const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
+  const fileAt = (path: string): string =>
+    /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
+  const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
+  // Even a filter that closes nothing would break TLS.
+  const closedMethods = client.closedMethods?.length === 0 && hasTlsRpc(client) ? undefined : client.closedMethods
+  const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
+  const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
+  const metrics = metricsEndpoint(client)
+  return {
+    name: client.name,
+    command: absolute([...(exec.command ?? [program, ...launch.args]), ...args]),
+    processes: processes.map(({ peer: ownPeer = peer, image: _image, ...process }) => {
+      const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer, member))
+      return { ...rest, command: absolute(command) }
+    }),
+    env: { ...launch.env, ...env },
+    files: renderFiles({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
+    initial: renderFiles(launch.initial),
+    keep: [...(launch.keep ?? []), ...(exec.keep ?? [])],
+    prepare: (exec.prepare ?? launch.prepare?.map(args => [program, ...args]) ?? []).map(absolute),
+    ...(parts.setupNode !== undefined && {
+      setup: {
+        node: parts.setupNode,
+        changes: mergeLayers(presetChanges, changes) as typeof changes,
+        ...(node.name === parts.setupNode && { steps: stepsOf(placed, parts) }),
+      },
+    }),
+    ...timeoutsOf(exec),
+    ...(exec.stopSignal && { stopSignal: exec.stopSignal }),
+    ...(exec.cleanExitCodes && { cleanExitCodes: exec.cleanExitCodes }),
+    ...(alarms && { alarms }),
+    ...(status && { status: absolute(status) }),
+    ...(watch && { watch: absolute(watch) }),
+    ...(stored && { stored: absolute(stored) }),
+    ...(speaks && { speaks }),
+    ...(describeApi(speaks?.standard).paysFromAccounts && exec.accounts && { accounts: exec.accounts }),
+    ...walletRequestsOf(written, values, absolute),
+    ...(produce && { produce: Array.isArray(produce) ? absolute(produce) : produce }),
+    ...(written.validators && { validators: changeSettingsOf(written.validators, values, absolute) }),
+    host,
+    p2p: ports.p2p,
+    api: ports.api,
+    ports: ports as Record<string, number>,
+    udp: [...(client.udp ?? [])],
+    endpointPorts: Object.keys(endpointPorts(client)),
+    ...(metrics && { metricsUrl: `http://${host}:${(ports as Record<string, number>)[metrics.port]}${metrics.path}` }),
+    ...(client.portConditions && { portConditions: client.portConditions }),
+    ...(closedMethods && {
+      filter: {
+        ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
+        closedMethods: [...closedMethods],
+        ...(launch.tls && { tls: launch.tls }),
+      },
+    }),
+    ...(launch.password !== undefined && { password: launch.password }),
+  }
+}
+
+/** Returns the program that runs the commands of a node's preset. */
+const programOf = ({ client }: ClientOwner): string => client!.settings.command ?? client!.client.program
+
+/** `client.command` takes the place of the program of `exec.command` in every command that runs it. */
+const withBuild = (node: ClientOwner, [first = '', ...args]: readonly string[]): string[] => [
+  first === node.client!.settings.exec?.command?.[0] ? programOf(node) : first,
+  ...args,
+]
+
+function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): SetupSteps {
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
+  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id }, setupPlaceholders)
+  const documents: Readonly<Record<string, () => unknown>> = {
+    genesis: parts.chainDocument,
+    nodes: () => parts.placeholders.all(),
+  }
+  const named = placeholdersIn(commands).filter(name => name in documents)
+  const recipe = ({ name, input, file: written }: NonNullable<Launch['setup']>) => {
+    const [program = '', file] = absolute([programOf(node), ...(written ? [written] : [])])
+    return { name, input, program, ...(file && { file }) }
+  }
+  return {
+    ...(launch.setup && { recipe: recipe(launch.setup) }),
+    commands: commands.map(absolute),
+    inputs: Object.fromEntries(named.map(name => [name, renderFile('.json', documents[name]!() as Fields)])),
+  }
+}

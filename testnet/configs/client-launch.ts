@@ -1,0 +1,147 @@
+// Derives the files and commands of clients from small inputs. The supervisor does that for all nodes, and in a cluster each pod for
+// itself, so that the cluster stores the genesis and the list of nodes once (ADR 88). Pure.
+
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { addressStandIn } from '../../api/cluster/pod-address.ts'
+import { type ClientConfig, type SidecarConfig, sidecarConfigSchema } from '../../api/configs/sidecar-config.ts'
+import type { ConfigLayer } from '../../api/testnet/config-layers.ts'
+import type { ClientSettings } from '../../api/testnet/protocols.ts'
+import { FUNDED_RUN_ACCOUNTS } from '../../api/testnet/testnet.ts'
+import { clients } from '../../clients/families/presets.ts'
+import { type FamilySettings, pickFamilySettings } from '../../clients/families/specs.ts'
+import { withExec } from '../../clients/families/with-exec.ts'
+import type { ClientNode } from '../../clients/presets/client.ts'
+import { anyProgram, chainDocument } from '../../clients/presets/exec.ts'
+import { CannotRunError } from '../../foundation/cannot-run-error.ts'
+import { udpPortsOf } from '../network/direct.ts'
+import type { NodeSpec } from '../spec.ts'
+import { clientConfig, type TestnetParts } from './client-config.ts'
+import { type ClientMember, restoredMembers, type StoredMember } from './members.ts'
+import { Placeholders, secp256k1Of } from './placeholders.ts'
+
+/** Contains no secret. What differs between the nodes of a group does not grow with the testnet. */
+interface LaunchInput
+  extends FamilySettings,
+    Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
+  readonly preset: ClientConfig['name']
+  readonly settings: ClientSettings
+  readonly inPod?: ClientConfig['inPod']
+  /** The node that runs the testnet's setup. */
+  readonly setupNode?: string
+  /** The peers that its client dials; absent when these are all other nodes. */
+  readonly peers?: readonly string[]
+  /** The port of its relay to each of `peers`, where members have no address. */
+  readonly relays?: readonly number[]
+}
+
+interface LaunchSecrets {
+  readonly password: string
+  /** By node: its own keys, and those of all nodes if it runs a setup that names `{nodes}`. */
+  readonly keys: Readonly<Record<string, NodeSpec['keys']>>
+}
+
+/** The fields that a configuration has in the place of its client's files and commands. */
+export interface PlannedClient extends Pick<SidecarConfig, 'name' | 'genesis' | 'nodes'> {
+  /** The fields that are not derived. */
+  readonly client: Partial<ClientConfig>
+  readonly launch: LaunchInput
+  readonly launchSecrets: LaunchSecrets
+  readonly members: readonly StoredMember[]
+}
+
+export type Planned<Config> = Omit<Config, 'client' | 'genesisHash'> & PlannedClient
+
+/** Returns the configurations with their clients, and without the inputs. All must be of one testnet. */
+export function withClients<Config extends PlannedClient>(
+  planned: readonly Config[],
+  commandOf: TestnetParts['commandOf'] = (_, command) => [...command],
+) {
+  const [first] = planned
+  if (!first) return []
+  const members = restoredMembers(first.members, first.nodes)
+  const byName = new Map(members.map(member => [member.name, member]))
+  const chain = chainOf(first, members)
+  const keys = new Map(planned.flatMap(({ launchSecrets }) => Object.entries(launchSecrets.keys)))
+  const weights = new Map(chain.validators.map(({ publicKey, weight }) => [publicKey, weight]))
+  const placeholders = new Placeholders(
+    members.map(member => ({
+      ...member,
+      keys: keys.get(member.name) ?? { network: '' },
+      weight: member.twinOf ? 0 : (weights.get(member.validator ?? '') ?? 0),
+    })),
+    chain,
+    members.flatMap(({ name, ports, address }) => (address ? [{ name, ports, ...address }] : [])),
+  )
+  let document: ReturnType<typeof chainDocument> | undefined
+  const parts = { placeholders, chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)), commandOf }
+  return planned.map(({ launch: input, launchSecrets, members: _, client: own, ...config }) => {
+    const { name } = config
+    const { preset, settings, inPod, setupNode, peers: named, relays, ...where } = input
+    const { publicKey, validator } = byName.get(name)!
+    const { network: seed, validator: validatorSeed } = keys.get(name)!
+    const client = withExec(preset === 'exec' ? anyProgram(settings) : clients[preset], settings.exec)
+    const isOverUdp = udpPortsOf({ client, settings }, where.discovery !== undefined).includes('p2p')
+    const others = members.filter(member => member.name !== name)
+    // A pod may read its inputs after its testnet has lost some nodes.
+    const peers = (named?.map(peer => byName.get(peer)) ?? others).flatMap((peer, at) => {
+      if (!peer) return []
+      const { name, peerId, ports, address = { host: where.listen.host, port: relays![at]! } } = peer
+      const libp2p = isOverUdp && { libp2pId: placeholders.identity(name, 'id.libp2p') }
+      // Members keep the names of their pods, because clients store and compare that list.
+      const present = where.peerHost !== undefined && { host: addressStandIn(name) }
+      return [{ name, peerId, ports, ...address, ...present, ...libp2p }]
+    })
+    const place: ClientNode = {
+      ...where,
+      name,
+      version: settings.version,
+      startsFromSnapshot: own.stateSync !== undefined,
+      password: launchSecrets.password,
+      chain,
+      keys: {
+        network: { seed, publicKey },
+        ...(validatorSeed && validator && { validator: { seed: validatorSeed, publicKey: validator } }),
+      },
+      peers,
+    }
+    const launch = client.launch(place)
+    const node = { name, client: { client, settings, publicKey } }
+    const derived = clientConfig({ node, place, launch }, { ...parts, setupNode })
+    // Where members have addresses, a client may learn any of them.
+    const dials = (relays ? peers : others.map(({ name, address }) => ({ name, ...address }))).map(
+      ({ name: peer, host, port }) => ({ peer, host, port }),
+    )
+    const genesisText = derived.files[launch.genesis]
+    return {
+      ...config,
+      genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
+      client: sidecarConfigSchema.shape.client.parse({ ...derived, dials, ...(inPod && { inPod }), ...own }),
+    }
+  })
+}
+
+/** Returns the configuration of a pod from its merged files. That of a service has nothing to derive. */
+export function launchedLayer(layer: ConfigLayer): ConfigLayer {
+  const { members: _, ...rest } = layer
+  if (!('launch' in layer)) return rest
+  const planned = layer as unknown as PlannedClient
+  if (!planned.nodes.some(({ name }) => name === planned.name))
+    throw new CannotRunError(`the testnet's files do not list ${planned.name}; a new pod gets them within a minute`)
+  const { genesisHash, ...config } = withClients([planned])[0]!
+  // A node with an execution client has a genesis of its own.
+  return 'clientDir' in config ? config : { ...config, genesisHash }
+}
+
+function chainOf({ genesis, launch }: PlannedClient, members: readonly ClientMember[]): ClientNode['chain'] {
+  const byKey = new Map(members.map(({ name, validator, twinOf }) => [validator, twinOf ?? name]))
+  return {
+    id: genesis.chainId,
+    genesisTime: genesis.time,
+    blockIntervalMs: genesis.blockIntervalMs,
+    maxBlockBytes: genesis.maxBlockBytes,
+    validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
+    loadKeys: genesis.accounts.slice(0, -FUNDED_RUN_ACCOUNTS).map(({ address }) => address),
+    ...pickFamilySettings(launch),
+  }
+}

@@ -1,0 +1,249 @@
+// Makes the configurations of the sidecars of a testnet whose nodes are clients of other projects. Pure.
+
+import { placeholdersIn } from '../../api/client/placeholders.ts'
+import { type SidecarConfig, sidecarConfigSchema } from '../../api/configs/sidecar-config.ts'
+import { isNodeName } from '../../api/testnet/service.ts'
+import { pickFamilySettings } from '../../clients/families/specs.ts'
+import type { ClientPorts } from '../../clients/presets/client.ts'
+import { apiPassword } from '../../clients/presets/endpoints.ts'
+import { getsMemberAddresses } from '../network/direct.ts'
+import { discoveryAddress, seedNodesOf } from '../network/seeds.ts'
+import { usedPorts } from '../services.ts'
+import type { ExpandedTestnet, NodeSpec, ProcessSpec } from '../spec.ts'
+import { setupNodeOf } from './client-config.ts'
+import { type Planned, type PlannedClient, withClients } from './client-launch.ts'
+import { type ClientMember, storedMembers } from './members.ts'
+import { rosterOf } from './node-config.ts'
+
+interface SidecarAddresses {
+  /** Where other nodes reach it. */
+  readonly host: string
+  /** Where its client listens, when that differs. */
+  readonly clientHost?: string
+  /** In a pod with direct connections: the stand-in for the address at which the clients of other nodes reach its client. */
+  readonly peerHost?: string
+  /** Where the sidecars of services reach its port `http`, when that differs from `host`. */
+  readonly statusHost?: string
+  /** Where programs outside of the testnet reach its client, when that differs from where it listens. */
+  readonly outerHost?: string
+  readonly p2p: number
+  readonly http: number
+  readonly admin: number
+  /** The client's ports, as `clientPorts` names them. */
+  readonly client?: Readonly<Record<string, number>> | undefined
+}
+
+const relayTo = (peer: string): string => `to ${peer}`
+const FIRST_RELAY_PORT = 17_500
+/** Where a node takes the connections for its execution client, because its own stack has the port `p2p`. */
+export const FROM_RELAYS = 'from relays'
+export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
+
+/** The ports that each client needs besides those of its sidecar, with the numbers at which its users expect them. */
+export function clientPorts(
+  expanded: ExpandedTestnet,
+  direct = false,
+): (node: string) => Record<string, number> | undefined {
+  const byName = new Map(expanded.nodes.map(node => [node.name, node]))
+  const isFixed = seedNodesOf(expanded).length === 0
+  const dialled = dialledIn(expanded)
+  return name => {
+    const service = expanded.services?.find(each => each.name === name)
+    if (service) {
+      const relays = (direct ? [] : usedPorts(expanded, service)).map(({ relay }, index) => [
+        relay,
+        FIRST_RELAY_PORT + index,
+      ])
+      return { ...service.settings.ports, ...Object.fromEntries(relays) }
+    }
+    const node = byName.get(name)
+    if (!node?.client) return undefined
+    if (direct) return { ...node.client.client.ports }
+    const relays = (isFixed ? dialled(node) : []).map((peer, index) => [relayTo(peer), FIRST_RELAY_PORT + index])
+    if (expanded.genesis.execution) relays.push([FROM_RELAYS, FROM_RELAYS_PORT])
+    return { ...node.client.client.ports, ...Object.fromEntries(relays) }
+  }
+}
+
+/** Whether a client or the setup gets the addresses of all nodes, and no seeds provide such addresses. */
+const needsMesh = (expanded: ExpandedTestnet): boolean =>
+  seedNodesOf(expanded).length === 0 &&
+  [...new Map(expanded.nodes.map(({ group, client }) => [group, client])).values()].some(
+    client => client && (getsMemberAddresses(client) || placeholdersIn(client.settings.exec?.setup).includes('nodes')),
+  )
+
+/**
+ * Returns the ports of each client in its pod. Where all need the same list of addresses, a node has the same loopback port in every
+ * pod: its client listens there in its own pod, and a relay to it in all others.
+ */
+export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof clientPorts> {
+  const usual = clientPorts(expanded)
+  if (!needsMesh(expanded)) return usual
+  const order = new Map(expanded.nodes.map(({ name }, index) => [name, index]))
+  return own => ({ ...usual(own), ...(isNodeName(own) && { p2p: FIRST_RELAY_PORT + order.get(own)! }) })
+}
+
+/**
+ * Returns a function for the peers that a node dials. With `dials: once`, only one of a pair does: a twin or the one
+ * that joins the running testnet, because the other would by then dial only rarely; or else the one that lists the
+ * other's group; or else the later one.
+ */
+function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
+  const order = new Map(nodes.map(({ name }, index) => [name, index]))
+  const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
+  const dialsAll = ({ client }: NodeSpec): boolean =>
+    (client!.settings.exec?.dials ?? (client!.client.name === 'exec' ? 'all' : 'once')) === 'all'
+  return node =>
+    node.network.static.filter(name => {
+      const peer = nodes[order.get(name)!]!
+      if ((node.twinOf && !peer.twinOf) || (dialsAll(node) && dialsAll(peer))) return true
+      if (!node.joins !== !peer.joins) return Boolean(node.joins)
+      return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
+    })
+}
+
+export interface SidecarPlaces {
+  /** Whether clients connect to each other without relays. The kernel then applies the links between regions. */
+  readonly direct?: boolean
+  /** Whether the ports of the clients are those of `podClientPorts`. */
+  readonly inPods?: boolean
+  readonly addresses: ReadonlyMap<string, SidecarAddresses>
+  /** Absolute path of a node's data folder. */
+  readonly dataDirOf: (node: string) => string
+  /** A command of a client as it is to be run: on one machine, with absolute paths. */
+  readonly commandOf: (node: ProcessSpec, command: readonly string[]) => string[]
+}
+
+export const sidecarConfigs = (expanded: ExpandedTestnet, places: SidecarPlaces): SidecarConfig[] =>
+  withClientsAt(plannedSidecars(expanded, places), expanded, places)
+
+/** Derives the clients of all nodes, with the commands of these places. */
+export function withClientsAt<Config extends PlannedClient>(
+  planned: readonly Config[],
+  { nodes }: ExpandedTestnet,
+  { commandOf }: SidecarPlaces,
+) {
+  const byName = new Map(nodes.map(node => [node.name, node]))
+  return withClients(planned, ({ name }, command) => commandOf(byName.get(name)!, command))
+}
+
+/** Checked for each node, the shared parts would cost the square of the number of nodes. */
+const sharedFields = { testnet: true, genesis: true, nodes: true, roster: true, links: true } as const
+const sharedSchema = sidecarConfigSchema.pick(sharedFields)
+const ownSchema = sidecarConfigSchema.omit({ ...sharedFields, client: true, genesisHash: true })
+
+/** Returns the configurations with the inputs from which client-launch.ts derives the clients. Equal parts are shared objects. */
+export function plannedSidecars(
+  expanded: ExpandedTestnet,
+  { addresses, dataDirOf, direct = false, inPods = false }: SidecarPlaces,
+): Planned<SidecarConfig>[] {
+  const { name: testnet, genesis, nodes, firstSnapshotHeight: firstHeight } = expanded
+  const addressOf = (name: string): SidecarAddresses => addresses.get(name)!
+  const late = new Set(nodes.flatMap(({ name, joins }) => (joins ? [name] : [])))
+  const shared = sharedSchema.parse({
+    testnet,
+    genesis,
+    nodes: nodes.map(({ name, peerId, validator, client, network }) => {
+      const { host, p2p, client: ports } = addressOf(name)
+      const firstPeers = network.static.filter(peer => !late.has(peer)).length
+      const waits = client?.client.isTriggered
+      return {
+        name,
+        peerId,
+        host,
+        p2p,
+        ...(firstHeight && { api: ports!.api }),
+        ...(validator !== undefined && { validator }),
+        ...(waits && { firstPeers }),
+      }
+    }),
+    ...rosterOf(expanded, name => addressOf(name).host),
+  })
+  const senders = nodes.filter(({ load }) => load)
+  const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
+  // Each node is asked for every block, because any may be the leader.
+  const isRegular = expanded.promises.blocks === 'leader'
+  const seeds = seedNodesOf(expanded)
+  // The addresses of pods change, so both nodes of a pair dial (clients/sidecar/network/pod-addresses.ts).
+  const inPod = inPods && direct ? { seeds, late: [...late] } : undefined
+  const isMesh = inPods && !direct && needsMesh(expanded)
+  const commonAddress = (name: string): ClientMember['address'] => {
+    const { host, clientHost, client } = addressOf(name)
+    if (direct || isMesh) return { host: direct ? host : clientHost!, port: client!.p2p! }
+    return seeds.length > 0 ? discoveryAddress(name) : undefined
+  }
+  const portsOf = ({ name, client }: NodeSpec) =>
+    Object.fromEntries(
+      Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
+    ) as ClientPorts
+  const members = nodes.map((node): ClientMember => {
+    const { p2p: _, ...ports } = portsOf(node)
+    const address = commonAddress(node.name)
+    return { ...node, publicKey: node.client!.publicKey, ports, ...(address && { address }) }
+  })
+  const stored = storedMembers(members, shared.nodes)
+  const dialled = inPod ? ({ network }: NodeSpec) => network.static : dialledIn(expanded)
+  const setupNode = setupNodeOf(nodes)
+  const password = apiPassword(expanded.seed)
+  return nodes.map((node, index) => {
+    const { name, validator } = node
+    const { client, settings } = node.client!
+    const { host, p2p, http, admin, clientHost = host, outerHost, peerHost, client: ports = {} } = addressOf(name)
+    const { address } = members[index]!
+    const peers = seeds.length > 0 ? undefined : dialled(node)
+    const knowsAll = name === setupNode && placeholdersIn(settings.exec?.setup).includes('nodes')
+    const own = ownSchema.parse({
+      name,
+      group: node.group,
+      role: node.role,
+      region: node.region,
+      peerId: node.peerId,
+      logLevel: node.logLevel,
+      dataDir: dataDirOf(name),
+      ...(inPods && settings.dataPaths && { dataPaths: settings.dataPaths }),
+      ...(expanded.watchWrites && { watchWrites: true }),
+      ...(expanded.coverage && { coverage: expanded.coverage }),
+      listen: { host, p2p, http, admin },
+      ...(client.isTriggered &&
+        node.weight > 0 &&
+        validator && {
+          makes: {
+            producer: validator,
+            everyMs: genesis.blockIntervalMs * (isRegular ? 1 : totalWeight / node.weight),
+            isRegular,
+          },
+        }),
+    })
+    return {
+      ...own,
+      ...shared,
+      client: {
+        finality: expanded.promises.finality,
+        ...(expanded.promises.blockTimes === 'other' && { blockTimes: 'other' }),
+        ...(expanded.blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
+        ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
+        ...(direct && { direct, dials: [] }),
+        ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
+      },
+      launch: {
+        preset: client.name,
+        settings,
+        home: dataDirOf(name),
+        listen: { ...portsOf(node), host: clientHost },
+        ...(outerHost !== undefined && { outerHost }),
+        ...(peerHost !== undefined && { peerHost }),
+        ...(inPod && { inPod }),
+        ...(firstHeight && { firstSnapshotHeight: firstHeight }),
+        ...pickFamilySettings(expanded),
+        ...(setupNode !== undefined && { setupNode }),
+        ...(peers ? { peers } : { discovery: { seeds, announce: `${peerHost ?? address!.host}:${address!.port}` } }),
+        ...(peers && !address && { relays: peers.map(peer => ports[relayTo(peer)]!) }),
+      },
+      launchSecrets: {
+        password,
+        keys: Object.fromEntries((knowsAll ? nodes : [node]).map(({ name, keys }) => [name, keys])),
+      },
+      members: stored,
+    }
+  })
+}

@@ -1,0 +1,155 @@
+// The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
+
+import type { Lacks } from '../../api/abilities.ts'
+import { apiSettingsOf } from '../../api/client/client-api.ts'
+import { isHonest } from '../../api/control/attack.ts'
+import { possibleChanges } from '../../api/experiment/validator-changes.ts'
+import { MAX_LISTED_VALIDATORS, validatorPositions } from '../../api/observing/signers.ts'
+import { joinTimeOf } from '../../api/testnet/join-time.ts'
+import { releaseFactsOf } from '../../api/testnet/releases.ts'
+import { usedNodesOf } from '../../api/testnet/service.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { describeApi } from '../../clients/families/specs.ts'
+import { expand } from '../expand.ts'
+import { seedNodesOf } from '../network/seeds.ts'
+import { servicesUsing } from '../services.ts'
+import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
+import { lacksOf, lacksOfCommands, lacksOfProbe, type WorldName } from './abilities.ts'
+import { namedProcesses } from './node-processes.ts'
+
+/** True for a node without discovery. */
+const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
+
+/** True for another build that gets the transactions of its API whatever application it contains. */
+function getsGuessedTransactions({ client }: NodeSpec): boolean {
+  const { command, image, exec } = client?.settings ?? {}
+  const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
+  return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
+}
+
+/** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
+const unreportedBy = (nodes: readonly NodeSpec[]) =>
+  (['finalized', 'producer', 'doubleSigners', 'validators'] as const).filter(field =>
+    nodes.every(({ client }) => {
+      const { api, produce } = client?.settings.exec ?? {}
+      const { standard, head, block, blocks } = apiSettingsOf(api)
+      // With `produce`, Trellis knows who made a block.
+      return head && !standard && !{ producer: produce, ...head, ...block, ...blocks }[field]
+    }),
+  )
+
+/**
+ * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
+ * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
+ */
+export function testnetFacts(
+  {
+    name,
+    seed,
+    protocol,
+    promises,
+    calendar,
+    blockIntervalFrom,
+    genesis,
+    nodes,
+    services = [],
+    links,
+    load,
+    uses,
+    releases,
+    coverage,
+  }: ExpandedTestnet,
+  lacks: Lacks,
+  hostOf: (node: string) => string,
+  startedAt: number,
+  portsOf?: (node: string) => Readonly<Record<string, number>> | undefined,
+): TestnetFacts {
+  const { blockIntervalMs, checkpointInterval, quorum } = genesis
+  const attackers = nodes.filter(node => !isHonest(node))
+  const unreported = unreportedBy(nodes)
+  const validatorChanges = possibleChanges(nodes)
+  const positions = validatorPositions(genesis)
+  const hasSeeds = seedNodesOf({ nodes }).length > 0
+  const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
+  const reach = ({ name, peerId, network }: NodeSpec) => ({
+    name,
+    peerId,
+    host: hostOf(name),
+    ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
+  })
+  const served = services.map(({ name, peerId, settings }) => ({
+    name,
+    peerId,
+    host: hostOf(name),
+    uses: usedNodesOf(settings),
+    hasProgress: settings.progress !== undefined,
+    hasCompare: settings.compare !== undefined,
+    ...(settings.neededBy && {
+      neededBy: settings.neededBy,
+      mayFinish: settings.mayFinish,
+      allowsExits: settings.allowsExits,
+    }),
+  }))
+  return {
+    name,
+    seed,
+    blockIntervalMs,
+    ...(blockIntervalFrom && { blockIntervalFrom }),
+    checkpointInterval,
+    quorum:
+      protocol !== 'trellis' && 2 * quorum.numerator === quorum.denominator ? { ...quorum, isMajority: true } : quorum,
+    ...promises,
+    ...(calendar && { calendar }),
+    load,
+    ...(uses && { uses: [...uses] }),
+    ...(releases && { releases: releaseFactsOf(releases) }),
+    ...(coverage && { hasCoverage: true }),
+    triggersBlocks:
+      protocol === 'trellis' ||
+      (promises.blocks === 'lottery' &&
+        !nodes[0]?.attached &&
+        nodes.every(({ weight, client }) => weight === 0 || client?.client.isTriggered)),
+    ...(unreported.length > 0 && { unreported }),
+    ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
+    ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
+    ...(validatorChanges && { validatorChanges }),
+    lacks,
+    latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
+    ...(attackers.length > 0 && {
+      attackers: attackers.map(node => node.name),
+      attackerWeight: attackers.reduce((sum, { weight }) => sum + weight, 0),
+    }),
+    nodes: nodes
+      .filter(node => isHonest(node) && !node.twinOf)
+      .map(node => {
+        const { name, group, role, region, weight, validator, changes, joins, client } = node
+        const { peerId, host, peers } = reach(node)
+        return {
+          name,
+          group,
+          role,
+          region,
+          weight,
+          peerId,
+          host,
+          ...(validator !== undefined && { validator }),
+          ...(changes && { changes }),
+          ...(validator && positions.size > MAX_LISTED_VALIDATORS && { validatorIndex: positions.get(validator) }),
+          ...(joins && { joins: joinTimeOf(joins, startedAt) }),
+          ...(node.release && { release: node.release }),
+          ...(peers && { peers }),
+          ...(node.differences && { differences: node.differences }),
+          ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
+          ...(node.attached?.freezeLimit && { lacks: lacksOfProbe(name, node.attached.freezeLimit) }),
+          ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
+          ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
+          ...servicesUsing(name, served),
+        }
+      }),
+  }
+}
+
+/** Returns the facts that the file alone shows. Only the abilities depend on the world. */
+export const plannedFacts = (testnet: Testnet, world: WorldName = 'local', startedAt = 0): TestnetFacts =>
+  testnetFacts(expand(testnet), lacksOf(testnet, world), () => '', startedAt)

@@ -1,0 +1,124 @@
+// The time that a healthy network may need to become one chain again.
+
+import { firstSnapshotHeight } from '../../api/client/state-sync.ts'
+import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import { blockIntervalOf, type Testnet } from '../../api/testnet/testnet.ts'
+import { milliseconds } from '../../api/values/units.ts'
+import { resolveExperiment } from '../../chaos/experiment/resolve.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import { hasOpenLength, traitsOf } from '../../chaos/faults/table.ts'
+import type { FaultTraits } from '../../chaos/model/traits.ts'
+import { stopsNodes } from '../../chaos/model/traits.ts'
+import type { Experiment, ExperimentFault } from '../../chaos/model/values.ts'
+import { clientOf } from '../expand.ts'
+import { serviceClient } from '../services.ts'
+import { withImpliedUpgrades } from './implied-upgrades.ts'
+import { fitToChain } from './portable.ts'
+import { blockIntervalSource, chainPromises } from './promises.ts'
+
+/** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
+const MAX_RETRANSMIT_MS = 120_000
+/** Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three. */
+const UNDECIDED_EPOCHS = 4
+/** Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or by timeouts. */
+const HEAL_BLOCKS = 20
+/** The measured length of a fault is rounded up by about this factor at most, so that a day has some fifty steps. */
+const LENGTH_STEP = 1.2
+
+/**
+ * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
+ * is portable, or does not fix `heal.within`, gives clients of other projects the time that they need by their own timers.
+ */
+export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
+  const resolved = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
+  const written = withImpliedUpgrades(resolved, testnet)
+  const { portable, heal } = document.spec
+  if (heal.within !== undefined && !portable && !heal.mayGrow) return written
+  const values = portable ? fitToChain(written, testnet) : written
+  const limitAfter = (lastsMs: number): number =>
+    Math.max(values.heal.withinMs, neededMs(endingAfter(values, lastsMs), testnet))
+  const steps = possibleLengths(values).map(lastsMs => ({ lastsMs, withinMs: limitAfter(lastsMs) }))
+  const withinMs = limitAfter(0)
+  return {
+    ...values,
+    heal: {
+      ...(blockIntervalSource(testnet) === 'measurement' && { withinBlocks: HEAL_BLOCKS }),
+      ...values.heal,
+      withinMs,
+      askedMs: written.heal.withinMs,
+      ...(steps.some(step => step.withinMs > withinMs) && { steps }),
+    },
+  }
+}
+
+/** Returns the experiment as it goes if each fault that ends when it is done takes this long. */
+const endingAfter = (values: Experiment, lastsMs: number): Experiment => ({
+  ...values,
+  faults: values.faults.map(fault =>
+    hasOpenLength(fault) ? { ...fault, durationMs: Math.min(fault.durationMs ?? lastsMs, lastsMs) } : fault,
+  ),
+})
+
+/** Returns the longest time that a fault of open length may take; 0 without one. */
+export const longestOpenMs = ({ faults }: Experiment): number =>
+  Math.max(0, ...faults.filter(hasOpenLength).map(({ durationMs }) => durationMs ?? 0))
+
+/** Returns growing lengths up to the longest that such a fault can take. The runner, which knows no client, picks among them. */
+function possibleLengths(values: Experiment): number[] {
+  const mostMs = longestOpenMs(values)
+  const lengths: number[] = []
+  for (let ms = 1_000; ms < mostMs; ms = Math.ceil((ms * LENGTH_STEP) / 1_000) * 1_000) lengths.push(ms)
+  return mostMs > 0 ? [...lengths, mostMs] : []
+}
+
+/** Returns the time that the slowest client or service may need after the faults. */
+function neededMs(values: Experiment, testnet: Testnet): number {
+  const { blocks, finality, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
+  const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
+  const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
+  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
+  const retransmitMs = mayDropPackets
+    ? Math.min(
+        longestMs(
+          values.faults,
+          ({ link, oneProcess }) => link?.drop || link?.loss || link?.corruption || oneProcess?.does === 'cut',
+        ),
+        MAX_RETRANSMIT_MS,
+      )
+    : 0
+  const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits) || traits.oneProcess)
+  const network = {
+    hasSeeds: testnet.spec.groups.some(({ role }) => role === 'bootstrap'),
+    votesInRounds: finality === 'instant' && blocks !== 'leader',
+  }
+  const { checkpointInterval } = testnet.spec.chain.finality
+  const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * blockIntervalOf(testnet.spec) : 0
+  // A node without data may have to wait for the next snapshot.
+  const snapshotMs = (firstSnapshotHeight(testnet.spec) ?? 0) * blockIntervalOf(testnet.spec)
+  const leastMs = Math.max(
+    milliseconds(healsWithin),
+    milliseconds(blockWithin),
+    HEAL_BLOCKS * blockIntervalOf(testnet.spec),
+  )
+  const needs = clients.map(
+    client => Math.max(client.healMs(silentMs, network), leastMs) + retransmitMs + votingMs + snapshotMs,
+  )
+  // A service may have to start again, and its connections wait for TCP like those of a client.
+  for (const service of testnet.spec.services ?? [])
+    needs.push(serviceClient(service).client.healMs(silentMs) + retransmitMs)
+  return Math.max(0, ...needs)
+}
+
+/** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */
+function longestMs(faults: readonly ExperimentFault[], counts: (traits: FaultTraits) => unknown): number {
+  let longest = 0
+  let from = 0
+  let to = 0
+  for (const { action, atMs, durationMs } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    if (durationMs === null || !counts(traitsOf(action))) continue
+    if (atMs > to) from = atMs
+    to = Math.max(to, atMs + durationMs)
+    longest = Math.max(longest, to - from)
+  }
+  return longest
+}

@@ -1,0 +1,10 @@
+import type { Variations } from '../../api/experiment/variations.ts'
+import { clientNameOf } from '../../api/testnet/protocols.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { clients } from '../../clients/families/presets.ts'
+
+/** Returns the variations of the testnet's preset. One that is a file has put its own into `spec.variations` already. */
+export function presetVariations({ chain, groups }: Testnet['spec']): Variations {
+  const name = clientNameOf(chain, groups[0]?.client)
+  return name && name !== 'exec' ? clients[name].variations : {}
+}

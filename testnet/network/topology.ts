@@ -1,0 +1,105 @@
+// Chooses the peers of each node for topologies without discovery.
+import { MAX_STATIC_PEERS } from '../../api/testnet/testnet.ts'
+import { type Rng, shuffled } from '../../foundation/math/random.ts'
+
+export type StaticShape = 'full' | 'ring' | 'star' | 'random'
+
+/**
+ * The peers of each name; the relation is symmetric. The hub of a star is the first name. `random` with degree d is the
+ * union of d/2 random rings, so that it is connected and an expander (Law and Siu, INFOCOM 2003), with more edges until
+ * every node has at least d peers; d must be below the number of names. `joinsAt`: when each node starts. The nodes that
+ * have started are connected at any time.
+ */
+export function peerings(
+  shape: StaticShape,
+  names: readonly string[],
+  degree: number,
+  rng: Rng,
+  joinsAt: (name: string) => number = () => 0,
+): Map<string, string[]> {
+  const peers = new Map(names.map(name => [name, new Set<string>()]))
+  const join = (a: string, b: string) => {
+    if (a === b) return
+    peers.get(a)?.add(b)
+    peers.get(b)?.add(a)
+  }
+  const joinRing = (ring: readonly string[]) => {
+    for (const [index, name] of ring.entries()) join(name, ring[(index + 1) % ring.length]!)
+  }
+  const inTime = (list: readonly string[]): string[] => [...list].sort((a, b) => joinsAt(a) - joinsAt(b))
+  const [hub] = inTime(names)
+  switch (shape) {
+    case 'full':
+      for (const a of names) for (const b of names) join(a, b)
+      break
+    case 'ring':
+      joinRing(inTime(names))
+      break
+    case 'star':
+      for (const name of names) join(hub!, name)
+      break
+    case 'random': {
+      for (let ring = 0; ring < Math.ceil(degree / 2); ring++) {
+        const order = shuffled(names, rng)
+        // One ring is in the order of joining, so that any first part of it is connected.
+        joinRing(ring === 0 ? inTime(order) : order)
+      }
+      const countOf = (name: string) => peers.get(name)?.size ?? 0
+      for (const name of names.filter(each => countOf(each) < degree)) {
+        // Rings may share edges, so nodes may lack peers. The least connected are chosen first, so that no degree becomes
+        // much larger.
+        const strangers = shuffled(names, rng).filter(other => other !== name && !peers.get(name)?.has(other))
+        strangers.sort((a, b) => countOf(a) - countOf(b))
+        for (const stranger of strangers.slice(0, Math.max(0, degree - countOf(name)))) join(name, stranger)
+      }
+    }
+  }
+  // In the order of the names, not of joining.
+  const order = new Map(names.map((name, index) => [name, index]))
+  const inOrder = (a: string, b: string) => (order.get(a) ?? 0) - (order.get(b) ?? 0)
+  return new Map(names.map(name => [name, [...(peers.get(name) ?? [])].sort(inOrder)]))
+}
+
+interface Listing {
+  readonly name: string
+  readonly group: { readonly name: string; readonly peers?: readonly string[] | undefined }
+}
+
+/** Returns the peers with those that groups list: all nodes of the listed groups, in both directions. */
+export function withListedPeers(
+  peers: ReadonlyMap<string, readonly string[]>,
+  nodes: readonly Listing[],
+): ReadonlyMap<string, readonly string[]> {
+  if (!nodes.some(({ group }) => group.peers)) return peers
+  const lists = (a: Listing, b: Listing) => a !== b && a.group.peers?.includes(b.group.name)
+  const listed = (node: Listing) =>
+    nodes.filter(other => lists(node, other) || lists(other, node)).map(({ name }) => name)
+  return new Map(nodes.map(node => [node.name, [...(peers.get(node.name) ?? []), ...listed(node)]]))
+}
+
+/** The peers of each twin: those of its validator, and their twins. Nodes do not dial twins. `twins`: by the names of their validators. */
+export const twinPeerings = (
+  peers: ReadonlyMap<string, readonly string[]>,
+  twins: ReadonlyMap<string, string>,
+): Map<string, string[]> =>
+  new Map(
+    [...twins].map(([validator, twin]) => {
+      const own = peers.get(validator) ?? []
+      return [twin, [...own, ...own.flatMap(peer => twins.get(peer) ?? [])].slice(0, MAX_STATIC_PEERS)]
+    }),
+  )
+
+/** Full nodes that each light node follows without discovery. */
+const FOLLOWED = 2
+
+/** The full nodes that each light node dials, in turn. These do not dial light nodes. */
+export const followings = (light: readonly string[], full: readonly string[]): Map<string, string[]> =>
+  new Map(
+    light.map((name, index) => [
+      name,
+      Array.from(
+        { length: Math.min(FOLLOWED, full.length) },
+        (_, next) => full[(index * FOLLOWED + next) % full.length]!,
+      ),
+    ]),
+  )

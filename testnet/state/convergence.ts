@@ -1,0 +1,297 @@
+// The conditions of a testnet (docs/guides/kubernetes/not-ready.md), the same for processes of one machine and for pods. Pure.
+
+import type { TestnetCondition } from '../../api/cluster/conditions.ts'
+import { isHonest } from '../../api/control/attack.ts'
+import type { NodeStatus } from '../../api/observing/observation.ts'
+import { blocksAbove, chainInStatus, MAX_LAG_BLOCKS, type NodeChain } from '../../chaos/model/chain/convergence.ts'
+import { plural, pluralIs } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
+import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'
+
+/** The part of a node's status that conditions depend on. */
+export type StatusExcerpt = Pick<
+  NodeStatus,
+  'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure' | 'problem'
+> &
+  Partial<Pick<NodeStatus, 'role' | 'stack'>>
+
+export interface Observation {
+  /** Milliseconds since the epoch. */
+  readonly at: number
+  /** Every node that has joined; null for one that did not answer. */
+  readonly nodes: ReadonlyMap<string, NodeStatus | null>
+  /** Names of the attackers among them. */
+  readonly attackers?: readonly string[]
+}
+
+export interface ChainTerms {
+  readonly blockIntervalMs: number
+  /** null where blocks are never final. */
+  readonly checkpointInterval: number | null
+  /** With `false` the chain rests while nobody sends transactions. */
+  readonly emptyBlocks?: boolean | undefined
+  /** With `true`, only runs know the interval, and `blockIntervalMs` is just the default. */
+  readonly isIntervalMeasured?: boolean | undefined
+}
+
+/** What nodes answered in the last one or two rounds of requests. */
+export interface NetworkAnswers {
+  /** The statuses of the nodes that answered in the latest round. */
+  readonly latest: readonly StatusExcerpt[]
+  /** The statuses of the round before; empty when there was none. */
+  readonly earlier: readonly StatusExcerpt[]
+  /** The newest answer of each node that is not silent. */
+  readonly present: readonly StatusExcerpt[]
+  /** Names of the nodes that do not answer. */
+  readonly silent: readonly string[]
+  /** Names of the attackers: a silent node cannot tell its role. */
+  readonly attackers?: readonly string[] | undefined
+  /** Blocks that heads of one round may be apart. */
+  readonly maxLag: number
+  /** Age of the newest head in milliseconds; infinite when it is not known. */
+  readonly headAgeMs: number
+}
+
+/** Whether a condition holds, for programs and for people. */
+export interface ConditionState {
+  readonly holds: boolean
+  /** CamelCase; does not change with the numbers in `reason`. */
+  readonly code: string
+  /** What holds, or what is missing. */
+  readonly reason: string
+}
+
+export interface NamedConditionState extends ConditionState {
+  readonly name: TestnetCondition
+}
+
+/** A checkpoint is finalized by the one after it, and votes for that take a while: three intervals are healthy. */
+const FINALITY_CHECKPOINTS = 3
+/** Finality that kept up may fall behind this much further before it counts as lagging. */
+const LAG_SLACK = 4 / 3
+/** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
+const STILL_BLOCKS = 20
+const STILL_MS = 30_000
+/** The same where the interval is not known. A slower chain must declare its interval. */
+const UNKNOWN_STILL_MS = 300_000
+/** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
+const CLOCK_TOLERANCE_MS = 5_000
+
+/** Blocks that heads may be apart which were seen at these times: the chain grows in between. */
+export function maxLag(seenAt: readonly number[], blockIntervalMs: number): number {
+  const spreadMs = seenAt.length === 0 ? 0 : seenAt.reduce(max) - seenAt.reduce(min)
+  return MAX_LAG_BLOCKS + Math.ceil((2 * spreadMs) / blockIntervalMs)
+}
+const max = (a: number, b: number): number => Math.max(a, b)
+const min = (a: number, b: number): number => Math.min(a, b)
+
+/** All conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes are ready. */
+export function localConditions(now: Observation, chain: ChainTerms, remark = ''): NamedConditionState[] {
+  const latest = [...now.nodes.values()].flatMap(status => status ?? [])
+  const silent = [...now.nodes].filter(([, status]) => status === null).map(([name]) => name)
+  const answers = {
+    latest,
+    earlier: [],
+    present: latest,
+    silent,
+    attackers: now.attackers,
+    maxLag: maxLag(
+      latest.map(({ ageMs }) => -(ageMs ?? 0)),
+      chain.blockIntervalMs,
+    ),
+    headAgeMs: headAge(
+      latest.map(status => ({ status, at: now.at })),
+      now.at,
+    ),
+  }
+  const parts = [
+    { name: 'Provisioned' as const, ...allReady(latest, silent, remark) },
+    ...networkConditions(answers, chain, () => false),
+  ]
+  const ready = parts.find(({ holds }) => !holds) ?? healthy(chain)
+  return [...parts, { ...ready, name: 'Ready' }]
+}
+
+/**
+ * Connected, Converged and, where blocks become final, Finalizing. `held`: whether a condition held before. Such a one is given
+ * up only when two rounds say so, or when finality falls behind further. Attackers do not count.
+ */
+export function networkConditions(
+  all: NetworkAnswers,
+  chain: ChainTerms,
+  held: (name: TestnetCondition) => boolean,
+): NamedConditionState[] {
+  const answers = {
+    ...all,
+    latest: all.latest.filter(isHonest),
+    earlier: all.earlier.filter(isHonest),
+    present: all.present.filter(isHonest),
+    silent: all.silent.filter(name => !all.attackers?.includes(name)),
+  }
+  const connected = connection(answers)
+  const { checkpointInterval } = chain
+  return [
+    { name: 'Connected', ...connected },
+    { name: 'Converged', ...(connected.holds ? convergence(answers, chain, held('Converged')) : connected) },
+    ...(checkpointInterval === null
+      ? []
+      : [
+          {
+            name: 'Finalizing' as const,
+            ...finality(answers, checkpointInterval, held('Finalizing'), chain.emptyBlocks),
+          },
+        ]),
+  ]
+}
+
+/** The state of `Ready` when all other conditions hold; otherwise it has that of the first that does not. */
+export const healthy = ({ checkpointInterval }: ChainTerms): ConditionState => ({
+  holds: true,
+  code: 'Healthy',
+  reason: `all nodes are ready, on one chain that grows${checkpointInterval === null ? '' : ' and is finalized'}`,
+})
+
+/** Milliseconds since the newest head was made, by the clocks of the nodes. `at`: when the answer came. */
+export function headAge(answers: readonly { readonly status: NodeStatus; readonly at: number }[], now: number): number {
+  const ages = answers.map(({ status, at }) => {
+    const age = status.now - status.head.timestamp + (now - at)
+    return Number.isFinite(age) && age > -CLOCK_TOLERANCE_MS ? age : Number.POSITIVE_INFINITY
+  })
+  return ages.reduce((least, age) => Math.min(least, age), Number.POSITIVE_INFINITY)
+}
+
+/** Every node answers, can store its data and works. */
+function allReady(answered: readonly StatusExcerpt[], silent: readonly string[], remark: string): ConditionState {
+  if (silent.length > 0) return noAnswer(silent)
+  const unable = answered.filter(({ storeFailure }) => storeFailure !== undefined)
+  if (unable.length > 0) return withoutStore(unable)
+  const broken = answered.filter(({ problem }) => problem !== undefined)
+  const names = listed(broken.map(({ name }) => name))
+  if (broken[0]) return { holds: false, code: 'NotWorking', reason: `not working: ${names}; ${broken[0].problem}` }
+  const reason = `${pluralIs(answered.length, 'node')} ready${remark && `; ${remark}`}`
+  return { holds: answered.length > 0, code: 'AllReady', reason }
+}
+
+const withoutStore = (unable: readonly Pick<StatusExcerpt, 'name'>[]): ConditionState => ({
+  holds: false,
+  code: 'NodesWithoutStore',
+  reason: `cannot store data: ${listed(unable.map(({ name }) => name))}`,
+})
+
+const noAnswer = (silent: readonly string[]): ConditionState => ({
+  holds: false,
+  code: 'NodesSilent',
+  reason: silent.length === 0 ? 'no node answers' : `no answer from ${listed(silent)}`,
+})
+
+/** Every node answers, and none is known to be without peers. */
+function connection({ present, silent }: NetworkAnswers): ConditionState {
+  if (silent.length > 0 || present.length === 0) return noAnswer(silent)
+  const alone = present.filter(({ peers }) => peers && peers.inbound + peers.outbound === 0)
+  const unknown = present.flatMap(({ name, peers }) => (peers ? [] : [name]))
+  if (alone.length === 0 && unknown.length > 0)
+    return {
+      holds: true,
+      code: 'PeersUnknown',
+      reason: `every node answers; the peers of ${listed(unknown)} are unknown`,
+    }
+  if (alone.length === 0 || present.length === 1)
+    return { holds: true, code: 'AllConnected', reason: 'every node has peers' }
+  const why = whyAlone(alone, present)
+  return { holds: false, code: 'NodesAlone', reason: `without peers: ${listed(alone.map(({ name }) => name))}${why}` }
+}
+
+/** A clause to append; empty when the answers show no cause. */
+function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcerpt[]): string {
+  const usual = present.find(({ peers }) => peers && peers.inbound + peers.outbound > 0) ?? present[0]!
+  const other = alone.find(({ genesis }) => genesis !== usual.genesis)
+  if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
+  const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
+  if (failed) return `; ${failed.name} cannot connect: ${failed.dialFailure}`
+  // Without a list from the client, its peers are the connections that are open at that moment.
+  const getsBlocks = (one: StatusExcerpt): boolean =>
+    one.head.height > 0 && present.some(({ name, head }) => name !== one.name && head.hash === one.head.hash)
+  return alone.some(one => one.stack === 'exec' && getsBlocks(one))
+    ? '; blocks arrive, so if the client closes its connections after each use, let it print `peers` (docs/guides/own-client.md)'
+    : ''
+}
+
+/** All nodes follow one chain, and it grows. */
+function convergence(
+  answers: NetworkAnswers,
+  { blockIntervalMs, isIntervalMeasured, emptyBlocks = true }: ChainTerms,
+  held: boolean,
+): ConditionState {
+  const { latest, earlier, maxLag, headAgeMs } = answers
+  const height = greatestOf(latest, ({ head }) => head.height) ?? 0
+  const growing = { holds: true, code: 'OneHead', reason: `one head, height ${height}` }
+  const agreed = oneChain(latest, maxLag)
+  if (!agreed.holds) {
+    const agreedBefore = earlier.length === 0 || oneChain(earlier, maxLag).holds
+    return held && agreedBefore ? growing : agreed
+  }
+  const stillMs = isIntervalMeasured ? UNKNOWN_STILL_MS : Math.max(STILL_MS, STILL_BLOCKS * blockIntervalMs)
+  const isYoung = height > 0 && headAgeMs < stillMs
+  return isYoung || hasGrown(latest, earlier) || !emptyBlocks
+    ? growing
+    : { holds: false, code: 'HeightStill', reason: `one head at height ${height}, waiting for it to advance` }
+}
+
+/** One chain, and heads at most `maxLag` blocks apart. */
+export function oneChain(answered: readonly HeadStatus[], maxLag: number): ConditionState {
+  if (answered.length === 0) return noAnswer([])
+  const following = followers(answered)
+  if (following.length === 0) return withoutStore(answered)
+  const groups = statusHeadGroups(following)
+  const heights = following.map(({ head }) => head.height)
+  const low = Math.min(...heights)
+  const high = Math.max(...heights)
+  if (groups.length > 1) {
+    const shown = groups.slice(0, MAX_SHOWN).map(group => `${plural(group.members.length, 'node')} at ${group.height}`)
+    const more = groups.length > MAX_SHOWN ? ', ...' : ''
+    return { holds: false, code: 'HeadsDiffer', reason: `${groups.length} heads: ${shown.join(', ')}${more}` }
+  }
+  if (blocksAbove(highestChain(following), low) > maxLag)
+    return { holds: false, code: 'HeadsApart', reason: `one chain, but heads are from ${low} to ${high}` }
+  return { holds: true, code: 'OneHead', reason: 'one head' }
+}
+
+const highestChain = (answered: readonly HeadStatus[]): NodeChain =>
+  chainInStatus(answered.reduce((a, b) => (b.head.height > a.head.height ? b : a)))
+
+/** Whether the highest head is higher than it was. */
+export function hasGrown(
+  answered: readonly Pick<StatusExcerpt, 'head'>[],
+  earlier: readonly Pick<StatusExcerpt, 'head'>[],
+): boolean {
+  const height = greatestOf(answered, ({ head }) => head.height)
+  const before = greatestOf(earlier, ({ head }) => head.height)
+  return before !== undefined && height !== undefined && height > before
+}
+
+/** Finality keeps up with the chain. */
+function finality(
+  { latest }: NetworkAnswers,
+  checkpointInterval: number,
+  held: boolean,
+  emptyBlocks = true,
+): ConditionState {
+  if (latest.length === 0) return noAnswer([])
+  const height = greatestOf(latest, ({ finalized }) => finalized.height) ?? 0
+  const lag = blocksAbove(highestChain(latest), height)
+  // A chain that waits for transactions has nothing to finalize before a run sends some.
+  if (height === 0 && emptyBlocks) return { holds: false, code: 'NothingFinalized', reason: 'nothing finalized yet' }
+  const holds = lag <= FINALITY_CHECKPOINTS * checkpointInterval * (held ? LAG_SLACK : 1)
+  return {
+    holds,
+    code: holds ? 'Finalizing' : 'FinalityLags',
+    reason: `finalized height ${height}, ${lag} behind the head`,
+  }
+}
+
+/** The greatest of the values; undefined when there are none. */
+export function greatestOf<T>(list: readonly T[], of: (item: T) => number): number | undefined {
+  return list.length === 0 ? undefined : list.reduce((most, item) => Math.max(most, of(item)), Number.NEGATIVE_INFINITY)
+}
+
+const MAX_SHOWN = 5
