@@ -7,14 +7,15 @@
 ARG BASE=docker.io/library/node:26-slim
 
 FROM ${BASE} AS files
-COPY tools/images/image-files.ts LICENSE /build/
+COPY LICENSE /build/
+COPY tools/images/image-files.ts /build/images/
 COPY tools/notices/system.ts tools/notices/text.ts /build/notices/
 COPY foundation/programs/program-files.ts /foundation/programs/
 COPY native /build/native
 COPY dist /build/dist
 COPY node_modules /build/node_modules
 ARG VERSION=unknown
-RUN ["/usr/local/bin/node", "/build/image-files.ts", "/build", "/image"]
+RUN ["/usr/local/bin/node", "/build/images/image-files.ts", "/build", "/image"]
 
 # All three images begin with this layer, so a machine stores it once.
 FROM scratch AS runtime

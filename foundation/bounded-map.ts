@@ -8,7 +8,7 @@ export function dropOldest<K>(entries: Map<K, unknown> | Set<K>, max: number): v
   }
 }
 
-/** The values of at most `max` keys. The least recently used one makes room. */
+/** A cache of at most `max` entries. When it is full, it drops the least recently used one. */
 export class RecentMap<K, V> {
   readonly #max: number
   readonly #entries = new Map<K, V>()
@@ -21,7 +21,7 @@ export class RecentMap<K, V> {
     return this.#entries.size
   }
 
-  /** The value, which is now the most recently used one. */
+  /** Returns the value of the key, and marks it as the most recently used one. */
   get(key: K): V | undefined {
     const value = this.#entries.get(key)
     if (value === undefined) return undefined
@@ -40,7 +40,7 @@ export class RecentMap<K, V> {
     return this.#entries.delete(key)
   }
 
-  /** Least recently used first. */
+  /** Iterates over the entries, from the least to the most recently used. */
   [Symbol.iterator](): IterableIterator<[K, V]> {
     return this.#entries[Symbol.iterator]()
   }

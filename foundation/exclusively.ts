@@ -26,14 +26,14 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
     return await work()
   } finally {
     await rm(join(path, own), { force: true })
-    // The next holder may have it already.
+    // This fails if another process has already taken the lock, which is harmless.
     await rmdir(path).catch(() => {})
   }
 }
 
 /**
  * Creates a folder once for this machine. `fill` gets the path of a folder that does not exist yet, which becomes `folder` when
- * it is complete. Resolves with the reason when that fails.
+ * it is complete. Resolves with undefined if the folder exists afterwards, and otherwise with the reason for the failure.
  */
 export async function createOnce(
   folder: string,

@@ -5,7 +5,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { platformFolder, platformPackage } from './package-folder.ts'
 
-/** bin/trellis has this number too. */
+/** Trellis needs at least this major version of Node. Keep it equal to the number in bin/trellis. */
 const RUNTIME_MAJOR = 26
 
 /**
@@ -24,7 +24,7 @@ export function findRuntime(version: string = process.versions.node, folder?: st
   )
 }
 
-/** The loader names a library that is missing or too old. Alpine lacks the loader itself. */
+/** Returns why this Node does not start, or undefined if it does. ENOENT means that glibc's loader is missing, as on Alpine. */
 function whyNotRunnable(node: string): string | undefined {
   const { status, error, stderr } = spawnSync(node, ['--version'], {
     env: { ...process.env, NODE_OPTIONS: '' },

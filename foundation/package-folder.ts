@@ -3,7 +3,10 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The folder of Trellis: the nearest parent with a package.json. The library calls this on Node 20.0, which lacks `import.meta.dirname`. */
+/**
+ * Returns the folder of Trellis, which is the nearest parent of `here` with a package.json.
+ * It does not use `import.meta.dirname`, because the library also runs on Node 20.0, which lacks that.
+ */
 export function packageFolder(here: string = dirname(fileURLToPath(import.meta.url))): string {
   for (let folder = here; folder !== dirname(folder); folder = dirname(folder)) {
     if (existsSync(join(folder, 'package.json'))) return folder

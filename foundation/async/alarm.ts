@@ -1,4 +1,4 @@
-// Runs a function at a date.
+// A timer that fires at a given time of the clock, even if that is weeks away or the clock is set meanwhile.
 
 /** How often the clock is checked, because it may be set and the machine may sleep. Node's timers last 24 days at most. */
 const POLL_MS = 60_000
@@ -6,7 +6,7 @@ const POLL_MS = 60_000
 export interface AlarmOptions {
   /** Reads the clock in milliseconds. The default is `Date.now`. */
   readonly now?: () => number
-  /** Lets this process end while the alarm is set. */
+  /** If true, the pending timer does not keep this process alive. */
   readonly unref?: boolean
 }
 

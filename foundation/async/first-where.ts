@@ -1,6 +1,9 @@
 // A binary search with an asynchronous test.
 
-/** Returns the first number from `from` on for which the test holds, as it does for all after it; `end` when none below `end` does. */
+/**
+ * Returns the smallest whole number in [from, end) for which `holds` is true, or `end` if there is none.
+ * Once the test is true for a number, it must be true for all larger ones.
+ */
 export async function firstWhere(from: number, end: number, holds: (at: number) => Promise<boolean>): Promise<number> {
   let low = from
   let high = end

@@ -1,4 +1,7 @@
-/** Returns an object that stands for whichever one `current` returns when it is used. It has no keys of its own to list. */
+/**
+ * Returns a proxy that forwards each access to the object that `current` returns at that moment. Callers can keep the proxy while
+ * the object behind it is replaced, as after a restart. The proxy has no keys of its own, so it cannot be listed or spread.
+ */
 export const latest = <T extends object>(current: () => T): T =>
   new Proxy({} as T, {
     get: (_, key) => {

@@ -4,9 +4,9 @@ import { type AlarmOptions, alarmAt } from './alarm.ts'
 interface KeeperOptions<Held> extends AlarmOptions {
   /** Undoes the fault. The keeper no longer lists it at that time. */
   undo(held: Held, key: string): unknown
-  /** After a failed `undo`, the lease continues for this time and then expires again. By default it is over. */
+  /** If `undo` fails, the keeper retries it after this time. By default it does not retry. */
   readonly retryMs?: number
-  /** Queues an expiry behind the owner's other changes. A renewal among those cancels it. */
+  /** Queues an expiry behind the owner's other changes. If one of those changes renews the lease, the expiry does nothing. */
   inTurn?(expire: () => Promise<void>, key: string): Promise<void>
   /** Gets the error of an `undo` that no caller waits for. By default it is an unhandled rejection. */
   readonly onError?: (error: unknown) => void
@@ -18,7 +18,10 @@ interface Lease<Held> {
   readonly until: number | undefined
 }
 
-/** The owner applies each fault and bounds their number. `Held` is what it needs to undo one. */
+/**
+ * Keeps one lease for each key, and calls `undo` when a lease expires without a renewal. The code that owns the keeper applies the
+ * faults and bounds their number. `Held` is the data that it needs to undo one fault.
+ */
 export class LeaseKeeper<Held = undefined> {
   readonly #options: KeeperOptions<Held>
   readonly #leases = new Map<string, Lease<Held> & { cancel?: () => void }>()
@@ -37,7 +40,7 @@ export class LeaseKeeper<Held = undefined> {
     return this.#leases.get(key)?.held
   }
 
-  /** Begins or renews a lease. Without `until`, it ends only on request. */
+  /** Begins or renews a lease. `until` is a time of the keeper's clock in milliseconds. Without it, only `end` ends the lease. */
   keep(key: string, held: Held, until?: number): void {
     const { inTurn = expire => expire(), onError } = this.#options
     const lease: Lease<Held> & { cancel?: () => void } = { key, held, until }
@@ -71,7 +74,7 @@ export class LeaseKeeper<Held = undefined> {
     this.#leases.delete(key)
   }
 
-  /** Lets no lease expire any more. They stay listed, so that the owner can end them or hand them over. */
+  /** Stops all timers, so that no lease expires. The leases stay listed, so that the owner can end them or hand them over. */
   stop(): void {
     this.#isStopped = true
     for (const { cancel } of this.#leases.values()) cancel?.()

@@ -1,23 +1,23 @@
-// Generic cell rate algorithm (ITU-T I.371). One number per key, the theoretical arrival time, says when the items taken so
-// far will be paid off.
+// Limits rates with the generic cell rate algorithm (ITU-T I.371), which behaves like a token bucket. It stores one number for
+// each key, the "theoretical arrival time": the time at which the bucket of that key will be full again.
 import { dropOldest } from '../bounded-map.ts'
 
 export interface Rate {
-  /** Items per second in the long run. */
+  /** So many items are allowed per second in the long run. */
   readonly perSecond: number
-  /** Items at once. */
+  /** So many items are allowed at the same moment. */
   readonly burst: number
 }
 
 /**
- * Rate limits by key; at most `maxKeys` are remembered, the least recently used are forgotten first, and so regain their
- * burst.
+ * Limits the rate of each key separately. It remembers at most `maxKeys` keys and forgets the least recently used one first.
+ * A key that was forgotten gets its whole burst again.
  */
 export class RateLimiter<Key> {
   readonly #intervalMs: number
   readonly #toleranceMs: number
   readonly #maxKeys: number
-  /** Theoretical arrival time of the next item, in order of last use. */
+  /** Holds the theoretical arrival time of each key. The least recently used key is first. */
   readonly #arrivals = new Map<Key, number>()
 
   constructor(rate: Rate, maxKeys: number) {
@@ -30,19 +30,19 @@ export class RateLimiter<Key> {
     return this.#arrivals.size
   }
 
-  /** Takes `cost` items; false leaves the state as it was. `now` in milliseconds. */
+  /** Takes `cost` items if the limit allows it. Otherwise returns false and changes nothing. `now` is in milliseconds. */
   take(key: Key, now: number, cost = 1): boolean {
     if (this.waitMs(key, now, cost) > 0) return false
     this.book(key, now, cost)
     return true
   }
 
-  /** Milliseconds until `cost` items could be taken; 0 when they can be now. More than the burst never can. */
+  /** Returns the milliseconds until `cost` items can be taken, or 0 if they can be taken now. A cost above the burst never can. */
   waitMs(key: Key, now: number, cost: number): number {
     return Math.max(0, this.#arrival(key, now, cost) - now - this.#toleranceMs)
   }
 
-  /** Takes `cost` items regardless of the limit: for costs that are known only afterwards. */
+  /** Takes `cost` items regardless of the limit. Use it for a cost that is known only after the work is done. */
   book(key: Key, now: number, cost: number): void {
     const arrival = this.#arrival(key, now, cost)
     this.#arrivals.delete(key)

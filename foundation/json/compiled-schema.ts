@@ -1,6 +1,9 @@
 import { z } from 'zod'
 
-/** Returns a function that gives the schema as generated code, for one that parses many values. It compiles at its first call. */
+/**
+ * Returns a getter for a compiled copy of the schema, which parses faster. Use it for a schema that parses many values.
+ * The getter compiles at its first call, so that a process which never needs the schema does not pay for it.
+ */
 export function compileLazily<Schema extends z.ZodType>(schema: Schema): () => Schema {
   let compiled: Schema | undefined
   return () => {

@@ -1,8 +1,9 @@
 // JSON whose whole numbers keep all their digits. Amounts are often above 2^53, where a double makes different ones equal.
+import { required } from '../required.ts'
 
-/** A whole number that is no safe integer. `JSON.stringify` writes it as a number. */
+/** A whole number that is too large for a double to hold exactly. `JSON.stringify` writes it as a number. */
 export interface LargeInteger {
-  /** Its digits, so that equal numbers are deeply equal. */
+  /** Holds the digits, so two equal numbers are deeply equal. */
   readonly rawJSON: string
 }
 
@@ -11,10 +12,10 @@ export const { rawJSON, isRawJSON: isLargeInteger } = JSON as unknown as {
   isRawJSON(value: unknown): value is LargeInteger
 }
 
-/** A reviver makes parsing several times slower, and most texts need none. */
+/** Matches a text that may contain a large number. Only such a text gets a reviver, which makes parsing several times slower. */
 const MAY_BE_LARGE = /(?<![\w".])\d(\d{15}|[\d.]*e)/i
 
-/** The large integers that are in use. An entry goes when its integer is collected. */
+/** The large integers that are in use. An entry is deleted when its integer is garbage-collected. */
 const inUse = new Map<string, WeakRef<LargeInteger>>()
 const collected = new FinalizationRegistry<string>(digits => {
   if (!inUse.get(digits)?.deref()) inUse.delete(digits)
@@ -33,6 +34,7 @@ function largeInteger(digits: string): LargeInteger {
 /** Tells whether a value is a double that is so large that it stands for several whole numbers. */
 export const isRounded = (value: unknown): boolean => Number.isInteger(value) && !Number.isSafeInteger(value)
 
+/** Converts a bigint to a plain number if that is exact, and otherwise to a `LargeInteger`. */
 export const exactInteger = (value: bigint): number | LargeInteger =>
   Number.isSafeInteger(Number(value)) ? Number(value) : largeInteger(String(value))
 
@@ -42,21 +44,22 @@ export function exactNumber(source: string): number | LargeInteger {
   if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value
   if (/^-?[1-9]\d*$/.test(source)) return largeInteger(source)
   if (!Number.isFinite(value)) return value
-  const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(source)!
+  const parts = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(source)
+  const [, whole, fraction = '', exponent = '0'] = required(parts, 'the mantissa of', source)
   const digits = BigInt(whole + fraction)
   const shift = BigInt(Number(exponent) - fraction.length)
   return exactInteger(shift < 0 ? digits / 10n ** -shift : digits * 10n ** shift)
 }
 
-/** @throws SyntaxError */
+/** Parses JSON, and returns each large whole number in it as a `LargeInteger`. @throws SyntaxError if the text is not JSON */
 export const parseExactJson = (text: string): unknown =>
   MAY_BE_LARGE.test(text)
     ? JSON.parse(text, (_, value, context?: { source?: string }) =>
-        typeof value === 'number' ? exactNumber(context!.source!) : value,
+        typeof value === 'number' ? exactNumber(required(context?.source, 'the source text of a number')) : value,
       )
     : JSON.parse(text)
 
-/** Returns a copy with the digits of each large integer as a text. */
+/** Returns a copy of the value in which each `LargeInteger` is replaced by a string of its digits. */
 export function withLargeAsText(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (isLargeInteger(value)) return value.rawJSON

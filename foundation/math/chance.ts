@@ -1,4 +1,4 @@
-// Random choices of everyday kinds, from a seed.
+// Draws numbers and items from a seed, so that the same seed always makes the same choices.
 import { fastRng, type Rng } from './random.ts'
 
 export class Chance {
@@ -8,7 +8,7 @@ export class Chance {
     this.rng = fastRng(seed)
   }
 
-  /** True with this probability. */
+  /** Returns true with the probability `share`, which is between 0 and 1. */
   is(share: number): boolean {
     return this.rng() < share
   }
@@ -17,21 +17,23 @@ export class Chance {
     return low + this.rng() * (high - low)
   }
 
-  /** A whole number, both ends included. */
+  /** Returns a whole number from `low` to `high`, both included. */
   whole(low: number, high: number): number {
     return low + Math.floor(this.rng() * (high - low + 1))
   }
 
-  /** Each order of magnitude between the ends is equally likely. Both must be above 0. */
+  /** Returns a number between `low` and `high`, with each order of magnitude equally likely. Both ends must be above 0. */
   logarithmic(low: number, high: number): number {
     return low * (high / low) ** this.rng()
   }
 
+  /** Returns one of the items, each equally likely. The list should not be empty. */
   pick<T>(items: readonly T[]): T {
+    // biome-ignore lint/style/noNonNullAssertion: An item may itself be undefined, which `required` would refuse.
     return items[Math.floor(this.rng() * items.length)]!
   }
 
-  /** Exponentially distributed: the time to the next of independent events. */
+  /** Returns the time until the next event of a Poisson process, in the unit of `mean`. It is exponentially distributed. */
   wait(mean: number): number {
     return -mean * Math.log(1 - this.rng())
   }

@@ -1,10 +1,10 @@
 // Randomness that follows from a seed: the same experiment picks the same nodes on every machine.
 import { sha256 } from '@noble/hashes/sha2.js'
 
-/** Uniform in [0, 1). */
+/** A random number generator. Each call returns a uniformly distributed number in [0, 1). */
 export type Rng = () => number
 
-/** The sequence of `seed`: SHA-256 of the seed and a counter, 52 bits a draw. */
+/** Returns a generator for this seed. Each number has 52 bits of the SHA-256 of the seed and a counter. */
 export function seededRng(seed: string): Rng {
   let counter = 0
   return () => {
@@ -15,7 +15,7 @@ export function seededRng(seed: string): Rng {
 }
 
 /**
- * Returns the sequence of `seed` by sfc32, a small generator with 128 bits of state (C. Doty-Humphrey, PractRand). A simulation
+ * Returns a faster generator for this seed. It is sfc32, a small generator with 128 bits of state (C. Doty-Humphrey, PractRand). A simulation
  * draws so many numbers that the hashes of `seededRng` are too slow for it.
  */
 export function fastRng(seed: string): Rng {
@@ -31,34 +31,30 @@ export function fastRng(seed: string): Rng {
   }
 }
 
-/** A new array in random order (Fisher and Yates). */
+function swap(items: unknown[], first: number, second: number): void {
+  const item = items[first]
+  items[first] = items[second]
+  items[second] = item
+}
+
+/** Returns a copy of the items in random order (the Fisher-Yates shuffle). */
 export function shuffled<T>(items: readonly T[], rng: Rng): T[] {
   const result = [...items]
-  for (let last = result.length - 1; last > 0; last--) {
-    const other = Math.floor(rng() * (last + 1))
-    const item = result[last]!
-    result[last] = result[other]!
-    result[other] = item
-  }
+  for (let last = result.length - 1; last > 0; last--) swap(result, last, Math.floor(rng() * (last + 1)))
   return result
 }
 
-/** `count` of the items, chosen at random, in their original order. */
+/** Returns `count` of the items, chosen at random, in their original order. */
 export function sampleInOrder<T>(items: readonly T[], count: number, rng: Rng): T[] {
   if (count >= items.length) return [...items]
-  const chosen = shuffled([...items.keys()], rng).slice(0, count)
-  return chosen.sort((a, b) => a - b).map(index => items[index]!)
+  const chosen = shuffled([...items.entries()], rng).slice(0, count)
+  return chosen.sort(([a], [b]) => a - b).map(([, item]) => item)
 }
 
-/** Up to `count` of the items, each subset equally likely, in random order. */
+/** Returns up to `count` of the items in random order. Each subset is equally likely. */
 export function sample<T>(items: readonly T[], count: number, rng: Rng): T[] {
   const pool = [...items]
   const taken = Math.min(count, pool.length)
-  for (let i = 0; i < taken; i++) {
-    const j = i + Math.floor(rng() * (pool.length - i))
-    const picked = pool[j]!
-    pool[j] = pool[i]!
-    pool[i] = picked
-  }
+  for (let i = 0; i < taken; i++) swap(pool, i, i + Math.floor(rng() * (pool.length - i)))
   return pool.slice(0, taken)
 }

@@ -12,7 +12,7 @@ export function poissonAtMost(count: number, mean: number): number {
   return Math.min(1, sum)
 }
 
-/** Returns the probability of at least `count` events. */
+/** Returns the probability of at least `count` events of a Poisson process with this mean. */
 export const poissonAtLeast = (count: number, mean: number): number => 1 - poissonAtMost(Math.ceil(count) - 1, mean)
 
 /** Returns the probability that Student's t with whole degrees of freedom exceeds a value (Abramowitz and Stegun 26.7.3 and 26.7.4). */
@@ -32,16 +32,19 @@ export function studentAbove(t: number, degrees: number): number {
 export const meanOf = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length
 
-/** Returns the mean of each whole batch of so many successive values. Tests take these for values that repeat with that period. */
+/**
+ * Splits the values into batches of `size`, and returns the mean of each complete batch. If the values follow a pattern with that
+ * period, such as the turns of validators, a test uses these means in place of the values.
+ */
 export const batchMeans = (values: readonly number[], size: number): number[] =>
   Array.from({ length: Math.floor(values.length / Math.max(1, size)) }, (_, batch) =>
     meanOf(values.slice(batch * size, (batch + 1) * size)),
   )
 
 /**
- * Student's t-test of a ratio between mean times, which is 1 under the null hypothesis. `samples` are the times that the ratio
- * was estimated from: one sample where the other mean is known, or two that are assumed to have the same relative scatter.
- * Returns 1 where they are too few.
+ * Returns the p-value of Student's t-test for a ratio between two mean times. The null hypothesis is that the ratio is 1.
+ * `samples` are the times from which the ratio was estimated. Pass one sample if the other mean is known exactly. Two samples are
+ * assumed to have the same relative scatter. Returns 1 if there are too few times.
  */
 export function ratioTest(ratio: number, ...samples: (readonly number[])[]): number {
   const degrees = samples.reduce((sum, { length }) => sum + length - 1, 0)
@@ -55,7 +58,7 @@ export function ratioTest(ratio: number, ...samples: (readonly number[])[]): num
   return studentAbove(Math.log(ratio) / error, degrees)
 }
 
-/** Returns the standard error of the mean of these times, as a share of that mean; 0 for fewer than two. */
+/** Returns the standard error of the mean of these times, as a share of that mean. It is 0 for fewer than two times. */
 export function relativeError(times: readonly number[]): number {
   const mean = meanOf(times)
   if (times.length < 2 || mean <= 0) return 0

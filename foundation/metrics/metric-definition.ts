@@ -3,10 +3,10 @@
 
 export interface MetricDefinition {
   readonly type: 'counter' | 'gauge' | 'histogram'
-  /** Base unit, which is also the end of the name (before `_total`); absent for counts and ratios. */
+  /** The name of the metric ends in this unit, before any `_total`. Counts and ratios have no unit. */
   readonly unit?: 'seconds' | 'bytes'
   readonly labels: readonly string[]
-  /** All values of labels with a fixed set of values. When all labels of a counter have one, every series begins at 0. */
+  /** Lists the possible values of each label that has a fixed set. If all labels of a counter do, its series are exported as 0 from the start. */
   readonly values?: Readonly<Record<string, readonly string[]>>
   readonly help: string
   /** Upper bounds of a histogram's buckets, in its unit. */

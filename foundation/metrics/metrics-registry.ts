@@ -17,7 +17,7 @@ type CounterOf<M extends MetricDefinitions> = {
 export interface MetricsRegistry<M extends MetricDefinitions> {
   /** The registry of prom-client, for the content type, and for metrics outside the catalogue. */
   readonly registry: Registry
-  /** The metric of a name, with its own type and labels. */
+  /** Returns the metric of this name, typed with its kind and labels. */
   get<N extends keyof M & string>(name: N): MetricOf<M, N>
   /** Calls and awaits `set` before every scrape, to update gauges. */
   onScrape(set: () => void | Promise<void>): void
@@ -25,23 +25,23 @@ export interface MetricsRegistry<M extends MetricDefinitions> {
   raise<N extends CounterOf<M>>(name: N, labels: Record<LabelOf<M, N>, string>, total: number): void
   /** Notes that the totals of `raise` begin at 0 again. The counters keep their values. */
   forgetTotals(): void
-  /** The text for GET /metrics. Concurrent calls share one result. */
+  /** Returns the text for GET /metrics. Concurrent calls share one result. */
   scrape(): Promise<string>
   /** Removes all metrics. */
   stop(): void
 }
 
-/** Resolution of prom-client's histogram of the event loop, which we do not use. Its timer wakes an idle process. */
+/** prom-client samples the delay of the event loop at this interval. We do not use the result, and each sample wakes an idle process. */
 const LOOP_RESOLUTION_MS = 60_000
 
 export interface RegisterOptions {
-  /** Labels of every series, prom-client's own included. */
+  /** These labels are added to every series, including those of prom-client itself. */
   readonly labels?: Readonly<Record<string, string>>
   /** Adds prom-client's `process_` and `nodejs_` metrics. */
   readonly ofProcess?: boolean
 }
 
-/** Metrics of one process. Several catalogues of one process are given as one object. */
+/** Registers the metrics of one process in a new registry. If the process has several catalogues, merge them into one object. */
 export function registerMetrics<M extends MetricDefinitions>(
   definitions: M,
   { labels = {}, ofProcess = false }: RegisterOptions = {},
@@ -49,7 +49,7 @@ export function registerMetrics<M extends MetricDefinitions>(
   const registry = new Registry()
   registry.setDefaultLabels({ ...labels })
   if (ofProcess) collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_RESOLUTION_MS })
-  // They include the interval of their timer.
+  // These figures include the sampling interval, so they would be wrong by a minute.
   for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'])
     registry.removeSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`)
   const metrics = new Map<string, Counter | Gauge | Histogram>()
@@ -88,7 +88,7 @@ export function registerMetrics<M extends MetricDefinitions>(
   }
 }
 
-/** Every combination of the known label values; none when some label's are not known. */
+/** Returns every combination of the labels' values. The list is empty if one label has no fixed set of values. */
 export function knownSeries({ labels, values = {} }: MetricDefinition): Record<string, string>[] {
   return labels.reduce<Record<string, string>[]>(
     (series, label) => series.flatMap(known => (values[label] ?? []).map(value => ({ ...known, [label]: value }))),

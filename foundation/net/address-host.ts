@@ -1,30 +1,32 @@
-// Hosts and network groups, by which connections are limited and spread.
+// Finds the host and the network group of a peer's address. A node limits its connections per host, and spreads them over groups.
+import { required } from '../required.ts'
 
 /** Where a machine has one loopback address, all nodes of a testnet share it, and limits per host would refuse them. */
 const sharedHosts: ReadonlySet<string> = new Set(['127.0.0.1', '::1', 'localhost'])
 export const isShared = (host: string): boolean => sharedHosts.has(host)
 
-/** The host part of an address such as `/ip4/10.0.0.1/tcp/4001` or `ws://10.0.0.1:80`; empty when there is none. */
+/** Returns the host of an address such as `/ip4/10.0.0.1/tcp/4001` or `ws://10.0.0.1:80`, or an empty string if it has none. */
 export function hostOf(address: string): string {
   if (address.startsWith('/')) return address.split('/')[2] ?? ''
   return /^[a-z]+:\/\/(\[[^\]]*\]|[^:/]*)/.exec(address)?.[1] ?? ''
 }
 
 /**
- * Addresses that probably have one owner: /16 of IPv4 and /32 of IPv6, as in Bitcoin's address manager. A name is a group of
- * its own, and so is a loopback address: there each stands for a machine.
+ * Returns the prefix that a host shares with other addresses of the same probable owner. That is the /16 of IPv4 and the /32 of IPv6,
+ * as in Bitcoin's address manager. A DNS name is a group of its own. So is a loopback address, because in a local testnet each one
+ * stands for a machine.
  */
 export function networkGroup(host: string): string {
   if (host.startsWith('127.')) return host
-  const v4 = /^(\d+\.\d+)\.\d+\.\d+$/.exec(host)
-  if (v4 !== null) return v4[1]!
+  const ipv4Prefix = /^(\d+\.\d+)\.\d+\.\d+$/.exec(host)?.[1]
+  if (ipv4Prefix !== undefined) return ipv4Prefix
   if (host.includes(':')) return host.split(':').slice(0, 2).join(':')
   return host
 }
 
-/** The network group of the peer's first address. */
+/** Returns the network group of the peer's first address. The peer must have one. */
 export const groupOfPeer = ({ addresses }: { readonly addresses: readonly string[] }): string =>
-  networkGroup(hostOf(addresses[0]!))
+  networkGroup(hostOf(required(addresses[0], 'the address of a peer')))
 
-/** False for an IP address. */
+/** Returns true for a DNS name, and false for an IP address. */
 export const isHostName = (host: string): boolean => !/^[\d.]+$|:/.test(host)

@@ -2,21 +2,22 @@
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
-/** A request's head must have arrived by then, and its body by the second. Both are checked as often as the first. */
+/** The headers of a request must arrive within this time. It is also the interval at which the server checks both time limits. */
 const HEADERS_TIMEOUT_MS = 5_000
+/** The whole request, with its body, must arrive within this time. */
 const REQUEST_TIMEOUT_MS = 10_000
 export const MAX_CONNECTIONS = 512
 
 export interface ListenOptions {
-  /** All addresses of the machine when absent. */
+  /** By default, the server listens on all addresses of the machine. */
   readonly host?: string | undefined
-  /** 0: any free one. */
+  /** With 0, the system chooses a free port. */
   readonly port: number
-  /** The server closes further connections at once. */
+  /** The server closes further connections immediately. */
   readonly maxConnections?: number
   /**
    * The server closes a connection that carries no byte for this long: a client that does not read its answer keeps memory
-   * occupied. 0: never.
+   * occupied. With 0, idle connections stay open.
    */
   readonly idleTimeoutMs?: number
   readonly maxHeaderBytes?: number
@@ -27,13 +28,13 @@ export interface ListenOptions {
 export interface RunningServer {
   readonly host: string
   readonly port: number
-  /** The listening server, for those that handle upgrades. */
+  /** This is Node's own server, for callers that handle upgrades to WebSocket. */
   readonly listening: Server
   /** Ends open connections and streams, and resolves when the port is free. */
   close(): Promise<void>
 }
 
-/** @throws the system's error: EADDRINUSE, EADDRNOTAVAIL, EACCES */
+/** Starts an HTTP server, and resolves when it listens. @throws the system's error, such as EADDRINUSE, EADDRNOTAVAIL or EACCES */
 export async function listen(
   handler: RequestListener,
   {

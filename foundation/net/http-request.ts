@@ -1,4 +1,4 @@
-// HTTP requests with limits on time and size. With node:http, because `fetch` takes several times the CPU time, and memory too.
+// HTTP requests with limits on time and size. They use node:http, because `fetch` needs several times the CPU time and more memory.
 
 import {
   Agent,
@@ -11,6 +11,7 @@ import {
 import type { Duplex, Readable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
+import { required } from '../required.ts'
 
 /** Returns a function that gives the agent for a URL. Most processes never need TLS, so it is loaded on demand. */
 export function agentsByProtocol(options: AgentOptions): (url: string) => Agent {
@@ -23,7 +24,7 @@ export function agentsByProtocol(options: AgentOptions): (url: string) => Agent 
   }
 }
 
-/** An idle connection is closed well before a server of ours would close it, which could cross a request. */
+/** Closes an idle connection well before our servers would. Otherwise a server could close it just as a request is sent. */
 const keptAlive = new Agent({ keepAlive: true, timeout: 3_000 })
 
 export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers' | 'agent' | 'createConnection'> {
@@ -47,8 +48,8 @@ export interface TextAnswer {
 }
 
 /**
- * Resolves with the answer, whatever its status.
- * @throws the signal's reason, the system's error, or an Error for a limit, which for that of time has the name `TimeoutError`
+ * Sends a request, and resolves with the answer, whatever its status.
+ * @throws the signal's reason, the system's error, an Error named `TimeoutError` if the answer is late, or an Error if it is too long
  */
 export function requestText(
   target: string | Pick<RequestOptions, 'host' | 'port' | 'path'>,
@@ -99,7 +100,8 @@ export function requestText(
         })
       source.on('error', fail).on(upgraded ? 'close' : 'end', () => {
         settle()
-        resolve({ status: answer.statusCode!, headers: answer.headers, text: Buffer.concat(chunks).toString() })
+        const status = required(answer.statusCode, 'the status of a response')
+        resolve({ status, headers: answer.headers, text: Buffer.concat(chunks).toString() })
       })
     }
     sent.on('error', fail).on('response', read)

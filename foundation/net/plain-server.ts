@@ -10,13 +10,13 @@ const EXPOSITION = 'text/plain; version=0.0.4; charset=utf-8'
 export interface PageAnswer {
   readonly status: number
   readonly body: string
-  /** Plain text when absent. */
+  /** The content type is plain text by default. */
   readonly type?: string
 }
 
 export const metricsAnswer = (body: string): PageAnswer => ({ status: 200, body, type: EXPOSITION })
 
-/** Handlers by path. One that throws answers 500. */
+/** Maps each path to its handler. If a handler throws, the server answers with the status 500. */
 export type Pages = Readonly<Record<string, (request: IncomingMessage) => PageAnswer | Promise<PageAnswer>>>
 
 /** Serves GET of these paths. @throws system errors: EADDRINUSE, EACCES */

@@ -1,11 +1,12 @@
-// Processes in other containers of a pod that count as children of the one that has asked for them, so that a pause, a CPU limit and
-// the measurements reach them. The list is a file, because other processes of the node read it too.
+// A node may have processes in several containers of its pod, which are not children of its main process. That process can adopt
+// them: they then count as its children, so that a pause, a CPU limit and the measurements reach them. The list of adopted
+// processes is kept in a file, because other processes of the node read it too.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 
-/** The variable with the path of that file. It is set only in a pod with such containers. */
+/** This environment variable has the path of that file. It is set only in a pod with such containers. */
 export const ADOPTED_VARIABLE = 'TRELLIS_ADOPTED'
 
-/** Makes exactly these processes children of this one. */
+/** Makes these processes count as children of this one, in place of those that it had adopted before. */
 export function adopt(pids: readonly number[]): void {
   const file = process.env[ADOPTED_VARIABLE]
   if (!file) return
@@ -13,7 +14,7 @@ export function adopt(pids: readonly number[]): void {
   renameSync(`${file}.new`, file)
 }
 
-/** Returns the adopting process, followed by those that it has adopted; nothing where there are none. */
+/** Returns the pid of the adopting process, followed by the pids that it has adopted. The list is empty if nothing adopts. */
 export function readAdoptions(): number[] {
   const file = process.env[ADOPTED_VARIABLE]
   try {

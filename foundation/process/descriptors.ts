@@ -3,13 +3,16 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { readProcFile } from './process-usage.ts'
 
-/** Each takes a system call, so more than these are only counted. */
+/** To inspect a descriptor takes a system call. If there are more than this, they are only counted. */
 const MAX_INSPECTED = 20_000
 
-/** Returns their number, and the inodes of the sockets among them; undefined when a process hides them. */
+/**
+ * Returns how many file descriptors the processes have open, and the inodes of the sockets among them.
+ * Returns undefined if we may not read the descriptors of one of the processes.
+ */
 export function readDescriptors(pids: readonly number[]): { count: number; sockets?: Set<string> } | undefined {
   let isHidden = false
-  // Processes end, and close descriptors, meanwhile.
+  // A process may end or close a descriptor while we read, so a failed read is not an error.
   const orNone = (pid: number, read: () => string[]): string[] => {
     try {
       return read()

@@ -6,7 +6,7 @@ import { sendSignal, sendToGroup } from './signals.ts'
 
 /** The name that the tracer gives itself in native/main.c. */
 const TRACER_NAME = 'trellis-tracer'
-/** A thread needs a turn on a core to stop. The caller of a pause waits twice as long for its answer. */
+/** A thread stops only when it is next scheduled, which can take a while. The caller of a pause waits twice this time for its answer. */
 const STOPPED_WITHIN_MS = 3_000
 const POLL_EVERY_MS = 5
 
@@ -20,10 +20,10 @@ export function freeze(leader: number, isWanted = (): boolean => true): Promise<
       processTree([leader]).filter(pid => pid !== process.pid),
       pid => (readProcFile(pid, 'comm') === `${TRACER_NAME}\n` ? 'tracers' : 'others'),
     )
-    // Only below a tracer do orphans stay descendants.
+    // A tracer adopts orphans. Without one they leave the process tree, so only their process group reaches them.
     if (tracers.length === 0) sendToGroup(leader, 'SIGSTOP')
     for (const pid of others) sendSignal(pid, 'SIGSTOP')
-    // An earlier round may have stopped it before it had its name.
+    // An earlier round may have stopped a tracer before it had set its name.
     for (const pid of tracers) sendSignal(pid, 'SIGCONT')
     return others
   }
@@ -56,7 +56,7 @@ export function thaw(leader: number): void {
   sendToGroup(leader, 'SIGCONT')
 }
 
-/** Returns the letters of proc_pid_stat(5): `R` runs, `S` sleeps, `D` waits for a disk, and `T` and `t` are stopped. */
+/** Returns the state of each thread as a letter of proc_pid_stat(5): `R` runs, `S` sleeps, `D` waits for a disk, and `T` and `t` are stopped. */
 export function threadStates(pid: number): string[] {
   try {
     return readdirSync(`/proc/${pid}/task`).map(thread => {

@@ -2,14 +2,15 @@ import { alarmPatterns, headlineOf, LOG_ENTRY } from '../text/alarm-patterns.ts'
 import { isErrorLevel, readLogMessage } from '../text/log-message.ts'
 import { abridged } from '../text/truncated.ts'
 
+/** The quotation from a program's output is cut to this length. */
 const MAX_WORDS_CHARS = 300
 /** An error further from the end is probably not why the process ended. */
 const MAX_LINES_AFTER_ERROR = 60
-/** A running client logs errors too, so a logged one must be closer. */
+/** A healthy client logs errors too, so an error in its log counts only within this many lines of the end. */
 const MAX_SHUTDOWN_LINES = 10
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
-/** These write the reason above the stack. A panic in an entry of the log was recovered. */
+/** These reports have their reason in the first line, above the stack. Within a log entry they do not count: that panic was recovered. */
 const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, /^fatal error: /]
 const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:|^(?:Exception in thread|Caused by:) /i
 /** Lines of a stack trace, and what Node.js writes below one. */
@@ -28,7 +29,10 @@ export function withoutUsage(lines: readonly string[]): readonly string[] {
   return others.some(line => line.trim() !== '') ? others : lines
 }
 
-/** Says how a process ended, and quotes its panic or the report of a sanitizer, or else its last error, or else the last line that it wrote. */
+/**
+ * Returns how a process ended, as in `ended with exit code 2: panic: ...`. The quotation is the most useful line of its output:
+ * a panic or the report of a sanitizer, or else its last error, or else its last line.
+ */
 export function endText(code: number | null, signal: string | null, output: string): string {
   const written = output.replaceAll(COLOUR, '')
   const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`
@@ -36,7 +40,8 @@ export function endText(code: number | null, signal: string | null, output: stri
   const reportAt = lines.findIndex(line => !LOG_ENTRY.test(line) && FATAL_REPORTS.some(report => report.test(line)))
   const report = reportAt < 0 ? undefined : headlineOf(lines.slice(reportAt))
   const error = report ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
-  const words = ((code === 0 ? undefined : error) ?? (code ? lastWords(lines) : lines.at(-1)))?.trim()
+  const cause = code === 0 ? undefined : error
+  const words = (cause ?? (code ? lastWords(lines) : lines.at(-1)))?.trim()
   return `${how}${words ? `: ${abridged(words, MAX_WORDS_CHARS)}` : ''}`
 }
 
@@ -46,7 +51,7 @@ function lastWords(lines: readonly string[]): string | undefined {
   const last = entries.at(-1)
   const error = entries.findLast(({ hasLevel, level }) => hasLevel && isErrorLevel(level))
   if (!error || !last?.hasLevel || last === error) return last?.line
-  // The search compares errors up to "; then", so no later cut may take that out.
+  // The search compares errors up to "; then", so the text must already be short enough that the caller does not cut those words out.
   const then = `; then ${abridged(last.line, MAX_WORDS_CHARS / 3)}`
   return abridged(error.line, MAX_WORDS_CHARS - then.length) + then
 }

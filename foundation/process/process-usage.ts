@@ -4,7 +4,7 @@ import { dropOldest } from '../bounded-map.ts'
 import { readAdoptions } from './adopted.ts'
 
 export interface ProcessUsage {
-  /** Resident. */
+  /** This is the resident memory (RSS). */
   readonly memoryBytes: number
   /** The CPU time since the start of the process. */
   readonly cpuMs: number
@@ -16,7 +16,7 @@ export const CPU_TICK_MS = 10
 /** The name of the process that limits the CPU time of a node. It is not part of the node's usage. */
 export const THROTTLE_NAME = 'trellis-cpu'
 const MAX_PROCESSES = 256
-/** The waits of further threads are not counted. A client has some dozen. */
+/** The waits of further threads are not counted. A client usually has a few dozen. */
 const MAX_THREADS = 2_048
 
 /** Returns a file of the process in /proc, which is empty when the process has ended. */
@@ -110,11 +110,14 @@ export function readOwnSchedule(): { readonly ranNs: number; readonly waitedNs: 
  * forgets that time when a thread ends, so this keeps what it last saw of each.
  */
 export class CpuWaits {
-  /** Nanoseconds by thread id. Threads that were not seen stay for a while, because a list of children may miss one that lives. */
+  /**
+   * Holds the nanoseconds that each thread has waited, by its id. A thread that is missing from one reading stays here for a while,
+   * because the kernel's list of children may miss a process that still runs.
+   */
   readonly #seen = new Map<string, number>()
   #totalNs: number | undefined
 
-  /** Returns the milliseconds of the processes, and of all earlier ones; undefined where the kernel counts none. */
+  /** Returns the total wait in milliseconds of these processes and of all that were read before, or undefined if the kernel does not count it. */
   read(pids: readonly number[]): number | undefined {
     const threads = pids.flatMap(pid => threadsOf(pid).map(thread => ({ pid, thread })))
     for (const { pid, thread } of threads.slice(0, MAX_THREADS)) {

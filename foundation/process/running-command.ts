@@ -1,5 +1,6 @@
-// The one way to follow a command of the user from its start to its end: bounded output, a time limit, and the kill of what it
-// leaves (ADR 136). A site only spawns it, because only the site knows in which process group and namespaces it belongs.
+// Follows a command of the user from its start to its end. It bounds the output, enforces a time limit, and kills the processes
+// that the command leaves behind (ADR 136). The caller spawns the command, because only the caller knows in which process group
+// and namespaces it belongs.
 import type { ChildProcess } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
@@ -8,26 +9,26 @@ import type { CommandExit, ExecRequest, ExecResult } from './exec.ts'
 import { processTree } from './process-usage.ts'
 import { sendSignal } from './signals.ts'
 
-/** After the end of a command its output is read for so long, although a program that has escaped keeps it open. */
+/** After a command has ended, its output is read for at most this time. A process that escaped the kill may keep the pipes open. */
 const DRAIN_MS = 5_000
-/** In a merged output, the other stream may interrupt a longer line. */
+/** Standard output and standard error are merged by whole lines. A line that is longer than this is passed on in parts. */
 const MAX_LINE_CHARS = 1_024 * 1_024
 
-/** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. */
+/** A spawned command. It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. */
 export type CommandChild = Pick<EventEmitter, 'once'> &
   Pick<ChildProcess, 'pid' | 'kill' | 'stdin' | 'stdout' | 'stderr'>
 
 interface CommandOptions extends ExecRequest {
   /** Whether a command that ends by itself may leave processes. */
   readonly keepsDaemons?: boolean
-  /** Replaces the kill of its descendants and its process group. After its exit it is called too, for what it has left. */
+  /** Kills the command, in place of the usual signals to its descendants and its process group. It is also called after the exit, for leftovers. */
   readonly kill?: (hasExited: boolean) => void
 }
 
-/** `error` says why it could not be started. */
+/** How a command ended. If it could not be started, `error` says why. */
 export type CommandOutcome = CommandExit & { readonly error?: Error }
 
-/** `finish` runs it to its end. A caller that talks with it uses the other members. */
+/** A command that has been spawned. Most callers only await `finish`. The other members are for those that talk with the command while it runs. */
 export class RunningCommand {
   readonly stdout: OutputTail
   readonly stderr: OutputTail
@@ -56,12 +57,15 @@ export class RunningCommand {
     this.ended = outcomeAt(child, 'close')
   }
 
-  /** Undefined before its start and after its exit. */
+  /** This is undefined before the command has started and after it has exited. */
   get pid(): number | undefined {
     return this.#hasExited ? undefined : this.#child.pid
   }
 
-  /** Gives it its input, waits for its end, and kills what it has left. @throws the system's error if it cannot be started */
+  /**
+   * Writes `input` to the command, waits for its end, and kills the processes that it has left behind.
+   * @throws the system's error if the command cannot be started
+   */
   async finish(input?: string): Promise<ExecResult> {
     const { timeoutMs, signal } = this.#options
     this.#child.stdin?.end(input)

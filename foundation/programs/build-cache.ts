@@ -1,4 +1,4 @@
-// For builds whose results are kept in the cache folder.
+// Finds the version of Go, and limits the time of the builds whose results are kept in the cache folder.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
@@ -8,7 +8,7 @@ export async function goVersion(): Promise<string | null> {
   return answer?.stdout.trim() ?? null
 }
 
-/** Runs a build whose processes end after `maxMs`. If they were ended, the error says so instead of showing their output. */
+/** Runs a build that kills its own processes after `maxMs`. If it fails after that time, the error names the limit instead of their output. */
 export async function withTimeLimit<T>(maxMs: number, build: () => PromiseLike<T>): Promise<T> {
   const began = performance.now()
   try {

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 
 export const cacheFolder = (): string => join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'trellis')
 
-/** The start of the names of folders with a program of this version; the version of Go that built it follows. */
+/** Returns the prefix of the folder that caches this version of a program. The rest of the name is the version of Go that built it. */
 export const toolPrefix = (name: string, version: string): string => `tools-${name}-${version}-`
 
-/** A program that go-tool.ts built before: by this version of Go, or by any. */
+/** Returns the path of a program that go-tool.ts has built before, or undefined. With `go`, only a build by that version of Go counts. */
 export function builtProgram(name: string, version: string, go?: string | null): string | undefined {
   const root = cacheFolder()
   if (!existsSync(root)) return undefined

@@ -1,5 +1,5 @@
-// Builds clients and the programs that tests run, once per machine, from Go modules of a pinned version, whose checksums Go verifies. They are
-// kept in the cache, beside the Kubernetes binaries.
+// Builds clients, and the programs that tests run, from Go modules of a pinned version. Go verifies their checksums.
+// Each program is built once for a machine, and kept in the cache folder.
 
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -15,7 +15,7 @@ export interface GoModule {
   readonly version: string
   /** Path of the main package: that of its module, and perhaps `/cmd/NAME`. With `./` it is a folder of Trellis that has its own go.mod. */
   readonly path: string
-  /** Time of a cold build on two idle cores, for the log. */
+  /** Tells the user how long a first build takes on two idle cores. */
   readonly takes: string
   /** More flags for `go build`. The cache does not know them, so such a build needs a name of its own. */
   readonly flags?: readonly string[]
@@ -27,8 +27,8 @@ const MAX_BUILD_MS = 45 * 60_000
 export type FoundTool = { readonly program: string } | { readonly missing: string; readonly fix?: string }
 
 /**
- * The program from the cache, or built now. Without Go, a program built by any version of it. `missing` says why there is
- * none. Calls `log` before a build.
+ * Returns the path of the program, and builds it first if it is not in the cache. If Go is not installed, a cached build by any
+ * version of Go is used. If there is no program, `missing` says why. Calls `log` before a build.
  */
 export async function goProgram(
   name: string,
@@ -67,7 +67,7 @@ export async function goProgram(
  * that replaces others, or that is a fork under its old name. Its go.mod is copied to `scratch`, because Go's cache is read-only.
  */
 async function download(path: string, version: string, scratch: string): Promise<{ folder: string; args: string[] }> {
-  const module = path.split('/cmd/')[0]!
+  const module = path.replace(/\/cmd\/.*/, '')
   await runGo(scratch, 'mod', 'download', `${module}@${version}`)
   const folder = (await runGo(scratch, 'list', '-m', '-f', '{{.Dir}}', `${module}@${version}`)).trim()
   for (const file of ['go.mod', 'go.sum'].filter(file => existsSync(join(folder, file))))
@@ -85,7 +85,7 @@ interface GoModFile {
   readonly Replace?: readonly Record<'Old' | 'New', { readonly Path: string; readonly Version?: string }>[] | null
 }
 
-/** Returns what the command printed. @throws its errors, without its progress */
+/** Runs `go` with a low priority, and returns its standard output. @throws an Error with its messages, without the lines of progress */
 export async function runGo(cwd: string, ...args: string[]): Promise<string> {
   // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
   // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.

@@ -1,4 +1,4 @@
-// Finds the native tracer (native/README.md), which comes built.
+// Finds the native tracer (native/README.md), which is shipped as a binary.
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { platformFolder, platformPackage } from '../package-folder.ts'
@@ -6,7 +6,7 @@ import { platformFolder, platformPackage } from '../package-folder.ts'
 export const NATIVE_PROGRAM = 'trellis-native'
 /** The path of the build in the repository and in the platform's package. */
 export const nativeBuild = (arch: string = process.arch): string => `native/linux-${arch}/${NATIVE_PROGRAM}`
-/** This variable gives a node that runs without the tracer the reason and the fix. */
+/** If a node runs without the tracer, this environment variable tells it why, and how the user can fix that. */
 export const NATIVE_PROBLEM_VARIABLE = 'TRELLIS_NATIVE_PROBLEM'
 
 export type FoundTracer = { readonly program: string } | { readonly problem: string }
@@ -22,7 +22,7 @@ export function findNativeTracer(env: NodeJS.ProcessEnv = process.env): FoundTra
   return { problem: `this fault needs the native tracer, which does not run here (${why}); ${fix}` }
 }
 
-/** Returns why the program does not start as the tracer. A folder may forbid programs. */
+/** Tries to start the tracer, and returns why that fails, as in a folder that is mounted with `noexec`. Returns undefined if it works. */
 export function whyNoTracer(program: string): string | undefined {
   const { error, stderr } = spawnSync(program, { encoding: 'utf8' })
   if (error) return error.message

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { machine } from 'node:os'
 import { basename, join } from 'node:path'
 
-/** The C library's program that loads others; the kernel would look for it in the client's image. */
+/** Tells whether a library is glibc's dynamic loader. We start it by its path, because the kernel would look for it in the client's image. */
 export const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
 
 /** Returns the libraries and the loader of a program that is linked with glibc, and nothing for any other. */
@@ -14,7 +14,10 @@ export function linkedLibraries(program: string): string[] {
   return stdout?.match(/(?<=\s)\/\S+(?= \(0x| =>)/g) ?? []
 }
 
-/** Returns the programs that apply link rules, their libraries and the tables of delays by their paths in an image, if all are installed. */
+/**
+ * Returns the files that an image needs to apply link rules: the programs, their libraries, and tc's tables of delay distributions.
+ * The map leads from the path in the image to the path on this machine. Returns undefined if one of the programs is not installed.
+ */
 export function kernelToolFiles(): Map<string, string> | undefined {
   const tables = [`/usr/lib/${machine()}-linux-gnu/tc`, '/usr/lib/tc', '/usr/lib64/tc'].filter(existsSync)
   const files = new Map(tables.map(path => [path, path]))

@@ -1,10 +1,12 @@
 // The transports of connection.ts in Node. The library imports this file, so it must run on Node 20.
+
 import type { ChildProcess, SendHandle } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import type { MessagePort, Worker } from 'node:worker_threads'
 import { tryParseJson } from '../json/json.ts'
+import { required } from '../required.ts'
 import { ConnectionLost, type RpcChannel, type RpcMessage } from './connection.ts'
 
 /** A reader that falls behind by so many messages of the largest size loses its connection. */
@@ -79,9 +81,10 @@ export function socketChannel(socket: Duplex, maxChars = 16 * 1_024 * 1_024): Rp
       const decoder = new StringDecoder()
       socket.on('data', (chunk: Buffer) => {
         const lines = decoder.write(chunk).split('\n')
+        // The first line continues the last one of the previous chunk, and the last one is continued by the next.
         lines[0] = partial + lines[0]
         if (lines.some(line => line.length > maxChars)) return void socket.destroy(tooLong())
-        partial = lines.pop()!
+        partial = required(lines.pop(), 'the last line')
         for (const line of lines) onMessage(tryParseJson(line) as RpcMessage)
       })
       socket.on('error', cause => onClose(new ConnectionLost(cause.message, { cause })))

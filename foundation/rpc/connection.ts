@@ -70,8 +70,9 @@ export function connectRpc<Calls extends object = object>(
   async function serve(name: unknown, args: unknown[]): Promise<unknown> {
     try {
       if (++inProgress > maxCalls) throw new Error(`${maxCalls} calls are in progress`)
-      if (!served.has(name)) throw new Error(`there is no call ${JSON.stringify(name)}`)
-      return await served.get(name)!.apply(functions, args)
+      const handler = served.get(name)
+      if (!handler) throw new Error(`there is no call ${JSON.stringify(name)}`)
+      return await handler.apply(functions, args)
     } catch (error) {
       throw error instanceof Error ? error : new Error(String(error))
     } finally {

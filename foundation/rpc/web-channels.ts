@@ -15,7 +15,7 @@ interface AnyWebSocket extends MessageSource {
   close(): void
 }
 
-/** Returns a channel with a frame for each message, whose size the server limits. `lost` is the error for its end. */
+/** Returns a channel that sends each message as one frame. The server limits their size. When the socket closes, calls reject with `lost`. */
 export const webSocketChannel = (socket: AnyWebSocket, lost?: Error): RpcChannel => ({
   send: message => (socket.bufferedAmount > MAX_UNSENT_BYTES ? socket.close() : socket.send(JSON.stringify(message))),
   listen(onMessage, onClose) {

@@ -1,14 +1,15 @@
-// Removes secrets from text: the copies of known ones, also encoded, and those that their form gives away. Pure.
+// Removes secrets from text. It finds the secrets that it was told of, also in encodings such as hex and base64, and other secrets
+// by their form, such as a PEM key or a bearer token. Pure.
 import { unescape as decodeUrl } from 'node:querystring'
 import { assignmentPatterns, replaceUrlSecrets } from './secret-fields.ts'
 
 export const REDACTED = '(redacted)'
-/** No text has this many characters of a key by chance. */
+/** A secret of at least this many characters counts as a key. No text contains such a string by chance. */
 const KEY_CHARS = 16
 const KEY_RUN = new RegExp(`[\\w+/=-]{${KEY_CHARS},}`, 'g')
-/** A longer secret is a whole file, of which no line has a copy. */
+/** A longer secret is not searched for. It is a whole file, which no single line of a log can contain. */
 const MAX_SEARCHED_CHARS = 4_096
-/** A sentence may have such a word or number by chance, unlike `hunter2`. */
+/** Matches secrets that an ordinary sentence may contain by chance, such as `test` or `1234`, but not `hunter2`. */
 const COMMON_WORD = /^(.{0,5}|[A-Z]?[a-z]{0,12}|[A-Z]{0,12}|[\d.]{0,9})$/
 const BEARER = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
 /** A cookie file as Bitcoin Core writes it. It changes at every start, so it cannot be learnt. */
@@ -69,7 +70,7 @@ const withoutAssigned = (text: string, word: string): string =>
     text,
   )
 
-/** Returns a pattern for the longest of these texts. A few hex digits match only alone, and not within a hash. */
+/** Returns a pattern that matches any of these texts, the longest first. A short text of hex digits matches only as a whole word, not within a hash. */
 export function anyOf(texts: Iterable<string>): RegExp {
   const patterns = [...texts]
     .sort((a, b) => b.length - a.length)
@@ -95,7 +96,10 @@ function spellings(secret: string): string[] {
   ])
 }
 
-/** Returns the base64 of the bytes alone, and the part that only they decide at each offset in longer data. */
+/**
+ * Returns how the bytes look in base64, alone and within longer data. There they can begin at three offsets, and only the characters
+ * that do not depend on the neighbouring bytes are returned.
+ */
 function base64Spellings(bytes: Buffer): string[] {
   return (['base64', 'base64url'] as const).flatMap(encoding => [
     bytes.toString(encoding),

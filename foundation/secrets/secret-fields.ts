@@ -24,7 +24,7 @@ const references = [
   /\{(password|key|validator|home|name|index|host|port|id|chain|peers?|members?|TRELLIS_\w+)(\.[\w.-]+)?\}/,
   /\$\{\w+\}|^\$([A-Z_][A-Z\d_]*$|\()/,
 ]
-/** Values that are no secret under a name that is only suspect: words, amounts, addresses and denominations. */
+/** If a name is only suspect, these values do not count as secrets: words, amounts, addresses and denominations. */
 const plainValues = [
   /^[a-z]{3,}([A-Z][a-z]{2,}){1,2}$/,
   /^(?=.{1,15}$)([A-Z]+|[A-Z]?[a-z]+([-_][a-z]+)*)(-\d{1,3})?$/,
@@ -33,7 +33,7 @@ const plainValues = [
 
 const NAME = String.raw`[\w.-]{0,64}(?:${SUSPECT_WORD}|pass|authorization)[\w.-]{0,32}`
 const QUOTED = String.raw`"[^"\n]*"|'[^'\n]*'`
-/** Each matches a name, what follows it, and its value. */
+/** These match the assignment of a secret. Each captures the name, the separator and the value. */
 export const assignmentPatterns = [
   // An option in a line for a shell.
   String.raw`(?<!\S)(-${NAME})([= ])(${QUOTED}|[^\s"'-][^\s"']*(?<!;))`,
@@ -45,11 +45,11 @@ export const assignmentPatterns = [
   String.raw`(?<=^ {0,32}|["'])(?!key\b)(${NAME})(: (?:Bearer |Basic )?| = )([^\s"'(){[,;|]+)(?=$|["'])`,
 ].map(pattern => new RegExp(pattern, 'gim'))
 
-/** These match the user of a URL or of curl, and the password. A port before a list of `ID@HOST` is none. */
+/** These capture the user and the password in a URL and in curl's `-u`. A port that is followed by a list of `ID@HOST` is not a password. */
 const URL_PASSWORD = /(:\/\/[^\s:/@"]{0,256}:)(?!\d+[,;?])([^\s/"]{1,1024})(?=@)/g
 const USER_PASSWORD = /((?<!\S)(?:-u |--user[= ])["']?[a-z][\w.@-]{0,256}:)([^\s"']+)/gi
 
-/** Returns what takes the place of a secret. `isSuspect`: its name alone does not prove that it is one. */
+/** Returns the text that replaces a secret. `isSuspect` is true if its name only suggests that it is a secret. */
 type Replace = (text: string, isSuspect?: boolean) => string
 
 /** Returns a copy of a value in which each secret text is what `replace` returns for it. */
@@ -76,7 +76,7 @@ const isSecretField = (name: string): boolean =>
   CERTAIN_NAME.test(name) ||
   (/(token|credential|.seed|.(?<!topology|label)key)s?$/i.test(name) && !/seeds$/i.test(name))
 
-/** `parent`: the name of the field that has the value. */
+/** Returns a copy of the value with its secrets replaced. `parent` is the name of the field that holds the value. */
 function walk(value: unknown, parent: string, replace: Replace): unknown {
   if (typeof value === 'string') return inText(value, replace)
   if (Array.isArray(value))
@@ -109,6 +109,7 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
   return Object.fromEntries(Object.entries(value).map(([field, inner]) => [field, inField(field, inner)]))
 }
 
+/** Replaces the value of a field, variable or option if its name marks it as a secret. */
 function inNamed(name: string, value: string, replace: Replace): string {
   if (references.some(form => form.test(value))) return value
   if (CERTAIN_NAME.test(name) || (PASSWORD_WORD.test(name) && !PUBLIC_NAME.test(name))) return replace(value)
@@ -118,6 +119,7 @@ function inNamed(name: string, value: string, replace: Replace): string {
   return isSuspect ? replace(value, true) : value
 }
 
+/** Replaces the secrets in one argument of a command. `before` is the previous argument, which may be the name of its option. */
 function inArgument(word: string, before: string, replace: Replace): string {
   const [, option, value = ''] = /^(-[\w.-]+)=(.*)$/s.exec(word) ?? []
   if (option) return inText(`${option}=${inNamed(option, value, replace)}`, replace)
@@ -127,8 +129,8 @@ function inArgument(word: string, before: string, replace: Replace): string {
 
 function inText(text: string, replace: Replace): string {
   const inAssignment = (_: string, name: string, sign: string, written: string): string => {
-    const [, quote, value] = /^(["']?)(.*)\1$/s.exec(written)!
-    return name + sign + quote + inNamed(name, value!, replace) + quote
+    const [, quote = '', value = written] = /^(["'])(.*)\1$/s.exec(written) ?? []
+    return name + sign + quote + inNamed(name, value, replace) + quote
   }
   return assignmentPatterns
     .reduce((rest, pattern) => rest.replace(pattern, inAssignment), replaceUrlSecrets(text, replace))

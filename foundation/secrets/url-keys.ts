@@ -9,7 +9,7 @@ const URLS = [
 ]
 const URL_PATTERN = new RegExp(URLS.join('|'), 'gi')
 
-/** A whole part of a URL that is long enough. It may have dots, as a JWT does. The name of a parameter is none. */
+/** Matches a part of a URL that is long enough to be a key. It may have dots, as a JWT does. The name of a parameter does not match. */
 const LONG_PART = /(?<=[/=?&:])[\w%+~.-]{16,4096}(?<!\.)(?![\w%+~-]|\.\w|=[^=&])/g
 const MIN_KEY_CHARS = 16
 const FILE_EXTENSION = /\.[a-z][a-z\d]{1,6}$/

@@ -2,16 +2,16 @@
 
 import { tryParseJson } from '../json/json.ts'
 
-/** The worst first. `info` includes all that is lower. */
+/** The severities are ordered from the worst. `info` also stands for debug and trace. */
 export const severities = ['fatal', 'error', 'warn', 'info'] as const
 export type Severity = (typeof severities)[number]
 
 export const isErrorLevel = (level: Severity): boolean => level === 'fatal' || level === 'error'
 
 export interface LogMessage {
-  /** As the line declares it, or else as its words suggest. */
+  /** This is the level that the line declares. If it declares none, the level is guessed from its words. */
   readonly level: Severity
-  /** The line declares a level, so it is no part of the line before it. */
+  /** This is true if the line declares a level. It then begins a new entry, and does not continue the previous line. */
   readonly hasLevel: boolean
   /** The words of its message and of its error, without times, numbers, hashes, addresses and paths. */
   readonly kind: string
@@ -21,7 +21,7 @@ export interface LogMessage {
 const MAX_READ_CHARS = 1_000
 /** A level is declared within so many characters. */
 const MAX_HEADER_CHARS = 80
-/** A level and the name of a module. More words before the fields are a sentence. */
+/** The header before a line's fields has at most a level and the name of a module. If it has more words, it is the message. */
 const MAX_HEADER_WORDS = 2
 const MAX_SHAPES = 20_000
 
@@ -48,7 +48,7 @@ const ERROR_WORDS = /(?:error|exception)\b/i
 const WARNING_WORDS =
   /\b(?:warn|fail|cannot|can't|could not|unable|refus|reject|invalid|mismatch|corrupt|time(?:d )?out|lost\b|ban(?:ned|ning)?\b|drop|giv(?:ing|e) up|ignor)/i
 
-/** Returns a `readLogMessage` that reads lines which differ only in their numbers and hashes once, as most lines of a log do. */
+/** Returns a `readLogMessage` with a cache. Most lines of a log differ only in their numbers and hashes, and those are parsed once. */
 export function cachingLogReader(): typeof readLogMessage {
   const known = new Map<string, LogMessage>()
   return text => {
@@ -61,6 +61,7 @@ export function cachingLogReader(): typeof readLogMessage {
   }
 }
 
+/** Returns the severity and the kind of one line of a log. */
 export function readLogMessage(text: string): LogMessage {
   const { header, fields } = partsOf(text)
   const field = (name: keyof typeof fieldNames): unknown => fieldNames[name].map(fields).find(Boolean)
@@ -99,8 +100,8 @@ function textOf(value: unknown): string {
 function levelIn(header: string): string {
   const start = header.slice(0, MAX_HEADER_CHARS)
   for (const pattern of levelPatterns) {
-    const found = pattern.exec(start)
-    if (found) return found[1]!
+    const level = pattern.exec(start)?.[1]
+    if (level !== undefined) return level
   }
   return ''
 }

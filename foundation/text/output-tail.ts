@@ -1,5 +1,5 @@
 const USUAL_MAX_CHARS = 128 * 1_024
-/** Longer than any key. */
+/** After a cut, the end of the first line is searched within this many characters, which is more than any key has. */
 const EDGE_CHARS = 4 * 1_024
 
 /** Keeps the end of an output of any length. */
@@ -28,7 +28,7 @@ export class OutputTail {
     return this.#isCut
   }
 
-  /** After a cut it begins with a whole line where it can, because half of a key would not be recognized as one. */
+  /** Returns the kept output. After a cut it begins with a whole line if possible, because redaction would not recognize half of a key. */
   get text(): string {
     const lineEnd = this.#isCut ? this.#text.slice(0, EDGE_CHARS).indexOf('\n') : -1
     return this.#text.slice(lineEnd + 1)

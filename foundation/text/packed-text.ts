@@ -1,11 +1,13 @@
 // Compresses a text against one that sender and receiver both know. It is synchronous, so what a process has written is in its socket
 // when it ends.
+
 import { hash } from 'node:crypto'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { required } from '../required.ts'
 
-/** A stream is compressed against so much of its end, which holds the events of the last few blocks. */
+/** Each part of a stream is compressed against this many preceding characters, which hold the events of the last few blocks. */
 const WINDOW_CHARS = 4_096
-/** No JSON and no event stream begins with this. */
+/** A packed text begins with this mark. JSON and event streams never do. */
 const MARK = '='
 
 export const isPacked = (text: string): boolean => text.startsWith(MARK)
@@ -48,7 +50,7 @@ export function streamUnpacker(onText: (text: string) => void, maxBytes: number)
     isPlain ??= !isPacked(arrived)
     if (isPlain) return onText(arrived)
     const lines = (rest + arrived).split('\n')
-    rest = lines.pop()!
+    rest = required(lines.pop(), 'the last line')
     for (const line of lines) {
       const text = unpackText(line, maxBytes, known)
       known = (known + text).slice(-WINDOW_CHARS)

@@ -14,7 +14,7 @@ function graphemesOf(text: string): Intl.Segments {
 /** A fast path for most text: printable ASCII, and Latin letters, arrows, boxes and shapes of one column each. */
 const narrow = /^[\x20-\x7e\u00a1-\u00ac\u00ae-\u02ff\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u276f]*$/
 
-/** Columns of one line; colour codes take none. */
+/** Returns how many columns one line takes. Colour codes take none. */
 export function widthOf(text: string): number {
   if (narrow.test(text)) return text.length
   const visible = stripVTControlCharacters(text)
@@ -23,7 +23,7 @@ export function widthOf(text: string): number {
   return width
 }
 
-/** The text, cut to `columns` with an ellipsis at its end. For text without colour codes. */
+/** Cuts the end of a text so that it fits `columns`, and marks the cut with an ellipsis. The text must have no colour codes. */
 export function cut(text: string, columns: number): string {
   if (widthOf(text) <= columns) return text
   let kept = ''
@@ -37,7 +37,7 @@ export function cut(text: string, columns: number): string {
   return columns > 0 ? `${kept}…` : ''
 }
 
-/** The text, cut to `columns` with an ellipsis at its start. */
+/** Cuts the start of a text so that it fits `columns`, and marks the cut with an ellipsis. */
 export function cutStart(text: string, columns: number): string {
   if (widthOf(text) <= columns) return text
   let kept = ''
@@ -50,7 +50,7 @@ export function cutStart(text: string, columns: number): string {
   return `…${kept}`
 }
 
-/** Before a space, unless that stands between a number and its unit, as in `5.3 s`, `80 %` and `(8 nodes),`. */
+/** A line may break before a space, unless the space stands between a number and its unit, as in `5.3 s`, `80 %` and `(8 nodes),`. */
 const LINE_BREAK = /(?<=\S)(?= )(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
 
 /** Breaks text between words into lines of `columns`; all but the first begin with `indent`. A longer word stays whole. */
