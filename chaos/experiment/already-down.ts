@@ -1,20 +1,24 @@
-// Finds the targets of a fault on processes that another fault keeps down when their turn comes. Pure.
+// Finds the nodes that a kill, a pause or a restart cannot hit, because another fault keeps them down at that time.
+// Pure.
 
 import { type CompiledFault, staggerOf } from '../model/network/link-rules.ts'
 import { plannedOutages } from '../model/timeline.ts'
 import { actsOnProcesses, keepsNodesDown } from '../model/traits.ts'
 
-/** Faults begin and end a little later than planned, so the order of two that are this close is open. */
+/** Faults begin and end a little later than planned, so two times that are this close may come in either order. */
 const MARGIN_MS = 1_000
 
 interface DownTarget {
-  /** Names the node and the other fault, and says what to change. */
+  /** The message names the node and the other fault, and says what to change. */
   readonly text: string
   /** True if the fault is sure to have no effect there, so that the run cannot pass. */
   readonly isCertain: boolean
 }
 
-/** Returns whether the file alone says when the fault hits which nodes. A single repetition may miss its target. */
+/**
+ * Returns whether the file alone says when the fault hits which nodes. A repeated fault does not count, because a
+ * single repetition is allowed to miss its target.
+ */
 const isFixed = (compiled: CompiledFault): boolean =>
   !compiled.fault.when &&
   !compiled.fault.repetition &&
@@ -22,7 +26,10 @@ const isFixed = (compiled: CompiledFault): boolean =>
   !compiled.traits.oneProcess &&
   staggerOf(compiled) === 0
 
-/** Returns an entry for each such target. `all` has the faults of the run in the order of the file. */
+/**
+ * Returns the targets of the fault that another fault keeps down. `all` has the faults of the run in the order of the
+ * file.
+ */
 export function findDownTargets(fault: CompiledFault, all: readonly CompiledFault[]): DownTarget[] {
   if (!actsOnProcesses(fault.traits)) return []
   const others = all.filter(
@@ -49,6 +56,6 @@ export function findDownTargets(fault: CompiledFault, all: readonly CompiledFaul
   })
 }
 
-/** Returns the text for a target that is sure to be down; undefined if the fault has none. */
+/** Returns the message for the first target that is sure to be down, or undefined if the fault has no such target. */
 export const whyCertainlyDown = (fault: CompiledFault, all: readonly CompiledFault[]): string | undefined =>
   isFixed(fault) ? findDownTargets(fault, all.filter(isFixed)).find(({ isCertain }) => isCertain)?.text : undefined

@@ -1,4 +1,5 @@
-// Rules between the fields of a fault. Those of one kind are in its module, and those about the testnet's nodes in chaos/experiment/check.ts.
+// Checks the rules between the fields of a fault. The rules for one kind of fault are in its module in chaos/faults/,
+// and the rules that depend on the testnet's nodes are in check.ts.
 
 import type { RuleViolation } from '../../api/parsing/errors.ts'
 import { milliseconds } from '../../api/values/units.ts'
@@ -13,7 +14,7 @@ import { timeRules } from './check-times.ts'
 import type { ChaosExperiment, FaultSpec } from './schema.ts'
 import { durationOf } from './schema.ts'
 
-/** Returns the broken rules of the fault with this index. */
+/** Returns a violation for each broken rule. `index` is the position of the fault in `spec.faults`. */
 export const brokenRules = (rules: readonly FaultRule[], index: number): RuleViolation[] =>
   rules.flatMap(([isBroken, field, message, fix]) => {
     const below = field.split('.').flatMap(name => (name === '' ? [] : /^\d+$/.test(name) ? Number(name) : name))
@@ -22,6 +23,7 @@ export const brokenRules = (rules: readonly FaultRule[], index: number): RuleVio
       : []
   })
 
+/** Returns the violations in `spec.faults` that can be found without knowing the testnet. */
 export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
   const { faults } = spec
   const violations = faults.flatMap((fault, index) =>

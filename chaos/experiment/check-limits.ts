@@ -22,6 +22,7 @@ interface Limited {
 
 const metricFields = ['metric', 'measure', 'dividedBy'] as const
 
+/** Returns the violations in `spec.limits`. */
 export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolation[] {
   const names = faults.map(({ name }) => name)
   const phases = [...wholePhases, ...names]
@@ -65,9 +66,10 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
 function checkBounds(limit: LimitSpec, path: Path): RuleViolation[] {
   const { bounds, unit } = figures[limit.figure]
   const example = `write for example \`${bounds.at(-1)}: ${unit.example}\``
-  const given = boundNames.filter(name => limit[name] !== undefined)
-  if (given.length === 0) return [{ path, message: `the limit on \`${limit.figure}\` has no bound`, fix: example }]
-  const violations = given.flatMap((name): RuleViolation[] => {
+  const writtenBounds = boundNames.filter(name => limit[name] !== undefined)
+  if (writtenBounds.length === 0)
+    return [{ path, message: `the limit on \`${limit.figure}\` has no bound`, fix: example }]
+  const violations = writtenBounds.flatMap((name): RuleViolation[] => {
     const at = [...path, name]
     if (!bounds.includes(name))
       return [{ path: at, atKey: true, message: `does not apply to \`${limit.figure}\``, fix: example }]

@@ -1,4 +1,5 @@
-// Rules of an experiment that starts runs: on a schedule, repeated, or one for each combination of a matrix.
+// Checks the rules of a series, which is an experiment that starts other runs: on a schedule, repeatedly, or one for
+// each combination of its `variations`.
 import { problemOf } from '../../api/experiment/cron.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'
 import { type ChaosExperiment, isSeries, MAX_SERIES_NAME } from './schema.ts'

@@ -1,4 +1,4 @@
-// Rules of a soak test: those between its fields, and what its testnet must be like.
+// Checks the rules of a soak test: those between its fields, and those for its testnet.
 
 import type { RuleViolation } from '../../api/parsing/errors.ts'
 import type { LoadFacts } from '../model/load.ts'
@@ -24,7 +24,7 @@ export function checkSoak({ metadata: { name }, spec }: ChaosExperiment): RuleVi
   ])
 }
 
-/** `others`: the names of the other testnets of the run. */
+/** Returns the reasons why the soak test cannot run on its testnet. `others` names the other testnets of the run. */
 export function checkSoakOn({ spec }: ChaosExperiment, load: LoadFacts, others: readonly string[]): RuleViolation[] {
   if (!spec.soak) return []
   const path = ['spec', 'soak']

@@ -1,6 +1,9 @@
+// Checks the fields that say when a fault begins and how it repeats: `stage`, `when`, `repeat` and `select.pick`.
+
 import { failpointFields } from '../../api/experiment/failpoints.ts'
 import { didYouMean } from '../../api/parsing/explain.ts'
 import { milliseconds } from '../../api/values/units.ts'
+import { required } from '../../foundation/required.ts'
 import type { FaultRule } from '../faults/fault-type.ts'
 import { writtenTraits } from '../faults/table.ts'
 import { isOverOnceInjected } from '../model/traits.ts'
@@ -15,7 +18,10 @@ export const timeRules = (fault: FaultSpec, { faults, expect }: ChaosExperiment[
   ...pickRules(fault),
 ]
 
-/** Without a `duration`, such a fault is over when all its targets have it. */
+/**
+ * Returns whether the fault makes a permanent change. Without a `duration`, such a fault is over once it has reached
+ * all its targets.
+ */
 const changesForGood = (fault: FaultSpec): boolean => isOverOnceInjected(writtenTraits(fault))
 
 function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: string): FaultRule[] {
@@ -96,7 +102,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
       'give it a `duration`',
     ],
     [
-      before(chain.at(-1)!) === fault,
+      before(required(chain.at(-1), 'the last fault of the chain')) === fault,
       'when.after',
       `\`${fault.name}\` waits for its own end: ${[...chain, fault].map(({ name }) => name).join(' after ')}`,
       'let one of them begin at a time or at an event',
@@ -133,7 +139,7 @@ function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
     ],
     [namesake, 'name', `a repetition is named \`${namesake?.name}\`, like another fault`, 'rename one of the two'],
     [
-      names.at(-1)!.length > MAX_FAULT_NAME,
+      repetitionName(name, times).length > MAX_FAULT_NAME,
       'name',
       `with the number of a repetition it has more than ${MAX_FAULT_NAME} characters`,
       'shorten it',

@@ -1,4 +1,4 @@
-// Rules between the fields of a check.
+// Checks the rules between the fields of each entry of `spec.checks`.
 
 import { checkRequest } from '../../api/check/clients/client-api.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'

@@ -1,4 +1,4 @@
-// What is wrong with an experiment for the testnet it names.
+// Checks an experiment against the nodes of the testnet that it names.
 
 import { isHonest } from '../../api/control/attack.ts'
 import type { Criteria } from '../../api/experiment/criteria.ts'
@@ -7,6 +7,7 @@ import { didYouMean } from '../../api/parsing/explain.ts'
 import { isTwin, roleNames, roleWords } from '../../api/testnet/roles.ts'
 import { milliseconds } from '../../api/values/units.ts'
 import { seededRng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import { plural, secondsText } from '../../foundation/text/format.ts'
 import { compile, servicesNamedBy } from '../faults/compile.ts'
 import { comesAfter } from '../faults/families/releases.ts'
@@ -25,7 +26,10 @@ import { violationsInRuns } from './document.ts'
 import { resolveExperiment } from './resolve.ts'
 import type { ChaosExperiment } from './schema.ts'
 
-/** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. `others`: the further testnets of the run. */
+/**
+ * Returns the violations that any run of the experiment has on these nodes. The document must have passed the checks of
+ * `experimentKind`. `others` names the other testnets of the run.
+ */
 export const checkAgainst = (
   experiment: ChaosExperiment,
   testnet: string,
@@ -33,7 +37,7 @@ export const checkAgainst = (
   others: readonly string[] = [],
 ): RuleViolation[] => violationsInRuns(experiment, run => checkRun(run.experiment, testnet, nodes, others))
 
-/** Undefined when the record of a run can hold these nodes. */
+/** Returns a violation if the testnet has more nodes than the record of a run can hold. */
 export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViolation | undefined {
   if (length <= MAX_RUN_NODES) return undefined
   const message = `the testnet has ${length} nodes, and the record of a run holds ${MAX_RUN_NODES}`
@@ -63,21 +67,25 @@ function checkRun(
     regions: unique(nodes.map(({ region }) => region)),
     names: selectable.map(({ name }) => name),
   }
-  const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation =>
-    nodes.some(node => isTwin(node) && [node.name, node.group, node.role].includes(value))
-      ? { path, message: `\`${value}\` names twins, which an experiment cannot select`, fix: 'name their validators' }
-      : servicesOf(nodes).some(({ name }) => name === value)
-        ? {
-            path,
-            message: `\`${value}\` is a service`,
-            fix: 'only `select.names` of a fault and the sides of a partition can name one',
-          }
-        : {
-            path,
-            message: `the testnet has no ${what} \`${value}\``,
-            fix:
-              didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
-          }
+  const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation => {
+    if (nodes.some(node => isTwin(node) && [node.name, node.group, node.role].includes(value)))
+      return {
+        path,
+        message: `\`${value}\` names twins, which an experiment cannot select`,
+        fix: 'name their validators',
+      }
+    if (servicesOf(nodes).some(({ name }) => name === value))
+      return {
+        path,
+        message: `\`${value}\` is a service`,
+        fix: 'only `select.names` of a fault and the sides of a partition can name one',
+      }
+    return {
+      path,
+      message: `the testnet has no ${what} \`${value}\``,
+      fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
+    }
+  }
   const hasRole = (role: string): boolean => roleWords(role).some(word => known.roles.includes(word))
   // A list of roles may name some that the testnet lacks, so that it fits several testnets.
   const isRoleAmong = (role: string, roles: readonly string[]): boolean =>
@@ -107,8 +115,9 @@ function checkRun(
   const compiled = all.filter(({ fault }) => isFirst(fault))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
-    const { elsewhere } = compiled[index]!.fault
-    const linkTo = testnetLinkOf(compiled[index])?.to
+    const current = required(compiled[index], 'compiled fault', fault.name)
+    const { elsewhere } = current.fault
+    const linkTo = testnetLinkOf(current)?.to
     if (elsewhere && !others.includes(elsewhere))
       violations.push({
         path: [...path, 'select', 'testnet'],
@@ -117,9 +126,9 @@ function checkRun(
       })
     if (elsewhere) continue
     const before = violations.length
-    violations.push(...unknownIn(compiled[index]!.fault.select, [...path, 'select'], services))
+    violations.push(...unknownIn(current.fault.select, [...path, 'select'], services))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
-    const { action } = compiled[index]!.fault
+    const { action } = current.fault
     const { nodeNames, testnetRules } = faultTypeOf(action)
     const named = [...known.groups, ...known.names, ...services]
     for (const [field, name] of nodeNames?.(action) ?? []) {
@@ -128,11 +137,11 @@ function checkRun(
     }
     if (violations.length > before) continue
     const setting = { nodes, earlier: compiled.slice(0, index), staysApart: spec.expect === 'apart' }
-    const own = compiled[index]!.isOnServices ? serviceFaultRules : attackerRules
-    const rules = [...own(compiled[index]!, nodes), ...(testnetRules?.(compiled[index]!, setting) ?? [])]
+    const generalRules = current.isOnServices ? serviceFaultRules : attackerRules
+    const rules = [...generalRules(current, nodes), ...(testnetRules?.(current, setting) ?? [])]
     violations.push(...brokenRules(rules, index).slice(0, 1))
     if (violations.length > before) continue
-    const { selected, targets } = compiled[index]!
+    const { selected, targets } = current
     if (selected.size === 0 && !linkTo) {
       violations.push(noMatch(path))
     } else if (targets.length === 0 && !linkTo) {
@@ -143,21 +152,21 @@ function checkRun(
       })
     }
     const every = fault.repeat?.every
-    if (every !== undefined && milliseconds(every) <= lengthOf(compiled[index]!))
+    if (every !== undefined && milliseconds(every) <= lengthOf(current))
       violations.push({
         path: [...path, 'repeat', 'every'],
-        message: `with ${targets.length} targets in turn one repetition takes ${secondsText(lengthOf(compiled[index]!))}`,
+        message: `with ${targets.length} targets in turn one repetition takes ${secondsText(lengthOf(current))}`,
         fix: 'choose a longer period, or a smaller stagger',
       })
     const end = endOf(all.filter(each => writtenName(each.fault) === fault.name))
     const bound = spec.duration === undefined ? MAX_FAULT_MS : milliseconds(spec.duration)
-    if (fault.when && staggerOf(compiled[index]!) === 0 && end > bound)
+    if (fault.when && staggerOf(current) === 0 && end > bound)
       violations.push({
         path: [...path, 'when'],
         message: `the fault ends after ${secondsText(end)} at the earliest, and the run allows ${spec.duration ?? '24h'}`,
         fix: `shorten it or the faults before it${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
       })
-    if (staggerOf(compiled[index]!) > 0 && end > bound) {
+    if (staggerOf(current) > 0 && end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({
         path: [...path, action.kind, 'stagger'],
@@ -184,7 +193,10 @@ const attackerRules = (compiled: CompiledFault, nodes: readonly SelectableNode[]
   ],
 ]
 
-/** A fault acts on nodes or on services, so that the judge of the nodes has nothing to know of the services. */
+/**
+ * Returns the rules for a fault on services. A fault acts either on nodes or on services, so that the rules which judge
+ * the nodes need not know about services.
+ */
 function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] {
   const { action, select } = fault
   const { suitsServices, cut } = faultTypeOf(action)
@@ -193,7 +205,11 @@ function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: rea
   const { names = [], groups, roles, regions, pick } = select
   const amongNodes = select.names ? undefined : cut?.(action, [], nodes, seededRng('')).grudge
   const isMixed = names.some(name => !services.includes(name)) || amongNodes?.values().some(({ size }) => size > 0)
-  const { uses } = servicesOf(nodes).find(({ name }) => name === first)!
+  const { uses } = required(
+    servicesOf(nodes).find(({ name }) => name === first),
+    'service',
+    first,
+  )
   const sharing = servicesOf(nodes).find(({ name, sharesNetwork }) => sharesNetwork && services.includes(name))
   return [
     [
@@ -237,8 +253,9 @@ const noMatch = (path: Path): RuleViolation => ({
 })
 
 /**
- * Faults that cannot act on a node while another one changes its build: a second build, a pause in which the build would have to
- * change, and a new pod, which has the first build.
+ * Returns a violation for each fault that cannot act on a node while another fault changes that node's build. These are
+ * a second change of the build, a pause during which the build would have to change, and a deleted pod, whose
+ * replacement has the original build.
  */
 function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
   const names = unique(all.map(({ fault }) => writtenName(fault)))
@@ -259,7 +276,7 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
       const clashes =
         (theirs.process === 'replace' && (position > index || isLater) && !replacesForGood) ||
         (theirs.process === 'pause' && !isLater && (from <= time.from || time.to < to)) ||
-        // What replaces a killed node by itself, as Kubernetes does with a pod, has the build of the testnet.
+        // If the platform replaces a killed node, as Kubernetes does with a pod, the new one has the testnet's build.
         (theirs.process === 'kill' && theirs.ends === 'by-itself')
       if (!clashes) return []
       return [

@@ -1,4 +1,5 @@
-// The kind ChaosExperiment for the parser, and the runs of its matrix.
+// Defines the kind ChaosExperiment for the parser, and expands its matrix. The matrix is `spec.variations`: a list of
+// values for each of some fields, with one run for each combination.
 
 import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
@@ -32,13 +33,13 @@ import { formerFields } from './server-rules.ts'
 
 /** One run of an experiment. */
 export interface MatrixRun {
-  /** One for each entry of the matrix; none where there is no matrix. */
+  /** The run has one assignment for each field of the matrix. The list is empty if there is no matrix. */
   readonly assignments: readonly Assignment[]
-  /** The experiment with these values and without a matrix. */
+  /** This is the experiment with the assigned values and without a matrix. */
   readonly experiment: ChaosExperiment
 }
 
-/** Rules between fields that a schema cannot express. */
+/** Checks the rules between fields that a schema cannot express. */
 export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] => [
   ...checkSeries(experiment),
   ...checkSoak(experiment),
@@ -49,10 +50,13 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkCommandWords(experiment),
 ]
 
-/** A word such as `{miner-0.api}`. Unlike a client's command, that of a step or check would get it as it is, and fail a healthy chain. */
+/**
+ * Matches a placeholder such as `{miner-0.api}`. Trellis replaces these in a client's command, but not in a step or a
+ * check, which would then fail on a healthy chain.
+ */
 const NODE_PLACEHOLDER = /^\{[a-z][a-z0-9-]*-\d+\.[a-z0-9.-]+\}$/
 
-/** Several words, of which the first is no path: a path may contain spaces. */
+/** Matches a whole command line that was written as one word. A path does not match, because it may contain spaces. */
 const COMMAND_LINE = /^[^\s/]+\s/
 
 const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
@@ -98,7 +102,7 @@ const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experi
 const REPEAT_HINT = 'write `repeat: { every: 10s, times: 30 }`'
 const limitHint = (limit: string): string =>
   `write an entry of \`spec.limits\`, for example \`{ ${limit} }\` (docs/reference/figures.md)`
-/** Hints by the path below a fault. */
+/** These hints help with unknown fields of a fault. The key is the path below the fault. */
 const faultHints = new Map([
   ['during', limitHint('figure: lag, during: NAME-OF-THE-FAULT, atMost: 3')],
   ['kill.unsynced', 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'],
@@ -122,7 +126,7 @@ export const experimentKind: Kind<ChaosExperiment> = {
     experiment.spec.variations ? checkMatrix(experiment, experiment.spec.variations) : checkExperiment(experiment),
 }
 
-/** The runs of a checked experiment, in order; the experiment itself when it has no matrix. */
+/** Returns the runs of a checked experiment in order. Without a matrix, the only run is the experiment itself. */
 export function runsOf(experiment: ChaosExperiment): MatrixRun[] {
   const { variations } = experiment.spec
   if (!variations) return [{ assignments: [], experiment }]
@@ -132,7 +136,7 @@ export function runsOf(experiment: ChaosExperiment): MatrixRun[] {
   })
 }
 
-/** Violations in any of the runs. */
+/** Applies `check` to each run of the experiment, and returns each violation once. */
 export const violationsInRuns = (
   experiment: ChaosExperiment,
   check: (run: MatrixRun) => readonly RuleViolation[],
@@ -142,39 +146,39 @@ export const violationsInRuns = (
     runsOf(experiment).map(run => ({ assignments: run.assignments, violations: check(run) })),
   )
 
-/** Violations that keep the runs from sharing one testnet. */
+/** Returns a violation for each variation that changes the Testnet, because the runs then cannot share one testnet. */
 export const checkShared = ({ spec }: ChaosExperiment): RuleViolation[] =>
   Object.keys(spec.variations ?? {}).flatMap(field =>
     isOfTestnet({ field }) ? [{ path: ['spec', 'variations', field], atKey: true, ...onlyOwnTestnets }] : [],
   )
 
-/** Returns the testnets of a run: the given ones with the values that the matrix has for them. */
+/** Returns the testnets of a run, which are the given ones with the values that the matrix assigns to their fields. */
 export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 'assignments'>): Varied<Testnet> {
-  const its = assignments.filter(isOfTestnet)
-  const [first] = its
+  const testnetAssignments = assignments.filter(isOfTestnet)
+  const [first] = testnetAssignments
   if (!first) return { value: testnet }
   const all = testnetsIn(testnet)
   const names = all.map(({ metadata }) => metadata.name)
   // A conflict with another field of a testnet is reported at the matrix, because the testnet is in another file.
   const atMatrix = ({ path, message, fix }: RuleViolation, { metadata }: Testnet): RuleViolation => ({
     path: first.path,
-    message: `${formatPath(path)} of ${all.length > 1 ? metadata.name : 'the testnet'}: ${message} (with ${assignmentsText(its)})`,
+    message: `${formatPath(path)} of ${all.length > 1 ? metadata.name : 'the testnet'}: ${message} (with ${assignmentsText(testnetAssignments)})`,
     fix,
   })
-  for (const [name, own] of Map.groupBy(its, variedTestnetOf)) {
+  for (const [name, values] of Map.groupBy(testnetAssignments, variedTestnetOf)) {
     const index = name === undefined ? 0 : names.indexOf(name)
-    const given = all[index]
-    if (!given) {
+    const original = all[index]
+    if (!original) {
       const unknown = { atKey: true, message: `the run has no testnet \`${name}\``, fix: `it has ${names.join(', ')}` }
-      return { violations: own.map(({ path }) => ({ ...unknown, path: path.slice(0, -1) })) }
+      return { violations: values.map(({ path }) => ({ ...unknown, path: path.slice(0, -1) })) }
     }
     const prefix = name === undefined ? TESTNET : `${TESTNET}${name}/`
-    const varied = vary(testnetKind, given, own, prefix)
+    const varied = vary(testnetKind, original, values, prefix)
     if ('violations' in varied) {
       const placed = (violation: RuleViolation): RuleViolation =>
         violation.path[1] === 'variations'
           ? violation
-          : (atItsValue(violation, given, own, prefix) ?? atMatrix(violation, given))
+          : (atItsValue(violation, original, values, prefix) ?? atMatrix(violation, original))
       return { violations: varied.violations.map(placed) }
     }
     all[index] = varied.value
@@ -186,7 +190,7 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
 /** Returns `hub` for `testnet.hub/chain.blockInterval`, and undefined for a field that names no testnet. */
 const variedTestnetOf = ({ field }: Assignment): string | undefined => /^testnet\.([^./]*)\//.exec(field)?.[1]
 
-/** Fields of the whole experiment, which a matrix cannot vary. */
+/** These fields belong to the whole experiment, so a matrix cannot vary them. */
 const fixedFields = [
   'testnet',
   'testnetVersion',
@@ -235,7 +239,7 @@ function runWith(
   const document: ChaosExperiment = {
     ...rest,
     metadata: { ...metadata, name: runName(metadata.name, number) },
-    // One seed for all, so that the runs differ only in their values.
+    // All runs have the same seed, so that they differ only in their values.
     spec: { ...own, seed: own.seed ?? metadata.name },
   }
   return vary(
@@ -245,7 +249,10 @@ function runWith(
   )
 }
 
-/** Each violation once: at the matrix value that causes it, else with the values of the first run that has it, unless all runs have it. */
+/**
+ * Merges the violations of all runs, so that each appears once. A violation is placed at the matrix value that causes
+ * it. If there is no such value and only some runs have the violation, its message names the values of the first.
+ */
 function mergeViolations(
   experiment: ChaosExperiment,
   runs: readonly { readonly assignments: readonly Assignment[]; readonly violations: readonly RuleViolation[] }[],

@@ -1,5 +1,6 @@
-// Finds all reasons for which an experiment cannot run on a testnet, or can only end inconclusive. `plan`, the search,
-// the operator and the runner all ask here (ADR 133). verdict/foresight.ts adds the gaps of the judge. Pure.
+// Finds the obstacles of a run, which are the reasons why an experiment cannot run on a testnet or can only end
+// inconclusive. `plan`, the search, the operator and the runner all use this module (ADR 133).
+// chaos/verdict/foresight.ts adds the gaps that the judge is sure to report. Pure.
 
 import { type Ability, can, type Lacks, refusalsOf, refusalText, type SiteRefusal } from '../../api/abilities.ts'
 import type { Path, RuleViolation } from '../../api/parsing/errors.ts'
@@ -8,7 +9,7 @@ import { plural, span } from '../../foundation/text/format.ts'
 import { isElsewhere } from '../faults/elsewhere.ts'
 import { whyNotWithReleases } from '../faults/families/releases.ts'
 import { needsOf } from '../faults/needs.ts'
-import { meetingOf } from '../faults/partition/effect.ts'
+import { describeConnection } from '../faults/partition/effect.ts'
 import { faultTypeOf } from '../faults/table.ts'
 import { usageFields } from '../history/nodes/usage-figures.ts'
 import type { IntendedRun, RunObstacle } from '../model/intended-run.ts'
@@ -50,7 +51,9 @@ export const whyImpossible = (compiled: CompiledFault, run: IntendedRun): string
     run.isScripted ? undefined : whyCertainlyDown(compiled, run.compiled),
   ].filter(text => text !== undefined)
 
-/** Returns the obstacles of its faults. Of the repetitions of a fault, the first that has any stands for all. */
+/**
+ * Returns the obstacles of the run's faults. For a repeated fault, it reports only the first repetition that has any.
+ */
 export function findFaultObstacles(run: IntendedRun): RunObstacle[] {
   return [...repetitionsByName(run)].flatMap(([fault, repetitions], index) => {
     const texts = repetitions.map(each => whyImpossible(each, run)).find(({ length }) => length > 0) ?? []
@@ -69,7 +72,7 @@ export function checkAbilities(run: IntendedRun): RuleViolation[] {
   return [...ofFaults, ...refusalsOfFields(run)]
 }
 
-/** Refuses the fields that start further runs, where nothing can start them. */
+/** Refuses `schedule` and `repeat` at a site that cannot start further runs. */
 export const checkSeriesAbility = ({ spec }: ChaosExperiment, lacks: Lacks): RuleViolation[] =>
   (['schedule', 'repeat'] as const)
     .filter(field => spec[field] !== undefined)
@@ -77,7 +80,10 @@ export const checkSeriesAbility = ({ spec }: ChaosExperiment, lacks: Lacks): Rul
       refusalsOf(['schedule'], lacks).map(refusal => ({ ...refusal, path: ['spec', field], atKey: true })),
     )
 
-/** A fault on another testnet keeps its place in the order, and has no repetitions here. */
+/**
+ * Groups the faults by the name that they have in the file. A fault on another testnet gets an empty list, so that the
+ * positions still match `spec.faults`.
+ */
 function repetitionsByName({ compiled }: IntendedRun): Map<string, CompiledFault[]> {
   const byName = new Map<string, CompiledFault[]>()
   for (const each of compiled) {
@@ -94,14 +100,16 @@ export function nodesInvolved(need: Ability, compiled: CompiledFault, testnet: T
   return possibleTargets(compiled, testnet)
 }
 
-/** A fault with `pick` chooses among the nodes that it selects only when it begins. */
+/**
+ * Returns the nodes that the fault may hit. A fault with `pick` chooses among the matching nodes only when it begins.
+ */
 const possibleTargets = ({ fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] =>
   fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
 
 function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal[] {
   const { testnet } = run
   const needs = needsOf(compiled, testnet.nodes.length)
-  // No change to a node makes a fault possible that the whole testnet rules out.
+  // If the whole testnet lacks an ability, that is the reason to report, because no change to one node would help.
   const lacks = needs.some(need => !can(testnet, need)) ? testnet.lacks : lacksOfTargets(needs, compiled, run)
   // Only some fields of a fault need real packets, so the refusal names the field.
   const cause = lacks.packets && whyOnlyKernel(compiled.traits)
@@ -111,7 +119,7 @@ function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal
   }))
 }
 
-/** Returns for each need the first lack of a node that rules out the fault. */
+/** Returns, for each ability that the fault needs, the first lack among the involved nodes that rules the fault out. */
 function lacksOfTargets(needs: readonly Ability[], compiled: CompiledFault, run: IntendedRun): Lacks {
   const written = new Map(run.testnet.nodes.map(({ name, lacks }) => [name, lacks]))
   const found: Lacks = {}
@@ -123,7 +131,10 @@ function lacksOfTargets(needs: readonly Ability[], compiled: CompiledFault, run:
   return found
 }
 
-/** Returns how long the fault may hold the node, together with the earlier faults that leave no gap of `gapMs`. */
+/**
+ * Returns how long the fault may keep the node down. Earlier faults count too, unless the node runs for at least
+ * `gapMs` in between.
+ */
 function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs = 0): number {
   const outagesUnder = (faults: readonly CompiledFault[]): Outage[] => {
     const holding = faults.filter(({ traits }) => keepsNodesDown(traits))
@@ -141,7 +152,7 @@ function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs =
 
 interface FieldNeed {
   readonly path: Path
-  /** Names the field where no line of a file is shown. */
+  /** This text names the field in messages that show no line of a file. */
   readonly subject: string
   readonly need: Ability
 }
@@ -168,16 +179,19 @@ const refusalsOfFields = ({ experiment, testnet }: IntendedRun) =>
     })),
   )
 
-/** Says how nodes outside the sides of a partition still connect them. */
+/** Explains how nodes outside the sides of a partition still connect the sides. Returns undefined if they do not. */
 function whyNoPartition(compiled: CompiledFault, { nodes }: TestnetFacts): string | undefined {
   if (!compiled.sides) return undefined
   const network = plannedConnectivity(nodes, [compiled]).at(compiled.fault.atMs)
-  const way = meetingOf(compiled.sides, node => network.heardBy(node))
+  const way = describeConnection(compiled.sides, node => network.heardBy(node))
   const fix = 'put every node on a side, or name two single nodes to cut only the link between them'
   return way ? `no partition: ${way}; ${fix}` : undefined
 }
 
-/** Returns the settings that ask for what the chain does not promise or show. They are refused, and never ignored. */
+/**
+ * Returns a message for each setting that asks for something that the chain does not promise or report. Trellis refuses
+ * such a setting, and never ignores it.
+ */
 function impossibleDemands({ experiment, testnet, hasOwnWorkload, isScripted }: IntendedRun): string[] {
   const { limits = [], steadyState, heal, workload } = experiment
   const { finality, validators, unreported = [], load } = testnet

@@ -4,6 +4,7 @@
 import { isOpen } from '../../api/control/link.ts'
 import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
 import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { compile } from '../faults/compile.ts'
@@ -44,10 +45,13 @@ import { testnetAfter, testnetDuring } from './planned-testnet.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
-  /** Share of the testnet's weight, 0..1, of the running validators that the first node of the side can hear. */
+  /**
+   * This is the share of the testnet's weight, from 0 to 1, of the running validators that the side's first node can
+   * hear.
+   */
   readonly weight: number
   readonly hasQuorum: boolean
-  /** Its quorum needs nodes whose CPU or disk has a fault, and these may not vote. */
+  /** Present if the side's quorum needs nodes whose CPU or disk has a fault, and which therefore may fail to vote. */
   readonly needsImpaired?: true
 }
 
@@ -56,27 +60,32 @@ export interface PlannedFault {
   /** Present when Trellis adds it to the faults of the file. */
   readonly isImplied?: true
   readonly kind: FaultKind
-  /** These two are present when the run has several testnets. */
+  /** `testnet` and `finality` are present when the run has several testnets. */
   readonly testnet?: string
   readonly finality?: TestnetFacts['finality']
-  /** Present when it acts on the connections to this other testnet. */
+  /** Present when the fault acts on the connections to this other testnet. */
   readonly linkTo?: string
-  /** Present when it asks for this change of the validator set. It then lasts until the set shows that, whatever `toMs` says. */
+  /**
+   * Present when the fault changes the validator set. It then lasts until the set shows the change, whatever `toMs`
+   * says.
+   */
   readonly change?: ValidatorChange
-  /** Present when it hits only this process of each target. */
+  /** Present when the fault hits only this process of each target. */
   readonly process?: string
-  /** Milliseconds after the injection begins; null where only the run shows it. */
+  /** The fault begins this many milliseconds after the injection starts. It is null if only the run can show that. */
   readonly fromMs: number | null
-  /** What it waits for, for people. */
+  /** This text tells the user what the fault waits for. */
   readonly when?: string
-  /** How its targets are picked when it begins. `targets` are then the candidates, and `sides` is empty. */
+  /**
+   * Present if the targets are picked when the fault begins. `targets` then lists the candidates, and `sides` is empty.
+   */
   readonly pick?: TargetPick
   /** Present with `repeat`. The other fields describe the first repetition, but `toMs` is the end of the last. */
   readonly repeat?: { readonly times: number; readonly hasSameTargets: boolean }
-  /** null: until the end of the run. */
+  /** The fault ends at this time. Null means that it lasts until the end of the run. */
   readonly toMs: number | null
   readonly targets: readonly string[]
-  /** Groups of nodes that hear each other while the fault is in force, together with other faults of that time. */
+  /** These groups of nodes hear each other while this fault and the others of the same time are in force. */
   readonly sides: readonly PlannedSide[]
 }
 
@@ -93,19 +102,20 @@ export interface ExperimentPlan {
   readonly seed: string
   readonly finality: TestnetFacts['finality']
   readonly faults: readonly PlannedFault[]
-  /** What the run sends, for people. */
+  /** This text tells the user which transactions the run sends. */
   readonly workload: string
-  /** The user's accounts from which it spends, for people. */
+  /** These texts tell the user from which of their accounts the run spends. */
   readonly payers: readonly string[]
-  /** The time limit of the heal, for people; present where Trellis raises it. */
+  /** This text describes the time limit of the heal. It is present only if Trellis raises that limit. */
   readonly heal?: string
-  /** What a soak test will do, for people. */
+  /** These lines tell the user what a soak test will do. */
   readonly soak?: readonly string[]
   readonly warnings: readonly Warning[]
-  /** The whole run at the longest, milliseconds. */
+  /** The whole run takes at most this long. */
   readonly longestMs: number
 }
 
+/** Predicts the run. `around` adds what is known about a testnet that is already running. */
 export function planExperiment(
   experiment: Experiment,
   testnet: TestnetFacts,
@@ -135,8 +145,8 @@ export function planExperiment(
           ...briefWarnings(fault, testnet),
           ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
           ...lagWarnings(fault, experiment),
-          // Those of a module are about blocks and votes.
-          ...(fault.isOnServices ? [] : ownWarnings(fault, { ...around, testnet, all: compiled })),
+          // The warnings of a fault's module are about blocks and votes, which services do not have.
+          ...(fault.isOnServices ? [] : moduleWarnings(fault, { ...around, testnet, all: compiled })),
         ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
       ...chanceWarnings(experiment, faults, testnet),
@@ -167,20 +177,22 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
     other => plannedSpan(other).from < to && plannedSpan(other).to > from,
   )
   const impaired = new Set(overlapping.flatMap(other => (other.traits.impairs === 'work' ? other.targets : [])))
+  const heardBySide = (side: readonly string[]) => network.heardBy(required(side[0], 'the first node of a side'))
   const withTwins = (nodes: string[]): string[] => [
     ...nodes,
-    ...[...(fault.twinNodes?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
+    ...[...(fault.twinNodes?.keys() ?? [])].filter(twin => heardBySide(nodes).has(twin)),
   ]
   const sideOf = (nodes: readonly string[]): PlannedSide => {
-    const heard = network.heardBy(nodes[0]!)
+    const heard = heardBySide(nodes)
     const power = votingPower(heard, testnet)
     const needsImpaired = power.hasQuorum && !votingPower(heard.difference(impaired), testnet).hasQuorum
     return { nodes, ...power, ...(needsImpaired && { needsImpaired }) }
   }
+  const testnetLink = testnetLinkOf(fault)
   return {
     name,
     kind: action.kind as FaultKind,
-    ...(testnetLinkOf(fault) && { linkTo: testnetLinkOf(fault)!.to }),
+    ...(testnetLink && { linkTo: testnetLink.to }),
     ...(fault.traits.changesValidators && { change: fault.traits.changesValidators.change }),
     ...(fault.traits.oneProcess && { process: fault.traits.oneProcess.name }),
     fromMs: clocksOf(all).get(name) === START ? from : null,
@@ -205,9 +217,9 @@ function asWritten(
       node => node.validator || (pick === 'event-node' && fault.when?.event !== 'signed'),
     )
     return {
-      ...planned[index]!,
+      ...required(planned[index], 'planned fault', fault.name),
       name: writtenName(fault),
-      toMs: planned[index + times - 1]!.toMs,
+      toMs: required(planned[index + times - 1], 'the last repetition of', fault.name).toMs,
       ...((fault.when || fault.stage) && { when: triggerText(fault, nodes) }),
       ...(fault.isImplied && { isImplied: true }),
       ...(pick && { pick, targets: candidates.map(({ name }) => name), sides: [] }),
@@ -216,10 +228,10 @@ function asWritten(
   })
 }
 
-/** Different warnings that are shown for the repetitions of one fault. */
+/** The plan shows at most this many different warnings for the repetitions of one fault, unless they are fatal. */
 const MAX_REPEATED_WARNINGS = 3
 
-/** Gives the warnings of repetitions the name of their fault, and leaves out those that it has already. */
+/** Attributes the warnings of repetitions to the fault as it is named in the file, and drops the duplicates. */
 function withoutRepeats(compiled: readonly CompiledFault[], warnings: readonly Warning[]): Warning[] {
   const kept: Warning[] = []
   for (const warning of warnings) {
@@ -236,8 +248,9 @@ const START = 'start'
 const knownClocks = new WeakMap<readonly CompiledFault[], Map<string, string>>()
 
 /**
- * Names the moment from which the planned times of each fault count, by its name. Only the run shows when a height is reached or an
- * event comes.
+ * Returns the clock of each fault, by the fault's name. A clock is a label for the moment from which the planned times
+ * count, such as `start` or `height 20`. Times on different clocks cannot be compared, because only the run shows when
+ * a height is reached or an event happens.
  */
 function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
   const clocks = knownClocks.getOrInsert(all, new Map())
@@ -247,26 +260,22 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
     clocks.getOrInsertComputed(fault.name, () => {
       const { after, height, boundary, event, halt } = fault.when ?? {}
       const before = after && byName.get(after.fault)
-      if (
-        event ||
-        boundary ||
-        halt ||
-        fault.select.pick === 'next-proposer' ||
-        (before && (height || hasOpenEnd(before)))
-      )
-        return `fault ${fault.name}`
+      const hasOwnClock =
+        event || boundary || halt || fault.select.pick === 'next-proposer' || (before && (height || hasOpenEnd(before)))
+      if (hasOwnClock) return `fault ${fault.name}`
       if (before) return clockOf(before)
-      return fault.stage ? `stage ${fault.stage.number} ${height}` : height ? `height ${height}` : START
+      if (fault.stage) return `stage ${fault.stage.number} ${height}`
+      return height ? `height ${height}` : START
     })
   all.forEach(clockOf)
   return clocks
 }
 
-/** Whether only the run shows when the fault is over. */
+/** Returns whether only the run can show when the fault is over. */
 const hasOpenEnd = (fault: CompiledFault): boolean =>
   staggerOf(fault) > 0 || fault.traits.commands === 'beside-nodes' || fault.traits.changesValidators !== undefined
 
-/** The faults whose times can be compared with those of this one, and whose targets are known. */
+/** Returns the faults whose times can be compared with those of this fault, and whose targets are known. */
 function onSameClock({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] {
   const clocks = clocksOf(all)
   return all.filter(other =>
@@ -276,13 +285,13 @@ function onSameClock({ fault }: CompiledFault, all: readonly CompiledFault[]): C
   )
 }
 
-/** Whether the fault lasts until the end, and has certainly begun at this height. */
+/** Returns whether the fault lasts until the end of the run, and has certainly begun at this height. */
 function isBeforeForGood(compiled: CompiledFault, height: number | undefined): boolean {
   const { when, atMs } = compiled.fault
   return isLasting(compiled) && height !== undefined && atMs === 0 && (!when || (when.height ?? Infinity) < height)
 }
 
-/** Warns of events that the other faults keep from coming. */
+/** Warns if the fault waits for an event that is unlikely to happen, given the other faults. */
 function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
   const { fault } = compiled
   if (!fault.when?.event || whyNeverBegins(fault, testnet)) return []
@@ -317,12 +326,12 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
     : warn('it waits for a restart, and no other fault restarts these nodes: add a `kill` or a `restart`')
 }
 
-const ownWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning[] =>
+const moduleWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning[] =>
   (faultTypeOf(compiled.fault.action).warnings?.(compiled, outlook) ?? []).flatMap(text =>
     text ? { fatal: false, fault: compiled.fault.name, text } : [],
   )
 
-/** Rounds of samples that a fault on processes must last to be visible in the figures. */
+/** A fault must last this many rounds of samples to be visible in the figures. */
 const FEWEST_ROUNDS = 4
 
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
@@ -346,15 +355,17 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
   ]
 }
 
-/** Returns warnings for a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
-const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
-  fault.isTentative || (fault.isOnServices && actsOnLinks(fault))
-    ? []
-    : actsOnLinks(fault)
-      ? unlinkedWarnings(fault, all, testnet)
-      : downWarnings(fault, all)
+/** Warns if the fault will have nothing to act on. `all` has the faults whose times can be compared with its own. */
+function idleWarnings(fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
+  if (fault.isTentative) return []
+  if (!actsOnLinks(fault)) return downWarnings(fault, all)
+  return fault.isOnServices ? [] : unlinkedWarnings(fault, all, testnet)
+}
 
-/** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */
+/**
+ * Warns if the fault acts only on links that a fixed topology does not have, or whose nodes are killed for the whole
+ * time.
+ */
 function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], { nodes }: TestnetFacts): Warning[] {
   const { from, to } = plannedSpan(fault)
   const killed = plannedOutages(all).filter(outage => !outage.isPause && outage.from <= from && to <= outage.to)
@@ -369,13 +380,16 @@ function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], {
   return hasLink ? [] : [{ fatal: false, fault: fault.fault.name, text }]
 }
 
-/** Kills and pauses of nodes that another fault may keep down at the time. Where that is certain, it is an obstacle. */
+/** Warns of targets that another fault may keep down at the time. If that is certain, it is an obstacle instead. */
 const downWarnings = (fault: CompiledFault, all: readonly CompiledFault[]): Warning[] =>
   findDownTargets(fault, all)
     .filter(({ isCertain }) => !isCertain)
     .map(({ text }) => ({ fatal: false, fault: fault.fault.name, text }))
 
-/** The lag of a fault is that of its targets, which have to answer for it. */
+/**
+ * Warns of a limit on `lag` during a fault that stops its targets. The limit applies to the targets, which then report
+ * no height.
+ */
 function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[] {
   const { name } = compiled.fault
   if (
@@ -388,7 +402,7 @@ function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[]
   return [{ fatal: false, fault: name, text }]
 }
 
-/** Limits on finality that the sides cannot keep. */
+/** Warns of limits on finality that the sides cannot keep. */
 function finalityWarnings(
   experiment: Experiment,
   faults: readonly PlannedFault[],
@@ -403,12 +417,13 @@ function finalityWarnings(
   const quorum = (fault: PlannedFault): boolean => fault.sides.some(({ hasQuorum }) => hasQuorum)
   if (isFinalByVotes(testnet.finality)) {
     for (const [index, fault] of faults.entries()) {
-      if (compiled[index]?.fault.isImplied) continue
-      const own = expected(writtenName(compiled[index]!.fault))
+      const current = required(compiled[index], 'compiled fault', fault.name)
+      if (current.fault.isImplied) continue
+      const own = expected(writtenName(current.fault))
       if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
         warn('limit on finality: a side keeps the quorum, so it will continue to finalize', fault.name)
       const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
-      if ((isStalled || own === 'advances') && !everHasQuorum(compiled[index]!, compiled, testnet))
+      if ((isStalled || own === 'advances') && !everHasQuorum(current, compiled, testnet))
         warn('limit on finality: nothing can be finalized, because no side has the quorum', fault.name)
     }
     const divides = faults.find(({ sides }) => sides.filter(({ hasQuorum }) => hasQuorum).length > 1)
@@ -441,7 +456,7 @@ function finalityWarnings(
   return warnings
 }
 
-/** Whether a side has the quorum once only the faults are left that last until the end. */
+/** Returns whether any side has the quorum when only the faults that last until the end are left. */
 function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): boolean {
   return anySideHasQuorum(
     plannedConnectivity(testnet.nodes, all.filter(isLasting)).at(Number.MAX_SAFE_INTEGER),
@@ -449,23 +464,28 @@ function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): b
   )
 }
 
-/** Whether a side has the quorum at some time while the fault is in force. */
+/** Returns whether any side has the quorum at some time while the fault is in force. */
 const everHasQuorum = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): boolean =>
   plannedConnectivity(testnet.nodes, onSameClock(fault, all))
     .between(plannedSpan(fault))
     .some(({ network }) => anySideHasQuorum(network, testnetDuring(fault, all, testnet)))
 
 const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean =>
-  network.sides().some(([first]) => votingPower(network.heardBy(first!), testnet).hasQuorum)
+  network
+    .sides()
+    .some(([first]) => votingPower(network.heardBy(required(first, 'the first node of a side')), testnet).hasQuorum)
 
-/** Lower limits on the block rate that even a chain without any block could miss by chance. */
+/**
+ * Warns of a lower limit on the block rate that cannot fail, because its phase is so short that chance explains even a
+ * phase without any block.
+ */
 function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
   if (hasRotation(testnet)) return []
   const phases = [
     { fault: undefined, during: 'faults', ms: faults.length > 0 ? coveredMs(faults) : observeMs(experiment, testnet) },
     ...faults.map((fault, index) => ({
       fault: fault.name,
-      during: writtenName(experiment.faults[index]!),
+      during: writtenName(required(experiment.faults[index], 'fault', fault.name)),
       ms: coveredMs([fault]),
     })),
   ]
@@ -492,7 +512,7 @@ function coveredMs(faults: readonly PlannedFault[]): number {
   return ms
 }
 
-/** Whether `a` may be in force at the end of `b`, and beyond it. */
+/** Returns whether `a` may be in force at the end of `b`, and beyond it. */
 const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
   a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
 

@@ -1,4 +1,4 @@
-// What a testnet is like once the faults that change it for good have had their effect. Pure.
+// Predicts the weights and releases of a testnet's nodes after the faults that change them permanently. Pure.
 
 import { comesAfter } from '../faults/families/releases.ts'
 import { weightsAfter } from '../faults/validator/action.ts'
@@ -17,13 +17,20 @@ export function testnetAfter(testnet: TestnetFacts, faults: readonly CompiledFau
   return { ...testnet, nodes: testnet.nodes.map(changed) }
 }
 
-/** Returns the testnet with the weights that a fault meets: those after its own change, and after the changes that it waits for. */
-export function testnetDuring(own: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): TestnetFacts {
+/**
+ * Returns the testnet with the weights that apply during a fault. They include the fault's own change of the validator
+ * set, and the changes that it waits for.
+ */
+export function testnetDuring(
+  current: CompiledFault,
+  all: readonly CompiledFault[],
+  testnet: TestnetFacts,
+): TestnetFacts {
   const changes = all.filter(({ traits }) => traits.changesValidators)
   if (changes.length === 0) return testnet
-  const upToOwn = [own, ...all.filter(each => comesAfter(own, each, all))]
-  const awaitingSet = upToOwn.filter(({ fault }) => fault.when?.event === 'validators-changed')
+  const upToCurrent = [current, ...all.filter(each => comesAfter(current, each, all))]
+  const awaitingSet = upToCurrent.filter(({ fault }) => fault.when?.event === 'validators-changed')
   const isOver = (change: CompiledFault): boolean =>
-    upToOwn.includes(change) || awaitingSet.some(({ fault }) => change.fault.atMs <= fault.atMs)
+    upToCurrent.includes(change) || awaitingSet.some(({ fault }) => change.fault.atMs <= fault.atMs)
   return testnetAfter(testnet, changes.filter(isOver))
 }

@@ -1,13 +1,13 @@
-// The fields by which the author of an experiment runs a program, or sends a request, of their own choice. In a cluster they need
-// the permissions of someone who may run pods (SECURITY.md). The chart's admission policy is generated from these lists, and the
-// generator fails while a field with text is in none of them.
+// Lists the privileged fields, with which the author of an experiment can run any program or send any request. In a
+// cluster, using them requires the permission to run pods (SECURITY.md). The chart's admission policy is generated from
+// these lists, and the generator fails if a field that takes text is in none of them.
 
 import { variedFields } from '../../api/experiment/vary.ts'
 import { formatPath, type Path } from '../../api/parsing/errors.ts'
 import { matchesWildcards } from '../../foundation/text/wildcard.ts'
 import type { ChaosExperiment } from './schema.ts'
 
-/** Paths below `spec`, in which `[]` is any item of a list. Each includes all fields below it. */
+/** These paths are below `spec`, and `[]` stands for any item of a list. Each path includes all fields below it. */
 export const privilegedFields = [
   'faults[].run',
   'faults[].restart.run',
@@ -23,9 +23,12 @@ export const privilegedFields = [
 /** These are privileged too, unless the chart allows the image to everyone. */
 export const imageFields = ['faults[].replace.image', 'faults[].upgrade.image']
 
-/** The fields whose text reaches no command line, image or file. Numbers, units and choices among fixed words need no entry. */
+/**
+ * The text of these fields reaches no command line, image or file. Numbers, units and choices among fixed words need no
+ * entry.
+ */
 export const harmlessFields = [
-  // Names of the experiment's own parts, and of what the Testnet has.
+  // These name the experiment's own parts, or parts of the Testnet.
   'testnet',
   'testnetVersion',
   'faults[].name',
@@ -45,24 +48,24 @@ export const harmlessFields = [
   'limits[].during',
   'limits[].metric',
   'limits[].dividedBy',
-  // Inputs of a random generator.
+  // These only seed a random generator.
   'seed',
   'faults[].select.seed',
-  // Numbers that are written as text.
+  // These are numbers or times that are written as text.
   'faults[].restart.loses.blocks',
   'limits[].atLeast',
   'limits[].atMost',
   'schedule.cron',
   'schedule.timeZone',
-  // Its pattern keeps it below the node's data folder, and the author cannot choose what is written.
+  // The schema's pattern keeps this path inside the node's data folder, and the author cannot choose what is written.
   'faults[].disk.damage.file',
   // These are only compared with what a client writes.
   'faults[].when.file',
   'faults[].when.line',
   'faults[].when.name',
-  // The name in a proposal of the chain's governance.
+  // This is the name in a proposal to the chain's governance.
   'faults[].upgrade.plan',
-  // The content of transactions and queries, which reach only the API of the chain, as those of any user do.
+  // These make up transactions and queries, which reach only the chain's API, like those of any user.
   'faults[].transactions.drafts[].at',
   'faults[].transactions.drafts[].type',
   'faults[].transactions.drafts[].content',
@@ -74,7 +77,10 @@ export const harmlessFields = [
 export const matrixPattern = (field: string): string =>
   `^${field.replaceAll('.', '[.]').replaceAll('[]', '[.][^.]+')}([.]|$)`
 
-/** Returns the places of the privileged fields that the spec has or varies. `images`: patterns of those that everyone may use. */
+/**
+ * Returns the paths of the privileged fields that the spec sets or varies. `images` has the wildcard patterns of the
+ * images that everyone may use.
+ */
 export function privilegedPlaces(spec: Partial<ChaosExperiment['spec']>, images: readonly string[]): string[] {
   return [...privilegedFields, ...imageFields].flatMap(field => {
     const varied = variedFields(spec.variations)

@@ -1,8 +1,10 @@
-// Turns a checked ChaosExperiment into values.
+// Turns a checked ChaosExperiment document into an `Experiment`: durations become milliseconds, defaults are filled in,
+// and a repeated fault becomes one fault for each repetition.
 
 import { resolveCommand, type UserCommand } from '../../api/experiment/commands.ts'
 import { resolveUserCheck } from '../../api/experiment/user-checks.ts'
 import { milliseconds, percentage } from '../../api/values/units.ts'
+import { required } from '../../foundation/required.ts'
 import type { ElsewhereAction } from '../faults/elsewhere.ts'
 import { isStep } from '../faults/run.ts'
 import { faultTypeOf, resolveAction } from '../faults/table.ts'
@@ -13,7 +15,7 @@ import type { Experiment, ExperimentFault, Trigger } from '../model/values.ts'
 import { repetitionName, writtenName } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, USUAL_HEAL_MS } from './schema.ts'
 
-/** Two samples are the fewest that show a heal. */
+/** A heal takes at least this long, because it needs two samples to show. */
 export const LEAST_HEAL_MS = 500
 
 export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): number =>
@@ -29,13 +31,14 @@ export const seedOfTargets = ({ metadata, spec }: SeededDocument, seedOfRun: str
   `${spec.seed ?? metadata.name}/${seedOfRun}`
 
 /**
- * Returns the values of a document that parsed and passed `checkExperiment`. `finalizes`: whether its testnet finalizes blocks by
- * votes. A field of the schema that is not resolved here does not compile.
+ * Resolves a document that has passed the schema and `checkExperiment`. `finalizes` says whether its testnet finalizes
+ * blocks by votes.
  */
 export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
   const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
   const { within: _, mayGrow: _mayGrow, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
   const { includedWithin, validators, ...unreadHeal } = more
+  // This line fails to compile if the schema gets a field in `steadyState` or `heal` that is not resolved here.
   void ([unreadSteady, unreadHeal] satisfies Record<string, never>[])
   return {
     name: metadata.name,
@@ -61,9 +64,12 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
   }
 }
 
-/** Returns the fault as the testnet of the experiment sees it. Of one on another testnet, only the times remain. */
+/**
+ * Returns the fault as the experiment's own testnet sees it. If the fault hits another testnet, only its times remain.
+ */
 function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): ExperimentFault {
-  const { testnet = spec.testnet } = spec.faults.find(({ name }) => name === writtenName(fault))!.select ?? {}
+  const written = spec.faults.find(({ name }) => name === writtenName(fault))
+  const { testnet = spec.testnet } = required(written, 'the spec of fault', fault.name).select ?? {}
   if (testnet === spec.testnet) return fault
   const { after, delayMs = 0, height, boundary, event, withinMs } = fault.when ?? {}
   const awaits = (height ?? boundary ?? event) !== undefined && { awaits: { withinMs } }
@@ -94,11 +100,11 @@ function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
   for (const specs of writtenStages(all)) {
     const own = withEarliestStarts(specs.flatMap(spec => repetitionsOf(spec, all)))
     const atMs = LEAST_HEAL_MS + Math.max(...placed.map(fault => fault.atMs + (fault.durationMs ?? 0)))
-    const stage = placed.length > 0 && { number: specs[0]!.stage!, atMs }
+    const stage = placed.length > 0 && { number: required(specs[0]?.stage, 'the number of a later stage'), atMs }
     placed.push(...own.map(fault => (stage ? { ...fault, stage, atMs: atMs + fault.atMs } : fault)))
   }
   const byName = Map.groupBy(placed, writtenName)
-  return all.flatMap(({ name }) => byName.get(name)!)
+  return all.flatMap(({ name }) => required(byName.get(name), 'fault', name))
 }
 
 function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault[] {
@@ -107,7 +113,7 @@ function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFa
   const { times, every = '0s', targets } = spec.repeat
   const { name, atMs, when, select } = fault
   const periodMs = milliseconds(every)
-  // Where it is not known when a repetition begins, the next one counts from it.
+  // If only the run shows when a repetition begins, the next repetition counts its time from that one.
   const isChained = when !== undefined || select.pick === 'next-proposer'
   return Array.from({ length: times }, (_, before) => {
     const repetition = { of: name, number: before + 1, times, hasSameTargets: targets === 'same' }
@@ -118,12 +124,15 @@ function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFa
   })
 }
 
-/** `checkFaults` has refused faults that wait for each other. */
+/**
+ * Sets each fault's `atMs` to its earliest start. The recursion ends, because `checkFaults` has refused faults that
+ * wait for each other.
+ */
 function withEarliestStarts(faults: readonly ExperimentFault[]): ExperimentFault[] {
   const byName = new Map(faults.map(fault => [fault.name, fault]))
   const startOf = ({ atMs, when }: ExperimentFault): number => {
     if (!when?.after) return when?.delayMs ?? atMs
-    const before = byName.get(when.after.fault)!
+    const before = required(byName.get(when.after.fault), 'fault', when.after.fault)
     return startOf(before) + Math.max(before.durationMs ?? 0, when.after.periodMs ?? 0) + when.delayMs
   }
   return faults.map(fault => ({ ...fault, atMs: startOf(fault) }))
@@ -147,8 +156,8 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
   const atMs = milliseconds(spec.at ?? '0s')
   const action = resolveAction(spec)
   const written = spec.when && resolveTrigger(spec.when, all)
-  const own = faultTypeOf(action).trigger?.adds
-  const when = own ? { delayMs: atMs, ...written, ...own } : written
+  const addedByModule = faultTypeOf(action).trigger?.adds
+  const when = addedByModule ? { delayMs: atMs, ...written, ...addedByModule } : written
   return {
     name: spec.name,
     atMs,

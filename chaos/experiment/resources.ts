@@ -9,7 +9,7 @@ import type { ChaosExperiment } from './schema.ts'
 export type Resource = Testnet | ChaosExperiment
 
 /**
- * The documents of a file, distinguished by `value.kind`. `file` is used in messages only.
+ * Parses the documents of a file, which `value.kind` tells apart. `file` is used only in messages.
  * @throws InputError with the problems of all documents.
  */
 export const parseResources = (text: string, file: string, testnets = testnetKind): ParsedDocument<Resource>[] =>

@@ -1,5 +1,5 @@
-// The ChaosExperiment kind: the faults of a testnet, their times, and the conditions for passing.
-// The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
+// The schema of the kind ChaosExperiment: the faults of a testnet, their times, and the conditions for passing. The
+// schema keeps units as text, and `resolveExperiment` (resolve.ts) turns a checked document into values.
 
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/cluster/status.ts'
@@ -22,8 +22,9 @@ export const MAX_FAULT_NAME = 63
 /** The default of `heal.within`, unless clients need longer. */
 export const USUAL_HEAL_MS = 30_000
 
-/** Names of the run's Job, pods and ConfigMaps contain it; runs of a series have a number appended. */
+/** The name is short because the names of the run's Job, pods and ConfigMaps contain it. */
 const MAX_EXPERIMENT_NAME = 50
+/** The name of a series is shorter still, because its runs append a number to it. */
 export const MAX_SERIES_NAME = 44
 const MAX_RUNS = 1_000
 /** The annotation of a Testnet to which `testnetVersion` refers. */
@@ -401,16 +402,17 @@ export function durationOf(fault: FaultSpec): string | undefined {
   return type?.timeLimit?.of(fault[type.kind], fault.duration) ?? fault.duration
 }
 
-/** True when the experiment has a step, a check or a workload of the user. */
+/** Returns whether the experiment has a step, a check or a workload of the user, which need the nodes' endpoints. */
 export const usesEndpoints = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
   spec.faults.some(fault => writtenTraits(fault).commands === 'beside-nodes') ||
   (spec.checks ?? []).length > 0 ||
   spec.workload !== undefined
 
-/** True when the experiment only starts other runs. */
+/** Returns whether the experiment is a series, which only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
   spec.schedule !== undefined || spec.repeat !== undefined || spec.variations !== undefined
 
-/** The name of one run of a series, from 1. */
+/** Returns the name of one run of a series. Runs are numbered from 1. */
 export const runName = (series: string, number: number): string => `${series}-${number}`
+/** Returns the number in the name of a run of this series, or 0 if the name has none. */
 export const runNumber = (series: string, run: string): number => Number(run.slice(series.length + 1)) || 0

@@ -3,17 +3,20 @@
 import { z } from 'zod'
 import { experimentSpecSchema } from './schema.ts'
 
-/** Makes an experiment in a cluster a scripted one, and holds its state as JSON. */
+/** This annotation marks an experiment in a cluster as scripted, and holds its state as JSON. */
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'
-/** Lets that script use privileged fields. The admission policy then checks everybody who writes either annotation (ADR 136). */
+/**
+ * This annotation lets the script use privileged fields. The admission policy then checks everybody who writes either
+ * annotation (ADR 136).
+ */
 export const PRIVILEGED_SCRIPT_ANNOTATION = 'trellis.dev/privileged-script'
 
 export const scriptStateSchema = z.object({
-  /** The faults, in the order of their injection. One without a duration lasts until it is lifted. */
+  /** The faults are in the order of their injection. A fault without a duration lasts until the script lifts it. */
   faults: experimentSpecSchema.shape.faults.min(1),
-  /** The limits of the run, without those that name a fault which is still to come. */
+  /** These are the limits of the run, except those that name a fault which is still to come. */
   limits: experimentSpecSchema.shape.limits,
-  /** Names of the faults that are to end now. */
+  /** The faults with these names must end now. */
   lifted: z.array(z.string()),
   /** True when no further fault will come. */
   isComplete: z.boolean(),

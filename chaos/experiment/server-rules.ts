@@ -1,5 +1,6 @@
-// The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, the
-// units and fault names of limits, and whether a schedule has a date that exists.
+// The CEL rules with which the Kubernetes API server validates a ChaosExperiment. The rest is left to the operator:
+// partition shapes against the testnet's groups, time zones, the units and fault names in limits, and whether a
+// schedule's date exists.
 
 import type { KindRules, Rule } from '../../api/check/cluster/rules.ts'
 import { needsImage } from '../../api/experiment/commands.ts'
@@ -12,13 +13,13 @@ import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'
 
 const FAULT = 'spec.faults[]'
 const LIMIT = 'spec.limits[]'
-const given = faultKinds.map(kind => `has(self.${kind})`)
+const hasKinds = faultKinds.map(kind => `has(self.${kind})`)
 
 const timeLimits = allFaultTypes.flatMap(({ kind, timeLimit }) => (timeLimit ? [{ kind, ...timeLimit }] : []))
 const ends = ['duration', ...timeLimits.map(({ kind }) => kind)].map(field => `has(self.${field})`).join(' || ')
 const length = `${timeLimits.map(({ kind, inCel }) => `has(self.${kind}) ? ${inCel} : `).join('')}self.duration`
 
-const fixed = Object.keys(experimentSpecSchema.shape)
+const unchangedFields = Object.keys(experimentSpecSchema.shape)
   .filter(name => name !== 'abort' && name !== 'suspend')
   .map(name => `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`)
 
@@ -43,7 +44,7 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: `[${given.join(', ')}].filter(given, given).size() == 1`,
+    rule: `[${hasKinds.join(', ')}].filter(given, given).size() == 1`,
     message: `a fault does exactly one thing: give one of ${faultKinds.join(', ')}`,
   },
   {
@@ -103,7 +104,7 @@ const rules: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: `(has(self.schedule) && has(oldSelf.schedule)) || [${fixed.join(', ')}].all(same, same)`,
+    rule: `(has(self.schedule) && has(oldSelf.schedule)) || [${unchangedFields.join(', ')}].all(same, same)`,
     message: 'is immutable except for `abort`: create a new experiment for another run',
   },
   {
@@ -143,7 +144,7 @@ const rules: readonly Rule[] = [
   },
 ]
 
-/** The lists that have a new spelling, with the fix for each. */
+/** These fields have been replaced by others. The value tells the user what to write instead. */
 export const formerFields: ReadonlyMap<string, string> = new Map([
   ['spec.probes', 'move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`'],
   ['spec.heal.checks', 'move its items to `spec.checks`'],
@@ -155,7 +156,7 @@ export const formerFields: ReadonlyMap<string, string> = new Map([
 
 export const experimentRules: KindRules = {
   formerFields,
-  // They would fill half a screen of `kubectl describe`.
+  // The defaults would fill half a screen of `kubectl describe`.
   omitsDefaults: true,
   rules: [...rules, ...allFaultTypes.flatMap(({ serverRules }) => serverRules?.rules ?? [])],
   listKeys: {

@@ -7,7 +7,9 @@ import { SHORTEST_MS } from '../faults/choices.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { inStages, type WrittenFault } from './candidate.ts'
 
-/** In block intervals. The longer faults outlast the short timeouts of transfers. */
+/**
+ * A fault lasts a number of block intervals in this range. The longer faults outlast the short timeouts of transfers.
+ */
 const LASTS_BLOCKS = [4, 16] as const
 /** A relayer's round takes a few blocks, and a fault should meet each part of it. */
 const BEGINS_BLOCKS = [0, 4] as const

@@ -1,7 +1,10 @@
-// What a search runs: an ordinary Testnet and ChaosExperiment, as a user would write them.
+// A candidate is what a search runs: an ordinary Testnet and ChaosExperiment, as a user would write them. This file has
+// its types, and functions that edit its faults and stages.
+
 import type { z } from 'zod'
 import type { SearchKind } from '../../api/results/search.ts'
 import type { testnetSchema } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
 import { writtenTraits } from '../faults/table.ts'
 import type { RunRecord } from '../journal/record.ts'
@@ -11,7 +14,10 @@ import { stagesOf, writtenStages } from '../model/stages.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { stopsNodes } from '../model/traits.ts'
 
-/** `others`: the further Testnets of its file. A search draws faults only for the first. */
+/**
+ * A Testnet as its file has it. `others` are the further Testnets of the file, and a search draws faults only for the
+ * first.
+ */
 export type WrittenTestnet = z.input<typeof testnetSchema> & { readonly others?: readonly WrittenTestnet[] }
 export type WrittenExperiment = z.input<typeof experimentSchema>
 export type WrittenFault = WrittenExperiment['spec']['faults'][number]
@@ -25,25 +31,25 @@ export interface Candidate {
 /** A candidate that can run. */
 export interface CheckedCandidate {
   readonly candidate: Candidate
-  /** The first testnet. */
+  /** This is the first testnet. */
   readonly testnet: TestnetFacts
-  /** The faults with their repetitions, each as the testnet that it hits has it. */
+  /** These are the faults with their repetitions, each compiled for the testnet that it hits. */
   readonly faults: readonly CompiledFault[]
-  /** All testnets, in the order of the candidate. */
+  /** These are all testnets, in the order of the candidate. */
   readonly chains: readonly { readonly testnet: TestnetFacts }[]
 }
 
 /** Checks a candidate, and may adjust its limits to its faults. Returns the reason when it must not run. */
 export type CandidateCheck = (candidate: Candidate) => CheckedCandidate | string
 
-/** Checks a candidate that has passed the check before. */
+/** Checks a candidate that has passed the check before, and throws if it no longer does. */
 export function checkedOf({ check }: { readonly check: CandidateCheck }, candidate: Candidate): CheckedCandidate {
   const checked = check(candidate)
   if (typeof checked === 'string') throw new Error(`an experiment that has run is refused: ${checked}`)
   return checked
 }
 
-/** Replaces the faults. The limits on a fault that is gone go with it. */
+/** Returns the candidate with other faults. It drops the limits that name a fault which is gone. */
 export function withFaults({ testnet, experiment }: Candidate, faults: readonly WrittenFault[]): Candidate {
   const { spec } = experiment
   const limits = spec.limits && { limits: limitsFor(spec.limits, faults) }
@@ -64,10 +70,10 @@ export function inStages(stages: readonly (readonly WrittenFault[])[]): WrittenF
   return stages.flatMap((faults, index) => {
     const names = new Map(faults.map(({ name }) => [name, unique(name)]))
     return faults.map(({ name, stage: _, ...fault }) => ({
-      name: names.get(name)!,
+      name: required(names.get(name), 'the new name of fault', name),
       ...(index > 0 && { stage: index + 1 }),
       ...fault,
-      ...(fault.when?.after !== undefined && { when: { ...fault.when, after: names.get(fault.when.after)! } }),
+      ...(fault.when?.after !== undefined && { when: { ...fault.when, after: names.get(fault.when.after) } }),
     }))
   })
 }
@@ -81,14 +87,16 @@ export function lastStage(candidate: Candidate): Candidate {
   return stages.length > 1 ? withStages(candidate, stages.slice(-1)) : candidate
 }
 
-/** Returns the run with a candidate that lacks the stages after its end. */
+/** Returns the run with a candidate that has only the stages which began. */
 export function withBegunStages<Run extends { readonly candidate: Candidate; readonly record?: RunRecord }>(
   run: Run,
 ): Run {
   const { candidate, record } = run
   const begun = record?.experiment.faults.filter(({ name }) => record.windows.some(({ fault }) => fault === name))
   const last = Math.max(1, ...(begun ?? []).map(({ stage }) => stage?.number ?? 1))
-  const stages = stagesIn(candidate).filter(([first], index) => index === 0 || first!.stage! <= last)
+  const stages = stagesIn(candidate).filter(
+    ([first], index) => index === 0 || required(first?.stage, 'the number of a later stage') <= last,
+  )
   return record && stages.length < stagesIn(candidate).length
     ? { ...run, candidate: withStages(candidate, stages) }
     : run
@@ -98,7 +106,10 @@ export function withBegunStages<Run extends { readonly candidate: Candidate; rea
 export const withEnd = (fault: WrittenFault): WrittenFault =>
   stopsNodes(writtenTraits(fault)) ? { ...fault, duration: fault.duration ?? '10s' } : fault
 
-/** In a simulated run every random choice follows from the seed of the testnet. */
+/**
+ * Returns the candidate with another seed for its testnet. In a simulated run, every random choice follows from that
+ * seed.
+ */
 export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Candidate => ({
   testnet: { ...testnet, spec: { ...testnet.spec, seed } },
   experiment,
@@ -112,5 +123,5 @@ export const kindsOf = ({ faults }: CheckedCandidate): string[] => [...new Set(f
 export const kindsOfLastStage = (checked: CheckedCandidate): string[] =>
   kindsOf({ ...checked, faults: stagesOf(checked.faults).at(-1) ?? [] })
 
-/** Begins the names of drawn faults: `power-loss`. */
+/** Returns the prefix for the names of drawn faults of this kind, such as `power-loss`. */
 export const nameOfKind = (kind: string): string => kind.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)

@@ -1,15 +1,21 @@
 // Chooses the testnet of a run so that each pair of a theme and a variation, and of two variations, occurs early. Most failures that
 // depend on settings need only two of them. Source: Cohen et al., "The AETG System" (IEEE TSE 1997).
 
-/** What a testnet has of each variation that it was drawn with, such as `{ load: 'high' }`. What the file says is no level. */
+/**
+ * The level of each variation with which a testnet was drawn, such as `{ load: 'high' }`. A setting that is left as the
+ * file has it has no level.
+ */
 export type Levels = Readonly<Record<string, string>>
 
-/** The number of the first run that had each pair. */
+/** Maps each pair to the number of the first run that had it. */
 export type MetPairs = Record<string, number>
 
-/** So many testnets are drawn for a run, and the one with the most new pairs is taken. */
+/** This many testnets are drawn for a run, and the one with the most new pairs is taken. */
 const CANDIDATES = 12
-/** If so many of them have no new pair, hardly any is left, and the shares of the variations decide. */
+/**
+ * If this many testnets have no new pair, hardly any pair is left. The first is then taken, so the shares of the
+ * variations decide.
+ */
 const FUTILE_CANDIDATES = 3
 const MAX_PAIRS = 4_096
 

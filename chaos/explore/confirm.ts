@@ -1,4 +1,5 @@
-// Decides whether a failure is a find. Proof and a halt, also of one node or validator, are one at once; any other must happen again, and not happen without the faults.
+// Decides whether a failure is a find. A failure with proof is one immediately, and so is a halt, even of a single node
+// or validator. Any other failure must happen again, and must not happen in a control run without the faults.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
@@ -27,18 +28,27 @@ import {
 import { failsLike, type Symptom } from './symptom.ts'
 import type { SearchExecutor, TrialRun } from './trial.ts'
 
-/** The copies of a stage on one testnet. A failure that it causes one time in four then shows in 4 of 5 runs. */
+/**
+ * A repetition runs this many copies of a stage on one testnet. A failure that the stage causes one time in four then
+ * shows in 4 of 5 runs.
+ */
 const DENSE_COPIES = 6
 const MAX_CONTROL_RUNS = 3
-/** After so many the finding is known to fail without faults, and is followed no more. */
+/** After this many failed control runs, the finding is known to fail without faults and is no longer followed. */
 const CONTROL_FAILURES = 2
 
 export type Confirmation =
-  /** `run` has failed again. The counts are those of its form, with the first failure. */
+  /**
+   * The failure is confirmed, and `run` has failed again. Its form has failed in `fails` out `of` its runs. That
+   * includes the first failure if that had the same form.
+   */
   | { readonly run: TrialRun; readonly fails: number; readonly of: number }
   | { readonly why: string; readonly failsAnyway: boolean }
 
-/** Whether this run alone shows a bug. The judge fails no halt that a late machine explains. */
+/**
+ * Returns whether this run alone shows a bug. A halt counts, because the judge does not fail one that a late machine
+ * explains.
+ */
 export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
   failedFindings(verdict).some(({ id, cause, at, nodes = [] }) => {
     if (id !== finding) return false
@@ -48,14 +58,20 @@ export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'recor
     return id === 'halt' || (isOfNodes && nodes.some(node => record && isStuck(record, node)))
   })
 
-/** Whether a validator that had its turns before has had none for the usual time of a heal. Where turns rotate, that is no chance. */
+/**
+ * Returns whether a validator that had its turns before has had none for the usual time of a heal. Where turns rotate,
+ * that cannot be chance.
+ */
 function hasStoppedWork(record: RunRecord, node: string, since = Number.POSITIVE_INFINITY): boolean {
   const history = historyOf(record)
   const hadTurn = keptBlocks(history).some(({ maker, madeAt }) => maker === node && madeAt <= since)
   return hasRotation(record.testnet) && hadTurn && history.lastRoundAt - since >= USUAL_HEAL_MS
 }
 
-/** Whether the node has had no new block of the chain for the usual time of a heal, until the end, while that grew. A slow node is not stuck. */
+/**
+ * Returns whether the node got no new block for at least the usual time of a heal, up to the end of the run, while the
+ * chain grew. A slow node is not stuck.
+ */
 function isStuck(record: RunRecord, node: string): boolean {
   const history = historyOf(record)
   const { rounds, faults, lastRoundAt, stopped, finalChain } = history
@@ -69,14 +85,18 @@ function isStuck(record: RunRecord, node: string): boolean {
   return history.blocksBetween(heightAt(rounds, since), heightAt(rounds, lastRoundAt)) >= DEEP_BLOCKS
 }
 
-/** Returns the forms in which a failure is tried again: the stage in which it showed many times, the whole, and that stage alone. */
+/**
+ * Returns the three forms in which a failure is tried again: many copies of the stage in which it showed, the whole
+ * experiment, and that stage alone.
+ */
 export function formsToTry({ check, isDeterministic }: SearchExecutor, candidate: Candidate): Candidate[] {
-  // Nothing but the seed decides a simulated run, so another form only has other luck.
+  // Only the seed decides a simulated run, so another form would just have other luck.
   if (isDeterministic) return [candidate, candidate, candidate]
   const last = lastStage(candidate)
   const { faults } = last.experiment.spec
   const dense = withStages(last, [...Array(DENSE_COPIES - 1).fill(faults.map(withEnd)), faults])
-  // A run ends at its first failure, so the copies cost nothing if one suffices. But nodes can stay down only in the last.
+  // A run ends at its first failure, so the copies cost nothing if one suffices. But nodes can stay down until the end
+  // only in the last copy.
   const forms = faults.every(({ duration }) => duration) ? [dense, candidate, last] : [last, dense, candidate]
   return forms.map(form => {
     const checked = form === candidate ? '' : check(form)
@@ -123,12 +143,18 @@ async function doubtFromControl(
   return { why, failsAnyway: failures >= CONTROL_FAILURES }
 }
 
-/** Whether a control run shows that the finding holds without faults: it was a valid test, and the nodes had one growing chain. */
+/**
+ * Returns whether a control run shows that the finding holds without faults. It must have been a valid test, in which
+ * the nodes had one growing chain.
+ */
 const clears = ({ findings }: Verdict, finding: string): boolean =>
   findings.some(({ id, passed }) => id === 'healed' && passed) &&
   findings.every(({ id, group, passed }) => passed || (id !== finding && group !== 'validity'))
 
-/** Returns the experiment without its faults. It observes the testnet for longer by their time. */
+/**
+ * Returns the control run, which is the experiment without its faults. It observes the testnet for as much longer as
+ * the faults would take.
+ */
 function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate {
   const control = withFaults(candidate, [])
   const { heal, ...spec } = control.experiment.spec

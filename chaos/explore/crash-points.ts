@@ -3,6 +3,7 @@
 
 import { type CountedCall, failpointText } from '../../api/experiment/failpoints.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
+import { required } from '../../foundation/required.ts'
 import { tenthsText } from '../faults/choices.ts'
 import type { RunHistory } from '../history/history.ts'
 import { timelinesOf } from '../history/nodes/timeline.ts'
@@ -13,7 +14,7 @@ import { holdsNode, isSynced } from '../model/triggers.ts'
 import { effectsOf } from '../verdict/effects.ts'
 import type { CheckedCandidate, WrittenFault } from './candidate.ts'
 
-/** How long a node stays down after a crash at a point. Its peers are then still in the same round. */
+/** A node stays down this long after a crash at a point. Its peers are then still in the same round. */
 export const BRIEFLY_DOWN = '0.2s'
 
 export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'> {
@@ -21,22 +22,25 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
   readonly occurrence: number
   /** By default the node crashes before the call. */
   readonly hold?: 'after'
-  /** A running node makes the call for only a few of its blocks, as in a compaction. */
+  /** Present if a running node makes the call for only a few of its blocks, as in a compaction. */
   readonly isRare?: true
-  /** The nodes of the group do not vote, so no quorum needs them. */
+  /** Present if the nodes of the group do not vote, so that no quorum needs them. */
   readonly isOfFollower?: true
-  /** The longest time from a start of the client to its first answer, in the run that showed the point. */
+  /** This is the longest time from a start of the client to its first answer, in the run that showed the point. */
   readonly startMs?: number
-  /** It has `survived` once a run with a crash at it has passed. It has `failed` once a run has failed that hit no other point and no other node. */
+  /**
+   * The point has `survived` once a run with a crash at it has passed. It has `failed` once a run has failed that hit
+   * no other point and no other node.
+   */
   outcome?: 'survived' | 'failed'
-  /** It is a sync that has survived only a kill, which leaves the unsynced writes. */
+  /** Present if the point is a sync that has survived only a kill, which keeps the unsynced writes. */
   lacksPowerLoss?: true
-  /** The runs in which it was awaited in vain, and those that were inconclusive. */
+  /** `misses` counts the runs that waited for the point in vain, and `doubts` those that were inconclusive. */
   misses: number
   doubts: number
-  /** It was one of the last in a run that failed, so it gets a run of its own. */
+  /** Present if the point was one of the last in a run that failed. It then gets a run of its own. */
   isSuspect?: true
-  /** The number of the last run that was drawn for it. */
+  /** This is the number of the last run that was drawn for the point. */
   run?: number
 }
 
@@ -46,14 +50,19 @@ const LEAST_VISITS = 2
 /** A file may be written several times for one block, as with a header and a body. */
 const MAX_OCCURRENCES = 3
 export const MAX_TRIES = 2
-/** A node that was down for so many block intervals has to catch up. */
+/** A node that was down for this many block intervals has to catch up. */
 const BEHIND_BLOCKS = 5
-/** The call must come within so many block intervals, or this time, once the client has started. */
+/**
+ * Once the client has started, the call must come within this many block intervals or this time, whichever is longer.
+ */
 const AWAITED = { blocks: 10, ms: 10_000 }
-/** The failpoint is armed meanwhile. */
+/** The kill that leads to a start waits this long, so that the failpoint is armed first. */
 export const FAILPOINT_LEAD_MS = 300
 const DOWN_MS = 500
-/** A call, or a further occurrence of one, is no step of a block if it comes for fewer of them. */
+/**
+ * A call, or a further occurrence of one, counts as a step of each block only if it comes for at least this share of
+ * the blocks.
+ */
 const RARE_BELOW_SHARE = 1 / 8
 
 const keyOf = ({
@@ -78,14 +87,23 @@ export function learningStages(names: string[], { blockIntervalMs }: TestnetFact
   return [[restart], [down], [restart], [down]]
 }
 
-/** Returns the points that this run may take: no run has decided them, and no other that still goes on has them. */
+/**
+ * Returns the points that this run may take: those that no run has decided, and that no other unfinished run has
+ * reserved.
+ */
 export const waitingPoints = (
   points: readonly CrashPoint[],
   unfinished: readonly number[],
   run?: number,
-): CrashPoint[] => points.filter(point => isUndecided(point) && (point.run === run || !unfinished.includes(point.run!)))
+): CrashPoint[] =>
+  points.filter(
+    point => isUndecided(point) && (point.run === run || point.run === undefined || !unfinished.includes(point.run)),
+  )
 
-/** Before a sync, a power loss takes the most. Before another call a kill leaves the files half changed, which a power loss might undo. */
+/**
+ * Returns the kind of crash for the point. Before a sync, a power loss takes the most. Before any other call, a kill
+ * leaves the files half changed, which a power loss might undo.
+ */
 export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: number) =>
   call === 'sync' && mayLosePower
     ? { name: `power-loss-${number}`, powerLoss: {} }
@@ -126,14 +144,18 @@ function pointOf(
   return points.find(point => keyOf(point) === key)
 }
 
-/** Notes that the run with this number crashes nodes at some of the points, so that runs beside it take others. */
+/** Notes that the run with this number crashes nodes at some of the points, so that concurrent runs take others. */
 export function reservePoints(points: readonly CrashPoint[], { faults, testnet }: CheckedCandidate, run: number): void {
   for (const point of faults.flatMap(fault => pointOf(points, fault, testnet) ?? [])) point.run = run
 }
 
 /** Returns the points in the calls that a node has made during a run. */
 function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall[]): CrashPoint[] {
-  const { group, weight } = history.record.testnet.nodes.find(({ name }) => name === node)!
+  const { group, weight } = required(
+    history.record.testnet.nodes.find(({ name }) => name === node),
+    'node',
+    node,
+  )
   // The node may have been down, and the chain may be older than the run.
   const followed = history.events('block').flatMap(it => (it.node === node && !isSynced(it.event) ? it.event.hash : []))
   const blocks = Math.max(1, new Set(followed).size)
@@ -161,7 +183,8 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
       { length: Math.min(times, MAX_OCCURRENCES) },
       (_, index): CrashPoint => ({ ...point, occurrence: index + 1 }),
     )
-    // The next call is mostly one of many writes to a log, among which no occurrence finds the moment after this rename.
+    // A rename also gets points after the call. The next call is mostly one of many writes to a log, and no occurrence
+    // of those would find that moment.
     const after = during === 'run' && call === 'rename' ? before : []
     return [...before, ...after.map((each): CrashPoint => ({ ...each, hold: 'after' }))]
   })
@@ -178,12 +201,13 @@ export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdi
   const shown = (record.diskCalls ?? []).flatMap(({ node, calls }) => pointsIn(history, node, calls))
   points.push(...shown.filter(point => !known.has(keyOf(point))).slice(0, MAX_CRASH_POINTS - points.length))
   const tried = (record.starts ?? []).flatMap(({ fault: name, cause, failure }) => {
-    const point = pointOf(points, compiled.get(name)!, record.testnet)
+    const current = required(compiled.get(name), 'compiled fault', name)
+    const point = pointOf(points, current, record.testnet)
     // After another fault, the failpoint may never have been armed, or the nodes may have needed its time to recover.
-    const isMissed = failure && !compiled.get(name)!.fault.when?.after
+    const isMissed = failure && !current.fault.when?.after
     if (!point || !(cause || isMissed)) return []
     const isHit = effectsOf(history).some(({ window, holds }) => holds && window.record.fault === name)
-    const lacksPowerLoss = point.call === 'sync' && compiled.get(name)!.traits.loses !== 'unsynced-writes'
+    const lacksPowerLoss = point.call === 'sync' && current.traits.loses !== 'unsynced-writes'
     return { point, isHit, hasCome: cause !== undefined, lacksPowerLoss }
   })
   const hit = verdict.result === 'failed' ? tried.filter(({ isHit }) => isHit) : []

@@ -1,46 +1,52 @@
-// The runs in which the ordinary search uses crash points. What a crash breaks depends on what the other nodes do in that moment.
+// Draws the runs in which the ordinary search crashes nodes at crash points. There are several forms, because what a
+// crash breaks depends on what the other nodes do in that moment.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 import { shuffled } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { BRIEFLY_DOWN, type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
 import type { StageDraw } from './draw.ts'
 import { drawSituation, type StageSituation, shortSilences, situations } from './situations.ts'
 
-/** A node reaches a point, has a short fault and is back in so many block intervals. */
+/** In this many block intervals, a node reaches a point, has a short fault and is back. */
 const POINT_BLOCKS = 4.5
-/** A node that is not held has stored its block by then, and the others are still down. */
+/** After this time, a node that is not held has stored its block, and the others are still down. */
 const HEAD_START_MS = 300
-/** The others can decide a height again in so many block intervals. */
+/** The other nodes can decide a height again in this many block intervals. */
 const AHEAD_BLOCKS = 8
 
 interface StageTerms {
   readonly points: readonly CrashPoint[]
-  /** The nodes that have the points. */
+  /** These nodes have the points. */
   readonly group: string[]
   readonly mayLosePower: boolean
   readonly choose: FaultChoices
 }
 
 interface CrashForm {
-  /** `steps` are the calls of a running validator for each block, and `commits` those of them that it makes only once. */
+  /**
+   * This says how many points the form takes, and from which pool. `steps` are the calls that a running validator makes
+   * for each block, and `commits` are those of them that it makes only once.
+   */
   readonly takes: readonly [count: number, of: 'steps' | 'commits' | 'others']
-  /** The kinds of faults that it has besides crashes. */
+  /** The form has these kinds of faults besides crashes. */
   readonly kinds?: readonly SearchKind[]
   draw(terms: StageTerms): WrittenFault[]
 }
 
+const pointAt = (points: readonly CrashPoint[], index: number): CrashPoint =>
+  required(points[index], 'crash point', index)
+
 /** Gives each fault its point, after the end of the one before. A node is at a point of its `run` only once it has a new block. */
 const atPoints = ({ points, group, choose }: StageTerms, faults: readonly WrittenFault[]): WrittenFault[] =>
-  faults.map((fault, index) => ({
-    ...fault,
-    when: {
-      ...(index > 0 && { after: faults[index - 1]!.name }),
-      ...failpointOf(points[index]!, group, choose.space.testnet),
-    },
-  }))
+  faults.map((fault, index) => {
+    const previous = faults[index - 1]
+    const failpoint = failpointOf(pointAt(points, index), group, choose.space.testnet)
+    return { ...fault, when: { ...(previous && { after: previous.name }), ...failpoint } }
+  })
 
 const crashesFor = ({ points, mayLosePower }: StageTerms): WrittenFault[] =>
   points.map((point, index) => ({ ...crashFor(point, mayLosePower, index + 1), duration: BRIEFLY_DOWN }))
@@ -78,27 +84,28 @@ const during = (
 const alone: CrashForm = {
   takes: [1, 'others'],
   draw: ({ points, group, mayLosePower, choose }) =>
-    crashAt(points[0]!, choose.chance.pick(group), mayLosePower, choose.space.testnet),
+    crashAt(pointAt(points, 0), choose.chance.pick(group), mayLosePower, choose.space.testnet),
 }
 
-/** With all nodes down, no peer has a later step that could repair this one. */
+/** All nodes crash together, so no peer has a later step that could repair this one. */
 const together: CrashForm = { takes: [1, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
 
 /** One node stores a block and stays away. The others crash before they store it, and must not decide on another. */
 const ahead: CrashForm = {
   takes: [1, 'commits'],
-  draw({ points: [point], group, mayLosePower, choose }) {
+  draw({ points, group, mayLosePower, choose }) {
+    const point = pointAt(points, 0)
     const node = choose.chance.pick(group)
     const others = choose.present.flatMap(({ name }) => (name === node ? [] : name))
     const when = failpointOf(
-      point!,
+      point,
       group.filter(name => name !== node),
       choose.space.testnet,
     )
     const away = { duration: tenthsText(choose.blocks(AHEAD_BLOCKS)), select: { names: [node] }, kill: {} }
     return [
       {
-        ...crashFor(point!, mayLosePower, 1),
+        ...crashFor(point, mayLosePower, 1),
         when,
         duration: tenthsText(3 * HEAD_START_MS),
         select: { names: others },
@@ -108,7 +115,10 @@ const ahead: CrashForm = {
   },
 }
 
-/** Runs take turns. The points of a running node come first, because they decide what it has promised to its peers. */
+/**
+ * Successive runs take turns between these. The points of a running node come first, because they decide what it has
+ * promised to its peers.
+ */
 const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
   {
     stages: [ahead, ahead, together, together, alone, alone, ahead],
@@ -124,11 +134,11 @@ const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
     closing: [],
   },
 ]
-/** A form that is refused so often does not suit the testnet, and one node crashes alone. */
+/** A form that is refused this often does not suit the testnet, and one node crashes alone instead. */
 const FORM_ATTEMPTS = 3
 
 interface RunTerms {
-  /** The number of the run, and that of the earlier ones with crash points. */
+  /** `run` is the number of this run, and `turn` counts the earlier runs with crash points. */
   readonly run: number
   readonly turn: number
   readonly unfinished: readonly number[]
@@ -136,7 +146,10 @@ interface RunTerms {
   readonly chance: Chance
 }
 
-/** Returns the stages of a run. They take the points that wait before the others, and the first occurrence of a call before a later one. */
+/**
+ * Returns the stages of a run. They prefer the points that are still undecided, and the first occurrence of a call to a
+ * later one.
+ */
 export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
   const waiting = shuffled(waitingPoints(all, unfinished, run), chance.rng).sort((a, b) => a.occurrence - b.occurrence)
   const order = [...new Set([...waiting, ...shuffled(all, chance.rng)])]
@@ -154,18 +167,18 @@ export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, ki
     const [count, from] = form.takes
     const pool = pools[from].length > 0 ? pools[from] : form === alone ? steps : []
     if (pool.length === 0 || form.kinds?.some(kind => !kinds.includes(kind))) return []
-    const own = pool.filter(({ group }) => group === pool[0]!.group)
+    const ofGroup = pool.filter(({ group }) => group === pointAt(pool, 0).group)
     // A point that comes again may find the node at another step of a round.
-    const points = Array.from({ length: count }, (_, index) => own[index % own.length]!)
+    const points = Array.from({ length: count }, (_, index) => pointAt(ofGroup, index % ofGroup.length))
     for (const point of points) pool.push(...pool.splice(pool.indexOf(point), 1))
     return (choose, attempt) => {
       // A variation may have split the group, or left it out.
-      const group = choose.present.filter(({ group }) => group === points[0]!.group).map(({ name }) => name)
+      const group = choose.present.filter(({ group }) => group === pointAt(points, 0).group).map(({ name }) => name)
       return group.length > 0
         ? (attempt < FORM_ATTEMPTS ? form : alone).draw({ points, group, mayLosePower, choose })
         : []
     }
   }
-  const { stages, closing } = RUNS[turn % RUNS.length]!
+  const { stages, closing } = required(RUNS[turn % RUNS.length], 'the forms of turn', turn)
   return { closing: closing.flatMap(stageOf), stages: stages.flatMap(stageOf) }
 }

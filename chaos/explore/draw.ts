@@ -6,6 +6,7 @@ import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import { milliseconds } from '../../api/values/units.ts'
 import { Chance } from '../../foundation/math/chance.ts'
 import { shuffled } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import {
   FaultChoices,
   type FaultDraft,
@@ -22,22 +23,34 @@ import type { TriggerEvent } from '../model/values.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { atEffect } from './situations.ts'
 
-/** Draws one stage. It is called with further attempts until the chain must survive the result. An empty stage is no result. */
+/**
+ * Draws one stage. The search calls it again with the next `attempt` until the result is one that the chain must
+ * survive. An empty list is no result.
+ */
 export type StageDraw = (choose: FaultChoices, attempt: number) => WrittenFault[]
 
-/** Most failures need at most three events (Yuan et al., OSDI 2014). */
+/**
+ * The number of faults in a stage is picked from this list. Most failures need at most three events (Yuan et al., OSDI
+ * 2014).
+ */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
-/** A variant that is refused so often does not suit the testnet, and another takes its place. */
+/** A variant that is refused this often does not suit the testnet, and another takes its place. */
 const DEALT_ATTEMPTS = 10
 
-/** How closely the faults of a stage follow each other. `longestGap` and `eventWithin` are block intervals, and `pauseMs` is the time between repetitions. */
+/**
+ * These say how closely the faults of a stage follow each other. `longestGap` and `eventWithin` are in block intervals,
+ * and `pauseMs` is the time between repetitions. A fault that flaps is repeated a few times in a row.
+ */
 const paces = {
   usual: { overlapShare: 0.4, flapShare: 0.12, longestGap: 6, eventWithin: 20, pauseMs: [1_500, 4_000] },
   brief: { overlapShare: 0.7, flapShare: 0.3, longestGap: 1.5, eventWithin: 10, pauseMs: [200, 2_000] },
 } as const
 const paceOf = ({ isBrief }: SearchSpace) => paces[isBrief ? 'brief' : 'usual']
 
-/** A race shows in few of the crashes and pauses that could show it, so they come in series. */
+/**
+ * A series repeats one of these actions many times, because a race shows in only a few of the crashes and pauses that
+ * could show it.
+ */
 const seriesActions = {
   kill: () => ({ kill: {} }),
   powerLoss: drawPowerLoss,
@@ -45,29 +58,38 @@ const seriesActions = {
   pause: () => ({ pause: {} }),
 } as const
 const MAX_SERIES = 16
-/** The length of a stage that repeats one fault, in block intervals. A longer one would lengthen the time limit of every heal. */
+/**
+ * A stage that repeats one fault lasts this many block intervals. A longer one would lengthen the time limit of every
+ * heal.
+ */
 const REPEATED_BLOCKS = 26
 const LONG_REPEAT_SHARE = 0.5
-/** So many series of one node stay with that node. It falls behind, and ends again while it starts, recovers or catches up. */
+/**
+ * Of the series that hit one node at a time, this share stays with the same node. That node falls behind, and is hit
+ * again while it starts, recovers or catches up.
+ */
 const LOOP_SHARE = 0.4
-/** A block takes some ten writes, so a node then spends much of its time in them, and the chain still moves. */
+/**
+ * A block takes some ten writes. With a delay in this range a node spends much of its time in them, and the chain still
+ * moves.
+ */
 const SERIES_DISK_DELAY_MS = [20, 300] as const
 
 const faultsOf = (variant: Pick<Variant, 'kind' | 'meets'>) => [variant, ...(variant.meets ?? [])]
 
-/** Tells whether the variant, and every fault that it meets, is of one of these kinds. */
+/** Returns whether the variant, and every fault that it meets, is of one of these kinds. */
 export const isOfKinds = (variant: Pick<Variant, 'kind' | 'meets'>, kinds: readonly SearchKind[]): boolean =>
   faultsOf(variant).every(({ kind }) => kinds.includes(kind))
 
-/** The variants of these kinds, each as often as its weight says. */
+/** Returns the deck, which has the variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
   allVariants.filter(variant => isOfKinds(variant, kinds)).flatMap(variant => Array(variant.weight ?? 1).fill(variant))
 
 const faultsIn = (chosen: readonly Variant[]): number => chosen.flatMap(faultsOf).length
 
 /**
- * Returns the faults of the stage with this number. The last faults of successive stages are dealt from a shuffled deck, so
- * that even a short search tries every variant. Another `attempt` draws everything else anew.
+ * Returns the faults of the stage with this number. The last faults of successive stages are dealt from a shuffled
+ * deck, so that even a short search tries every variant. Another `attempt` draws everything else anew.
  */
 export function drawFaults(
   space: SearchSpace,
@@ -77,7 +99,8 @@ export function drawFaults(
   const deck = deckOf(kinds)
   const dealt = shuffled(deck, new Chance(`${seed}/deck/${Math.floor(number / deck.length)}`).rng)
   const chance = new Chance(`${seed}/${number}/${attempt}`)
-  const last = attempt < DEALT_ATTEMPTS ? dealt[number % deck.length]! : chance.pick(deck)
+  const last =
+    attempt < DEALT_ATTEMPTS ? required(dealt[number % deck.length], 'the variant of stage', number) : chance.pick(deck)
   const swarmKinds = kinds.filter(kind => kind === last.kind || chance.is(0.5))
   const swarm = deckOf(swarmKinds)
   const chosen = [last]
@@ -100,14 +123,22 @@ function nodesLeftBy(faults: readonly Placed[], { present }: FaultChoices): stri
   return present.flatMap(({ name }) => (taken.some(({ nodes }) => nodes?.includes(name) ?? true) ? [] : name))
 }
 
-/** Returns a fault that ends or freezes processes again and again beside the others of its stage, each time on nodes that those leave running, and often a slow disk for them. */
+/**
+ * Returns a series, which is a fault that ends or freezes processes again and again during the other faults of its
+ * stage. It hits only nodes that those faults leave running. A slow disk for these nodes often comes with it.
+ */
 function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], choose: FaultChoices): WrittenFault[] {
   const { chance } = choose
   const [kind, drawAction] = chance.pick(Object.entries(seriesActions).filter(([kind]) => kinds.includes(kind))) ?? []
   const names = nodesLeftBy(others, choose)
-  if (!kind || names.length === 0 || others.some(({ traits, fault }) => traits.standsAlone || !fault.duration))
+  if (
+    !kind ||
+    !drawAction ||
+    names.length === 0 ||
+    others.some(({ traits, fault }) => traits.standsAlone || !fault.duration)
+  )
     return []
-  const action = drawAction!(choose)
+  const action = drawAction(choose)
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
   // A pause matters only if it outlasts a timeout.
   const downMs = kind === 'pause' ? choose.duration(3, 4) : choose.duration(0, 3) / 2
@@ -145,8 +176,9 @@ export const drawVariant = (variant: Variant, space: SearchSpace, chance: Chance
   schedule([variant], space, chance).map(({ fault }) => fault)
 
 /**
- * Returns a stage in which one fault of this kind hits the victim again and again, with time to reconnect in between. With `isAlone`
- * it hits no other node, so that the chain goes on. Some faults must not follow each other so closely, and those come `once`.
+ * Returns a stage in which one fault of this kind hits the victim again and again, with time to reconnect in between.
+ * With `isAlone` it hits no other node, so that the chain goes on. With `once` it is not repeated, because some faults
+ * must not follow each other so closely.
  */
 export function drawRepeated(
   kind: SearchKind,
@@ -157,7 +189,8 @@ export function drawRepeated(
   const variant = chance.pick(deckOf([kind]).filter(({ meets }) => !meets))
   const { action, nodes, durationMs } = variant.draw(choose)
   if (!nodes || !durationMs) return []
-  const names = isAlone ? [victim] : nodes.includes(victim) ? nodes : nodes.with(0, victim)
+  let names: readonly string[] = [victim]
+  if (!isAlone) names = nodes.includes(victim) ? nodes : nodes.with(0, victim)
   const draft = { action, nodes: names, durationMs }
   if (once || variant.afterwards) return drawVariant({ ...variant, draw: () => draft }, choose.space, chance)
   // After a short silence TCP delivers all that waited, and only a longer one makes a node connect again and sync.
@@ -183,7 +216,7 @@ export function drawRepeated(
 export const drawOne = (space: SearchSpace, kind: SearchKind, chance: Chance): WrittenFault[] =>
   drawVariant(chance.pick(deckOf([kind])), space, chance)
 
-/** A time: after the end of a fault, or without one after the start of the injection. */
+/** A time that counts from the end of the fault `after`, or without one from the start of the injection. */
 interface Moment {
   readonly after?: string | undefined
   readonly ms: number
@@ -193,14 +226,14 @@ interface Placed {
   readonly fault: WrittenFault
   readonly traits: FaultTraits
   readonly nodes: readonly string[] | undefined
-  /** Undefined where only the run shows it. */
+  /** This is undefined if only the run can show when the fault is in force. */
   readonly span: { readonly from: Moment; readonly ms: number } | undefined
 }
 
-/** Puts each fault after the one before, into it, or at an event of the recovery from it. */
+/** Places the faults in time. Each begins after the one before, during it, or at an event of the recovery from it. */
 function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance): Placed[] {
   const faults: Placed[] = []
-  /** The fault that ends last among those so far. */
+  /** This is the fault that ends last among those so far. */
   let latest: Placed | undefined
   const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
     const traits = writtenTraits(draft.action)
@@ -224,7 +257,7 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
     if (!fits(draft)) continue
     const start = draft.times && !latest ? { ms: 0 } : drawStart(writtenTraits(draft.action), latest, choose, !meets)
     add(kind, draft, start, !meets && draft.times === undefined)
-    const after = faults.at(-1)!.fault.name
+    const after = required(faults.at(-1), 'the fault that was just added').fault.name
     for (const other of meets ?? []) {
       const { offsetMs, event, ...next } = other.draw(choose, draft)
       const otherStart = event
@@ -233,7 +266,13 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
       if (fits(next)) add(other.kind, next, otherStart, false)
     }
     const last = afterwards?.(choose, draft)
-    if (last) add(typesIn(last.action)[0]!.kind, last, afterEnd(latest, 1_000), last.times === undefined)
+    if (last)
+      add(
+        required(typesIn(last.action)[0], 'the kind of a drawn fault').kind,
+        last,
+        afterEnd(latest, 1_000),
+        last.times === undefined,
+      )
   }
   return faults
 }
@@ -242,7 +281,7 @@ const endOfSpan = ({ from, ms }: NonNullable<Placed['span']>): number => from.ms
 
 type Start = Moment & {
   readonly event?: TriggerEvent
-  /** Where the event counts. */
+  /** The event counts at these nodes. */
   readonly nodes?: readonly string[] | undefined
   readonly withinMs?: number
 }
@@ -265,21 +304,24 @@ function drawStart(traits: FaultTraits, before: Placed | undefined, choose: Faul
   const recovery = before ? recoveryEvents(before, choose) : []
   const after = before?.fault.name
   const ms = chance.pick([0, 0, 100, 500])
-  if (recovery.length === 0 || chance.is(0.3)) {
+  if (!before || recovery.length === 0 || chance.is(0.3)) {
     const event = chance.pick(promisedEvents(choose.space))
     return event ? { after, ms, event } : afterEnd(before, choose.blocks(1))
   }
   // Such an event may not come, and the run should not wait long for it.
-  return { after, ms, event: chance.pick(recovery), nodes: before!.nodes, withinMs: choose.blocks(eventWithin) }
+  return { after, ms, event: chance.pick(recovery), nodes: before.nodes, withinMs: choose.blocks(eventWithin) }
 }
 
-/** A client that promises less may never report who signed or what is final, and a run would wait for that in vain. */
+/**
+ * Returns the events that the chain promises. A client that promises less may never report who signed or what is final,
+ * and a run would wait for that in vain.
+ */
 const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): TriggerEvent[] => [
   ...(blocks === 'unknown' || blocks === 'leader' ? [] : (['signed'] as const)),
   ...(isFinalByVotes(finality) ? (['finalized'] as const) : []),
 ]
 
-/** Returns the events that its targets are likely to have after it. */
+/** Returns the events that the targets of the fault are likely to have after it. */
 function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
   const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
   const isFew = nodes !== undefined && nodes.length < present.length / 3

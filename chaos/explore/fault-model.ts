@@ -1,4 +1,5 @@
-// Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
+// The fault model decides which faults a chain must survive, given its promises. A failure beyond these bounds is
+// expected, so a search does not look there.
 
 import { mayForgetBlocks } from '../../api/testnet/promises.ts'
 import { listed } from '../../foundation/text/listed.ts'
@@ -19,10 +20,13 @@ import type { CheckedCandidate } from './candidate.ts'
 import { searchKindOf } from './candidate.ts'
 import { findJailedTarget, mayBeJailed } from './jailed.ts'
 
-/** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
+/**
+ * Before a wipe, the chain must move on for `BEFORE_WIPE_BLOCKS` block intervals without another fault. After it, no
+ * fault of links may come for `AFTER_WIPE_BLOCKS`.
+ */
 const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
-/** A node that prunes keeps at least so many blocks. */
+/** A node that prunes keeps at least this many blocks. */
 const KEPT_BLOCKS = 20
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
@@ -30,10 +34,11 @@ export function whyBeyondFaultModel(
   { testnet, faults }: Pick<CheckedCandidate, 'testnet' | 'faults'>,
   storage: StoragePromises,
 ): string | undefined {
-  // The network heals between two stages. But a chain may remove a validator that has signed twice for good.
+  // The network heals between two stages, but a chain may permanently remove a validator that has signed twice.
   const gone = new Set<string>()
   let before = testnet
-  // The upgrade of a wiped node is part of its way back. And a chain must survive any transaction at any time.
+  // Two kinds of faults do not count. The upgrade of a wiped node is part of its way back, and a chain must survive any
+  // transaction at any time.
   const stages = stagesOf(faults.filter(each => !each.fault.isImplied && !onlySends(each)))
   for (const [index, stage] of stages.entries()) {
     const absent = findJailedTarget(stages.slice(0, index + 1), testnet)
@@ -65,8 +70,8 @@ function whyBeyond(
   testnet: TestnetFacts,
   storage: StoragePromises,
 ): string | undefined {
-  const faultyUnder = (some: readonly CompiledFault[]): Set<string> =>
-    gone.union(new Set(some.flatMap(fault => (makesFaulty(fault, testnet) ? mayHit(fault, testnet) : []))))
+  const faultyUnder = (among: readonly CompiledFault[]): Set<string> =>
+    gone.union(new Set(among.flatMap(fault => (makesFaulty(fault, testnet) ? mayHit(fault, testnet) : []))))
   const faulty = faultyUnder(faults)
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
@@ -89,7 +94,7 @@ function whyBeyond(
     testnet.finality !== 'none' &&
     hasValidator(selected, testnet)
   const { isMajority } = testnet.quorum
-  // There the others keep all that was final while a validator without its data catches up.
+  // Where a majority is the quorum, the others keep all that was final while a validator without its data catches up.
   if (!isMajority && faults.some(fault => fault.twinNodes || forgets(fault)) && !isSafeWith(faulty, testnet))
     return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
@@ -135,7 +140,10 @@ function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFaul
   return `the other validators would ${lack} without ${listed([...faulty])}`
 }
 
-/** Whether a few nodes lose their data and are cut off together, nothing else happens, and they promise to wait for the others. */
+/**
+ * Returns whether a few nodes lose their data and are cut off together, nothing else happens, and they promise to wait
+ * for the others.
+ */
 function isLossBehindCut(
   faults: readonly CompiledFault[],
   testnet: TestnetFacts,
@@ -155,7 +163,10 @@ function isLossBehindCut(
   )
 }
 
-/** Whether its targets may break the protocol's assumptions about correct nodes: they forget, sign twice, or have a wrong time. */
+/**
+ * Returns whether the fault's targets may break the protocol's assumptions about correct nodes, because they forget,
+ * sign twice, or have a wrong time.
+ */
 function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
   const { traits } = compiled
   const forgets =
@@ -166,7 +177,7 @@ function makesFaulty(compiled: CompiledFault, testnet: TestnetFacts): boolean {
   return disturbsForGood(compiled) || Boolean(forgets || compiled.twinNodes || hasWrongClock(compiled))
 }
 
-/** Only the run shows at which node an event comes first. */
+/** Returns the nodes that the fault may hit. Only the run shows at which node an event comes first. */
 const mayHit = ({ fault, selected }: CompiledFault, { nodes }: TestnetFacts): string[] =>
   fault.select.pick === 'event-node' ? watchedNodes(fault, nodes).map(({ name }) => name) : [...selected]
 
@@ -175,7 +186,7 @@ const hasWrongClock = ({ traits }: CompiledFault): boolean => skewsClocks(traits
 const hasValidator = (names: ReadonlySet<string>, { nodes }: TestnetFacts): boolean =>
   nodes.some(({ name, weight }) => weight > 0 && names.has(name))
 
-/** A failpoint may be reached at any time of its wait. */
+/** Returns the time in which the fault may be in force. A failpoint may be reached at any time of its wait. */
 function possibleSpan(compiled: CompiledFault): TimeSpan {
   const { when } = compiled.fault
   const { from, to } = plannedSpan(compiled)

@@ -1,11 +1,12 @@
-// Which validators a chain with a signing window may jail under planned faults. They stay out of the set in all later stages.
+// Works out which validators a chain with a signing window may jail under the planned faults. They stay out of the set
+// in all later stages.
 
 import { downtimeRuleOf } from '../model/calendar/windows.ts'
 import { canSpare } from '../model/chain/quorum.ts'
 import { type CompiledFault, untilHealOf } from '../model/network/link-rules.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-/** After a fault, a node misses about so many blocks until it has reconnected and caught up. */
+/** After a fault, a node misses about this many blocks until it has reconnected and caught up. */
 const RECOVERY_BLOCKS = 4
 
 /** Returns the nodes that one of these stages, together with the one before it, may keep away for more blocks than the chain tolerates. */

@@ -1,4 +1,5 @@
-// Which runs of a search are about functions, which about generated transactions, and which about the life of the chain. The others keep their order, and what a seed draws for them.
+// Decides which runs of a search are about functions, about generated transactions, or about the life of the chain. The
+// remaining, ordinary runs are numbered separately, so they keep their order and what a seed draws for them.
 
 import type { LifeThemeName } from '../../api/results/search.ts'
 
@@ -7,7 +8,7 @@ export type PlaceInSearch =
   | { readonly theme: LifeThemeName | 'transactions' | 'functions'; readonly turn: number }
   | { readonly number: number }
 
-/** After its first run, a theme gets another one for about so many ordinary runs. */
+/** After its first run, a theme gets one more for about this many ordinary runs. */
 const ORDINARY_RUNS = 6
 
 /**
@@ -29,7 +30,7 @@ export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrd
   return step < between ? { number: 1 + rounds * between + step } : lifeRun(themes.length + rounds)
 }
 
-/** Transactions and functions each get one of so many runs. */
+/** Transactions and functions each get one in this many runs. */
 const EVERY = 3
 
 /** Gives the theme every third run from the `first` on. `others` places the rest, which it counts without those. */
@@ -45,7 +46,10 @@ export function interleaved(
   }
 }
 
-/** Does the same as `placeOfRun` for a chain with generated transactions. They get the very first run: most outages have needed one. */
+/**
+ * Works like `placeOfRun` for a chain with generated transactions. They get the very first run, because most outages
+ * have needed a transaction.
+ */
 export function placeAmongTransactions(
   run: number,
   themes: readonly LifeThemeName[],

@@ -1,8 +1,10 @@
-// What a search has tried, and the states in which bugs hide. It lists those that no run has reached, so that "nothing found" has a meaning.
+// Notes what a search has tried, and which notable states its runs have reached. These are states in which bugs hide,
+// such as a reorg. The report lists those that no run has reached, so that "nothing found" has a meaning.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import type { CalendarEntry } from '../../api/testnet/calendar.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import { required } from '../../foundation/required.ts'
 import { crossingsOf, positionAt } from '../history/chain/boundaries.ts'
 import { reportsRounds } from '../history/chain/consensus-rounds.ts'
 import type { RunHistory } from '../history/history.ts'
@@ -22,7 +24,7 @@ import { noteCrashPoints } from './crash-points.ts'
 import type { SearchState } from './state.ts'
 
 interface NotableState {
-  /** Whether the chain can have it. Default: any can. */
+  /** Returns whether the chain can have the state. By default any chain can. */
   readonly canHave?: (testnet: TestnetFacts) => boolean
   isIn(history: RunHistory): boolean
 }
@@ -31,7 +33,7 @@ const DEEP_BLOCKS = 5
 /** Further assertions of a client are not counted. */
 const MAX_ASSERTIONS = 256
 const BEHIND_BLOCKS = 20
-/** Checkpoints that a stall of finality lasts at least. */
+/** A stall of finality lasts at least this many checkpoints. */
 const STALLED_CHECKPOINTS = 4
 
 const OPERATION_FINDINGS: readonly string[] = ['transactions', 'reads', 'lookups']
@@ -66,7 +68,7 @@ const states: Readonly<Record<string, NotableState>> = {
         (a, b) => a - b,
       )
       const stallMs = STALLED_CHECKPOINTS * checkpointBlocks * record.testnet.blockIntervalMs
-      return times.some((at, index) => index > 0 && at - times[index - 1]! >= stallMs)
+      return times.some((at, index) => index > 0 && at - required(times[index - 1], 'time', index - 1) >= stallMs)
     },
   },
   'all nodes down at once': {
@@ -181,14 +183,15 @@ function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = []
   if (findings.some(({ id, passed, cause }) => !passed && cause !== 'untested' && id !== 'effect')) return
   state.gaps ??= []
   state.tested ??= {}
-  for (const [gap] of Map.groupBy(gaps, ({ id, status }) => `${id} ${status}`).values()) {
-    const known = state.gaps.find(({ id, status }) => id === gap!.id && status === gap!.status)
+  for (const [first] of Map.groupBy(gaps, ({ id, status }) => `${id} ${status}`).values()) {
+    const gap = required(first, 'the first gap of a group')
+    const known = state.gaps.find(({ id, status }) => id === gap.id && status === gap.status)
     if (known) known.runs++
-    else state.gaps.push({ ...gap!, runs: 1 })
+    else state.gaps.push({ ...gap, runs: 1 })
   }
   for (const { id, passed } of findings) {
     const byKind = state.tested[id] ?? {}
-    // A tick says nothing about a fault that had no effect.
+    // A finding that has passed says nothing about a fault that had no effect.
     for (const { compiled } of effectsOf(history).flatMap(({ holds, window }) => (holds || !passed ? window : [])))
       if (isTestedBy(id, [compiled.traits])) byKind[searchKindOf(compiled)] ||= passed === true
     state.tested[id] = byKind

@@ -2,9 +2,9 @@
 import { isProducer } from '../../api/testnet/roles.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
-/** The fewest of which the chain can spare one. */
+/** This is the smallest number of validators of which the chain can spare one. */
 const VALIDATORS = 4
-/** Transactions a second: most blocks still have one. */
+/** At this many transactions a second, most blocks still have one. */
 const LOAD_RATE = 2
 
 /** Returns the values that make the copy, by their fields as a matrix names them. It has none for a testnet that is small already. */

@@ -1,6 +1,8 @@
-// The search: it draws experiments, and beside them confirms, shrinks and repeats what has failed.
+// The main loop of the search. It draws experiments, and meanwhile confirms, shrinks and repeats those that have
+// failed. A find is a failure that the search reports. The runs that are not newly drawn are called further runs.
 
 import type { ThemeName } from '../../api/results/search.ts'
+import { required } from '../../foundation/required.ts'
 import { historyOf } from '../faults/history-of.ts'
 import {
   type Candidate,
@@ -21,19 +23,22 @@ import { asRecorded, cluesOf, suspectsOf } from './transactions/as-recorded.ts'
 import { draftsIn, hasLongList } from './transactions/lists.ts'
 import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
-/** Runs of one candidate until one is not disturbed. */
+/** A candidate is run at most this often until one of its runs is not disturbed. */
 const MAX_DISTURBED = 3
-/** Further ones are counted as runs, but get no folder. */
+/** At most this many unconfirmed failures get a folder. Further ones are only counted as runs. */
 const MAX_UNCONFIRMED = 20
-/** Only shrinking shows whether two failures of one finding are the same. While so many wait for that, a further one counts as the same. */
+/**
+ * Only shrinking shows whether two failures of one finding are the same. While this many wait for that, a further one
+ * counts as the same.
+ */
 const MAX_UNSHRUNK = 3
-/** So many finds with one symptom are kept, each with other faults. */
+/** At most this many finds with one symptom are kept, each with other faults. */
 const MAX_ALIKE = 12
 const FURTHER_SHARE = 1 / 3
-/** Runs, one after the other, that are kept in reserve to repeat the result of shrinking. */
+/** The search keeps time in reserve for this many consecutive runs, to repeat the result of shrinking. */
 const RESERVED_RUNS = 2
 
-/** After so many refused steps a long list seems to need its length, and the search goes on beside its shrinking. */
+/** After this many refused steps a long list seems to need its length, and the search goes on while it is shrunk. */
 const MAX_URGENT_REFUSALS = 40
 
 const MAX_PASSED_TESTNETS = 8
@@ -44,10 +49,10 @@ type DrawnCandidate = CheckedCandidate &
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
   draw(number: number): DrawnCandidate | undefined
-  /** The search ends after so many drawn experiments, or with so many finds. */
+  /** The search ends after `runs` drawn experiments, or when it has `finds` finds. */
   readonly runs: number
   readonly finds: number
-  /** The share of the time that failures get while there is something to draw. Default: a third. */
+  /** Failures get this share of the time while there is still something to draw. Default: a third. */
   readonly furtherShare?: number
 }
 
@@ -63,8 +68,9 @@ export interface SearchListener {
 }
 
 /**
- * Continues the search of the state, and changes the state. At the time limit it waits only for the drawn runs, because each has the
- * faults of minutes. Other runs may still go on when it ends, or when it rejects because the executor does.
+ * Continues the search that `state` describes, and changes `state` in place. At the time limit it waits only for the
+ * drawn runs, because each has minutes of faults. Other runs may still be going on when it ends, or when it rejects
+ * because the executor does.
  */
 export async function search(
   state: SearchState,
@@ -113,7 +119,7 @@ export async function search(
     if (!hasEnoughFinds()) addNewProof(state, withBegunStages(run), { values: {}, repeated }, executor, listener)
     return run
   }
-  /** Returns the executor for the runs that repeat or shrink this find, or without one confirm a failure. */
+  /** Returns the executor for the runs that repeat or shrink this find. Without a find, the runs confirm a failure. */
   const furtherFor = (find?: Confirmed): SearchExecutor => ({
     ...executor,
     jobs: () => Math.max(1, furtherJobs()),
@@ -155,7 +161,10 @@ export async function search(
   throw errors[0]
 }
 
-/** Hundreds of transactions tell nobody what the bug is, and most further runs would end with it. So such a find gets all the time. */
+/**
+ * Returns whether the find should get all the time for shrinking. A list of hundreds of transactions does not show what
+ * the bug is, and most further runs would end with the same bug.
+ */
 const isUrgent = ({ candidate, parent, isRepeatable, isShrunk, refusals }: Confirmed): boolean =>
   !parent && isRepeatable !== false && !isShrunk && refusals < MAX_URGENT_REFUSALS && hasLongList(candidate)
 
@@ -204,7 +213,10 @@ function isWorthConfirming(state: SearchState, failure: UnconfirmedFailure): boo
   return !failsWithoutFaults(state, failure) && waiting.length < MAX_UNSHRUNK
 }
 
-/** Whether the failure is the find again. Unless they quote an error, the last stage of the failure must have all kinds of faults that the find needs. */
+/**
+ * Returns whether the failure is the find again. Unless both quote an error, the failure's last stage must have all
+ * kinds of faults that the find needs.
+ */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!isSameSymptom(failure, find)) return false
   if (errorWords(find).size > 0) return true
@@ -216,7 +228,7 @@ function explains(find: Confirmed, failure: UnconfirmedFailure, executor: Search
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
-/** Whether the verdict of the failure suspects only types of transactions that the find does not have. */
+/** Returns whether the failure's verdict suspects only types of transactions that the find does not have. */
 function suspectsOtherTypes({ candidate, verdict }: UnconfirmedFailure, find: Confirmed): boolean {
   const labels = suspectsOf(verdict)
   const suspected = new Set(draftsIn(candidate).flatMap(({ label, type }) => (labels.includes(label) ? type : [])))
@@ -224,7 +236,10 @@ function suspectsOtherTypes({ candidate, verdict }: UnconfirmedFailure, find: Co
   return suspected.size > 0 && needed.length > 0 && !needed.some(({ type }) => suspected.has(type))
 }
 
-/** Counts a failure that a find explains. One that is like a rare find is followed, because it may repeat better. */
+/**
+ * Returns whether a find explains the failure, and counts it there. A failure that is like a rare find counts as new,
+ * because it may repeat better.
+ */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   const alike = state.finds.filter(find => isSameSymptom(failure, find))
   const unshrunk = alike.filter(({ isRepeatable, isShrunk }) => isRepeatable !== false && !isShrunk)
@@ -240,8 +255,9 @@ const failsWithoutFaults = ({ unconfirmed }: SearchState, failure: UnconfirmedFa
   unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === failure.finding)
 
 /**
- * Makes a find of a proof that no find has. It may come beside a known failure, or in a run that repeats or shrinks the find `repeated`.
- * One bug often breaks several rules, so a later proof in a run counts only if it quotes an error of its own.
+ * Adds a find for a proof in this run that no find has yet. The proof may come together with a known failure, or in a
+ * run that repeats or shrinks the find `repeated`. One bug often breaks several rules, so a later proof in a run counts
+ * only if it quotes its own error.
  */
 function addNewProof(
   state: SearchState,
@@ -269,7 +285,9 @@ function addFind(
 ): void {
   const related = state.finds.find(find => isRelated({ ...failure, verdict: run.verdict }, find))
   const parent = failure.parent ?? related?.parent ?? related?.name
-  const siblings = state.finds.filter(find => find.parent === parent).map(({ name }) => name.split('/').at(-1)!)
+  const siblings = state.finds
+    .filter(find => find.parent === parent)
+    .map(({ name }) => name.slice(name.lastIndexOf('/') + 1))
   const name = `${1 + Math.max(0, ...siblings.map(name => Number.parseInt(name, 10)))}-${failure.finding}`
   const find: Confirmed = {
     ...failure,
@@ -320,16 +338,20 @@ function nextStep(
   return repeatFind(executor, find).then(listener.onChange)
 }
 
-/** Returns the find whose turn it is: one to try again or to shrink, or else one to repeat. Related ones wait for all that have a folder. */
+/**
+ * Returns the find whose turn it is: one to try again or to shrink, or else one to repeat. Finds that are related to
+ * another wait for all that have their own folder.
+ */
 function nextFind({ finds, toConfirm }: SearchState, mayShrink: boolean): Confirmed | undefined {
-  const turnAmong = (some: readonly Confirmed[]) =>
-    some.find(({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink)) ??
-    some.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
+  const turnAmong = (among: readonly Confirmed[]) =>
+    among.find(
+      ({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink),
+    ) ?? among.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
   if (toConfirm.length > 0) return undefined
   return finds.find(isUrgent) ?? turnAmong(distinctFinds({ finds })) ?? turnAmong(finds)
 }
 
-/** Looks for a form in which a certain find fails again. It stays a find without one. */
+/** Looks for a form in which a certain find fails again. It stays a find even if there is none. */
 async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
   const guessed = await tryGuesses(executor, find)
   if (guessed) {
@@ -346,7 +368,7 @@ async function tryAgain(executor: SearchExecutor, find: Confirmed): Promise<Tria
 
 /** Makes the first failure a find, or notes why it is none. */
 async function confirmNext(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
-  const failure = state.toConfirm[0]!
+  const failure = required(state.toConfirm[0], 'the next failure to confirm')
   const isNew = !isKnown(state, failure, executor) && !failsWithoutFaults(state, failure)
   const outcome = isNew ? await confirm(executor, failure, formsToTry(executor, failure.candidate)) : undefined
   state.toConfirm.shift()

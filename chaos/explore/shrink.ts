@@ -1,4 +1,6 @@
-// Makes a find smaller while the same finding fails, and then measures how often it does.
+// Makes a find smaller while the same finding fails, and then measures how often it fails. A step is one
+// simplification, which is refused if the simpler experiment does not fail. A list is the written list of a
+// `transactions` fault.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
@@ -12,13 +14,18 @@ import { commonList, guessedLists, listsWithPauses, shorterLists, withoutLists }
 import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
-/** Ends the shrinking of an experiment with very many faults. */
+/** Shrinking ends after this many refused steps, which matters for an experiment with very many faults. */
 const MAX_REFUSED_STEPS = 500
-/** Any change shifts all later chance in a simulated run, so a step gets its own seed and two others. */
+/**
+ * Any change shifts all later random choices in a simulated run, so a step is tried with its own seed and two others.
+ */
 const SEEDS = 3
 /** The tries of a list wait in a queue, so that the next begins as soon as one has passed. */
 const QUEUED_PER_JOB = 3
-/** A step of a list that fails in half of its runs is then refused wrongly once in eight times. */
+/**
+ * A flaky find gets this many tries of each step. A step that fails in half of its runs is then refused wrongly once in
+ * eight times.
+ */
 const FLAKY_TRIES = 3
 
 interface RunnableStep extends Simplification {
@@ -26,8 +33,9 @@ interface RunnableStep extends Simplification {
 }
 
 /**
- * Tries the next simplifications side by side. Of those that fail, it chooses the one with the fewest drafts, or the first of equal ones.
- * Once that failure is confirmed, the find takes its form. Returns its run.
+ * Tries the next simplifications side by side. Among those that fail, it chooses the one with the fewest drafts, or the
+ * first of equal ones. Once that failure is confirmed, the find takes its form. Returns that run, or undefined if no
+ * step was taken.
  */
 export async function shrinkOnce(executor: SearchExecutor, find: Confirmed): Promise<TrialRun | undefined> {
   const steps = nextSteps(executor, find, allSteps(executor, find))
@@ -50,13 +58,15 @@ async function trySteps(
   steps: readonly RunnableStep[],
 ): Promise<TrialRun | undefined> {
   const tries = steps.map(step => ({ step, size: draftsIn(step.candidate).length, cancel: new AbortController() }))
-  // Many tries on one node run at once, so one that has begun costs little more, and its failure shows more drafts that can go.
+  // Tries on one node are not cancelled once they have begun. Many run together, so each costs little more, and its
+  // failure shows more drafts that can go.
   const spared = new Set<RunnableStep>()
   const runs = await Promise.all(
     tries.map(async ({ step, size, cancel }, index) => {
       const onStart = step.isOnOneNode ? () => void spared.add(step) : undefined
       const run = await attempt(executor, find, step, { cancel: cancel.signal, onStart })
-      // A run that passes takes longest, and a list has many steps. So a failure ends all tries but the earlier and shorter ones.
+      // A run that passes takes longest, and a list has many steps. So a failure cancels all tries except the earlier
+      // and shorter ones.
       const needless = run && find.clues ? tries.filter((other, at) => at > index || other.size >= size) : []
       for (const other of needless) if (!spared.has(other.step)) other.cancel.abort()
       return run ?? (cancel.signal.aborted ? 'cancelled' : 'refused')
@@ -100,7 +110,7 @@ export function adoptForm(
   find: Confirmed,
   { run: failed, fails, of }: Pick<Confirmed, 'fails' | 'of'> & { readonly run: TrialRun },
 ): TrialRun {
-  // What a long list has after the failure is not worth a try of its own.
+  // The drafts that a long list has after the failure are dropped without a try.
   const run = hasLongList(failed.candidate) ? asRecorded(executor, failed) : failed
   formsOf(find)?.had.push(digestOf(find.candidate))
   if (fails < of) noteFlaky(find)
@@ -120,14 +130,17 @@ function formsOf(find: Confirmed): Confirmed['forms'] {
   return find.forms
 }
 
-/** Chance may have refused the steps of a list so far, so each gets further tries. */
+/** Marks the find as flaky. Chance may have refused the steps of its list so far, so each gets further tries. */
 function noteFlaky(find: Confirmed): void {
   if (!find.clues || find.isFlaky) return
   Object.assign(find, { isFlaky: true, isShrunk: false, refusedSteps: [], refusedListSteps: [], refusals: 0 })
   if (find.forms) find.forms.refused = []
 }
 
-/** Transactions mostly show as a disagreement or a client's error. Any other failure probably comes from the faults beside them. */
+/**
+ * Yields the forms that the failure suggests. A bug in a transaction mostly shows as a disagreement or a client's
+ * error. Any other failure probably comes from the other faults.
+ */
 function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplification> {
   if (!isDisagreement(find) && errorWords(find).size === 0) yield* withoutLists(checked)
   // Without the words of an error, another failure of a single node could easily take the place of this one.
@@ -136,7 +149,7 @@ function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplif
   if (!isDisagreement(find)) yield* withoutLists(checked)
 }
 
-/** A shorter list makes all later tries faster, so those steps come first. */
+/** Yields all steps. Those that shorten a list come first, because that makes all later tries faster. */
 function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplification> {
   const checked = checkedOf(executor, find.candidate)
   yield* commonList(checked, find.commonDrafts)
@@ -166,7 +179,7 @@ function nextSteps(executor: SearchExecutor, find: Confirmed, all: Iterable<Simp
   return [...steps.values()]
 }
 
-/** Returns a run of the simpler experiment that fails in the same way. */
+/** Returns a run of the simpler experiment that fails in the same way, or undefined if none of its tries does. */
 async function attempt(
   executor: SearchExecutor,
   find: Confirmed,
@@ -175,10 +188,11 @@ async function attempt(
 ) {
   // A shorter time that fails only with luck would make the find worse.
   const realTries = find.isFlaky ? FLAKY_TRIES : Math.max(least, find.fails < find.of ? 2 : 1)
-  const tries = isOfTime ? 1 : executor.isDeterministic ? SEEDS : realTries
+  const usualTries = executor.isDeterministic ? SEEDS : realTries
+  const tries = isOfTime ? 1 : usualTries
   for (let count = 0; count < tries && !terms.cancel?.aborted; count++) {
     const run = await executor.run(
-      count === 0 ? candidate : another(executor, candidate, `${find.refusals}.${count}`),
+      count === 0 ? candidate : withNewChance(executor, candidate, `${find.refusals}.${count}`),
       terms,
     )
     if (!failsLike(run, find)) continue
@@ -189,7 +203,7 @@ async function attempt(
 }
 
 /** Returns the candidate for one more run, in which chance decides anew. */
-function another(executor: SearchExecutor, candidate: Candidate, suffix: string): Candidate {
+function withNewChance(executor: SearchExecutor, candidate: Candidate, suffix: string): Candidate {
   if (!executor.isDeterministic) return candidate
   const checked = executor.check(
     withSeed(candidate, `${`${candidate.testnet.spec.seed}`.replace(/\/[\d.]+$/, '')}/${suffix}`),
@@ -197,10 +211,10 @@ function another(executor: SearchExecutor, candidate: Candidate, suffix: string)
   return typeof checked === 'string' ? candidate : checked.candidate
 }
 
-/** Runs the find as often as the executor runs at a time, and at most until it has had REPETITIONS runs. */
+/** Repeats the find as many times as the executor runs in parallel, up to `REPETITIONS` runs in all. */
 export async function repeatFind(executor: SearchExecutor, find: Confirmed): Promise<void> {
   const runs = Array.from({ length: Math.min(executor.jobs(), REPETITIONS - find.of) }, async (_, index) => {
-    const run = await executor.run(another(executor, find.candidate, `${find.of + index}`))
+    const run = await executor.run(withNewChance(executor, find.candidate, `${find.of + index}`))
     find.of++
     if (failsLike(run, find)) find.fails++
     else noteFlaky(find)

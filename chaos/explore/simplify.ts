@@ -1,8 +1,10 @@
-// The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
+// Yields the experiments that are one step simpler than a given one, with the largest steps first. Some may not be
+// valid, and the caller checks them.
 
 import { isProducer } from '../../api/testnet/roles.ts'
 import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { milliseconds } from '../../api/values/units.ts'
+import { required } from '../../foundation/required.ts'
 import { SHORTEST_MS, tenthsText } from '../faults/choices.ts'
 import { faultTypeOf, typesIn } from '../faults/table.ts'
 import { testnetFor } from '../faults/testnet-for.ts'
@@ -29,13 +31,13 @@ export interface Simplification {
   /** Names the step. It stays the same while other steps are taken. */
   readonly step: string
   readonly candidate: Candidate
-  /** True when it only changes a time. */
+  /** True if the step only changes a time. */
   readonly isOfTime?: boolean
-  /** It leaves out drafts of a list. */
+  /** True if the step leaves out drafts of a list. */
   readonly isOfList?: boolean
-  /** It changes what a draft needs, so the steps of the list that were refused before may be possible after it. */
+  /** True if the step changes what a draft needs. Steps of the list that were refused before may then be possible. */
   readonly changesDrafts?: boolean
-  /** The least number of real runs after which the step is refused. */
+  /** The step is refused only after at least this many real runs. */
   readonly tries?: number
 }
 
@@ -51,7 +53,7 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
   const compiled = checked.faults.filter(({ fault }) => isFirst(fault))
   function* ofEachFault(changes: typeof simplerForms, isOfTime = false): Generator<Simplification> {
     for (const [index, fault] of faults.entries())
-      for (const [step, simpler] of changes(fault, compiled[index]!))
+      for (const [step, simpler] of changes(fault, required(compiled[index], 'compiled fault', fault.name)))
         yield {
           step: `${fault.name}: ${step}`,
           candidate: replaced(candidate, fault.name, onTestnetOf(fault, simpler)),
@@ -61,13 +63,15 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
   // A chain may fail at a boundary of its calendar whatever has happened before.
   if (checked.testnet.calendar?.some(hasBoundaries) && faults.length > 0)
     yield { step: 'no faults', candidate: withFaults(candidate, []) }
-  const stages = new Map(stagesIn(candidate).map(stage => [stage[0]!.name, stage]))
+  const stages = new Map(
+    stagesIn(candidate).map(stage => [required(stage[0], 'the first fault of a stage').name, stage]),
+  )
   for (const kept of smallerLists([...stages.keys()].reverse(), stages.size))
     yield {
       step: `only the stages of ${kept}`,
       candidate: withStages(
         candidate,
-        kept.toReversed().map(name => stages.get(name)!),
+        kept.toReversed().map(name => required(stages.get(name), 'the stage of fault', name)),
       ),
     }
   for (const kept of smallerLists(faults.map(({ name }) => name).reverse(), faults.length))
@@ -89,7 +93,10 @@ function smallerLists(items: readonly string[], most: number): string[][] {
   ]
 }
 
-/** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it, or keeps its failpoint. */
+/**
+ * Returns the experiment with only these faults. A fault that waited for a removed one begins at the time that was
+ * planned for it, unless it has a failpoint, which it keeps.
+ */
 function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
   const planned = new Map(
     faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => [writtenName(fault), timeInStage(fault)]),
@@ -103,7 +110,8 @@ function withOnly({ candidate, faults }: CheckedCandidate, names: readonly strin
       if (!names.includes(fault.name)) return []
       const after = fault.when?.after
       if (after === undefined || names.includes(after)) return [fault]
-      if (!fault.when || !isFailpoint(fault.when)) return [startingAt(fault, planned.get(fault.name)!)]
+      if (!fault.when || !isFailpoint(fault.when))
+        return [startingAt(fault, required(planned.get(fault.name), 'the planned time of fault', fault.name))]
       const before = keptBefore(after)
       return [{ ...fault, when: { ...without(fault.when, 'after'), ...(before && { after: before }) } }]
     })
@@ -146,24 +154,25 @@ function without<T extends object>(fields: T, ...names: readonly string[]): T {
 type Change = readonly [step: string, simpler: WrittenFault]
 
 function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
-  const { kind, search = {} } = typesIn(fault)[0]!
+  const { kind, search = {} } = required(typesIn(fault)[0], 'the kind of fault', fault.name)
   const { simpler, extras = [] } = search
   if (fault.repeat) yield ['once', without(fault, 'repeat')]
   if (fault.repeat && fault.repeat.times > 2)
     yield ['fewer times', { ...fault, repeat: { ...fault.repeat, times: Math.ceil(fault.repeat.times / 2) } }]
   const drawnName = new RegExp(`^${nameOfKind(searchKindOf(compiled))}(?=-\\d+$)`)
   for (const [step, fields] of simpler?.(compiled) ?? []) {
-    const name = fault.name.replace(drawnName, nameOfKind(typesIn(fields)[0]!.kind))
+    const simplerKind = required(typesIn(fields)[0], 'the kind of a simpler fault').kind
+    const name = fault.name.replace(drawnName, nameOfKind(simplerKind))
     yield [step, { ...without(fault, kind), name, ...fields }]
   }
-  // At a time it would fail only by chance.
+  // A fault keeps its failpoint, because at a fixed time it would fail only by chance.
   if (fault.when && !isFailpoint(fault.when))
     yield [
       'at a time',
       startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, timeInStage(compiled.fault)),
     ]
   if (fault.duration === undefined && stopsNodes(compiled.traits)) yield ['with an end', withEnd(fault)]
-  const fields = fault[kind]!
+  const fields = required(fault[kind], 'the action of fault', fault.name)
   for (const extra of extras) if (extra in fields) yield [`no ${extra}`, { ...fault, [kind]: without(fields, extra) }]
 }
 
@@ -188,7 +197,9 @@ function* rounderTimes(fault: WrittenFault): Generator<Change> {
     yield [`delay ${ms} ms`, { ...fault, when: { ...when, delay: tenthsText(ms) } }]
 }
 
-/** Returns a round time of at most half, and the round time next to this one. */
+/**
+ * Returns the times to try in place of this one: a round time of at most half of it, and the round times next to it.
+ */
 function shorterAndRounder(text: string | undefined, leastMs: number): number[] {
   if (text === undefined) return []
   const ms = milliseconds(text)
@@ -215,7 +226,10 @@ function fieldsAbout(experiment: WrittenExperiment, testnet: string) {
   return { text: JSON.stringify(testnet === spec.testnet ? { ...spec, faults } : { faults }), withText }
 }
 
-/** Leaves out the load, the differences between nodes, groups and nodes that no fault names. `position` is that of the testnet in the candidate. */
+/**
+ * Yields smaller forms of one testnet: without the load, without differences between nodes, and without groups and
+ * nodes that no fault names. `position` is that of the testnet in the candidate.
+ */
 function* smallerTestnets(
   { candidate, chains }: CheckedCandidate,
   testnet: WrittenTestnet,
@@ -224,7 +238,9 @@ function* smallerTestnets(
   const { metadata, spec } = testnet
   const all = testnetsIn(candidate.testnet)
   const { text, withText } = fieldsAbout(candidate.experiment, metadata.name)
-  const validators = chains[position]!.testnet.nodes.filter(({ weight }) => weight > 0).length
+  const validators = required(chains[position], 'chain', position).testnet.nodes.filter(
+    ({ weight }) => weight > 0,
+  ).length
   const withSpec = (step: string, smaller: typeof spec, experiment = candidate.experiment): Simplification => ({
     step: position > 0 ? `${step} of ${metadata.name}` : step,
     candidate: { testnet: joinTestnets(all.with(position, { ...testnet, spec: smaller })), experiment },

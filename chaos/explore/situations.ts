@@ -1,5 +1,6 @@
-// Stages in which one long fault puts consensus under strain, while short ones hit the nodes. On a healthy network nearly every height
-// is decided in its first round, and a spare validator covers for one that fails. Most code of consensus runs only when that is not so.
+// Draws stages in which one long fault, the situation, puts consensus under strain while short faults hit the nodes. On
+// a healthy network nearly every height is decided in its first round, and a spare validator covers for one that fails.
+// Most of the consensus code runs only when that is not so.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { shuffled } from '../../foundation/math/random.ts'
@@ -15,18 +16,18 @@ export interface StageSituation {
   readonly kind: SearchKind
   action(choose: FaultChoices): WrittenAction
   nodes(choose: FaultChoices): string[]
-  /** Whether its nodes are stopped, so that no short fault can hit them. */
+  /** Present if the situation stops its nodes, so that no short fault can hit them. */
   readonly stops?: 'meanwhile' | 'for-good'
   /**
-   * What each short fault waits for. At a fixed time it might come before the situation has had its effect, cure a node, or hit one that
-   * is still starting.
+   * Each short fault waits for this event. At a fixed time it might come before the situation has had its effect, cure
+   * a node, or hit one that is still starting.
    */
   readonly effect: Effect
 }
 
 const JITTER_SHARE = 0.7
 
-/** Returns a delay between so many block intervals, which varies widely from packet to packet. */
+/** Returns a delay between `fewest` and `most` block intervals, which varies widely from packet to packet. */
 const unevenDelay =
   (fewest: number, most: number) =>
   (choose: FaultChoices): WrittenAction => {
@@ -71,7 +72,10 @@ export const situations = {
     stops: 'meanwhile',
     effect: 'finalized',
   },
-  /** The same, but no validator returns that could end a halt. Only the last stage of a run can have it. */
+  /**
+   * This is like `bareQuorum`, but no validator returns that could end a halt. Only the last stage of a run can have
+   * it.
+   */
   lastingBareQuorum: {
     kind: 'kill',
     action: () => ({ kill: {} }),
@@ -81,7 +85,10 @@ export const situations = {
   },
 } as const satisfies Record<string, StageSituation>
 
-/** Returns the nodes that run in the situation, and a function that gives its fault. That is none if it would have no nodes. */
+/**
+ * Returns the nodes that run in the situation, and a function that gives the situation's fault for a duration. The
+ * function gives no fault if that would have no nodes.
+ */
 export function drawSituation({ kind, action, nodes, stops }: StageSituation, choose: FaultChoices) {
   const names = nodes(choose)
   const fault = { name: `${nameOfKind(kind)}-0`, select: { names }, ...action(choose) }
@@ -96,7 +103,7 @@ export function drawSituation({ kind, action, nodes, stops }: StageSituation, ch
 interface Series {
   readonly kind: SearchKind
   action(choose: FaultChoices): WrittenAction
-  /** `each`: one validator, which is drawn anew for each repetition. */
+  /** With `each`, the fault hits one validator, which is drawn anew for each repetition. */
   readonly targets: 'each' | 'same' | 'all'
   readonly lasts: number
   readonly every: number
@@ -120,15 +127,15 @@ export const shortCrashes = {
   powerLossOfAll: { ...crashOfAll, kind: 'powerLoss', action: () => ({ powerLoss: {} }) },
 } as const satisfies Record<string, Series>
 
-/** These end no process. They get stages of their own, because a restart would cure what they leave behind. */
+/** These end no process. They get their own stages, because a restart would cure what they leave behind. */
 export const shortSilences = {
   pauses: { ...silence, kind: 'pause', action: () => ({ pause: {} }), times: 3 },
   cut: { ...silence, kind: 'partition', action: () => isolation, times: 1 },
-  /** It outlasts the connections, so the messages that were on their way are lost. */
+  /** This cut outlasts the connections, so the messages that were on their way are lost. */
   longCut: { ...silence, kind: 'partition', action: () => isolation, lasts: 7, every: 10, times: 1 },
   /** One validator gets the messages of rounds that the others have left, and they get its own late. */
   lag: { ...silence, kind: 'latency', action: unevenDelay(0.8, 1.1), lasts: 11, every: 12, times: 1 },
-  /** The end of each is a step back. Only one clock may be wrong. */
+  /** The end of each repetition is a step back in time. All hit the same node, because only one clock may be wrong. */
   clockSteps: {
     ...silence,
     kind: 'clock',
@@ -145,19 +152,21 @@ export interface Strain {
 }
 
 /** Returns a strain for each situation with all these short faults, so that every pair of them meets in one run. */
-export const everyPair = (some: readonly StageSituation[], series: Readonly<Record<string, Series>>): Strain[] =>
-  some.map(situation => ({ situation, series: Object.values(series) }))
+export const everyPair = (among: readonly StageSituation[], series: Readonly<Record<string, Series>>): Strain[] =>
+  among.map(situation => ({ situation, series: Object.values(series) }))
 
-/** A situation takes about so many block intervals to have its effect, and a round as many to fail. */
+/** A situation takes about this many block intervals to have its effect, and a round takes as many to fail. */
 const EFFECT_BLOCKS = 4
-/** From this attempt on, the chain may refuse one of the series, and each is left out by chance. */
+/**
+ * From this attempt on, each series may be left out by chance, because the chain may not have to survive one of them.
+ */
 const WHOLE_ATTEMPTS = 2
-/** An effect comes within so many block intervals after a short fault, as does a new block of a node that is well. */
+/** An effect comes within this many block intervals after a short fault, as does a new block at a healthy node. */
 const RECOVERY_BLOCKS = 20
 
 /**
- * Returns a `when` that waits for the effect at one of these nodes. A stall stands for a later round that the nodes would not report.
- * Returns undefined for a chain whose blocks are not final at once, and which goes on without a quorum.
+ * Returns a `when` that waits for the effect at one of these nodes. If the nodes report no rounds, a stall stands in
+ * for a later round. Returns undefined for a chain without instant finality, which goes on without a quorum.
  */
 export function atEffect(effect: Effect, names: readonly string[], choose: FaultChoices): WrittenFault['when'] {
   const { testnet, startMs = 0, reportsRounds } = choose.space

@@ -1,4 +1,5 @@
-// What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
+// The state of a search, which is all that it has done so far. It is plain JSON of a bounded size, from which a later
+// process can continue.
 
 import type { VariedValue } from '../../api/experiment/variations.ts'
 import type { Coverage } from '../../api/observing/coverage.ts'
@@ -12,40 +13,49 @@ import type { DraftClues } from './transactions/as-recorded.ts'
 
 /** An experiment that has failed once. */
 export interface UnconfirmedFailure {
-  /** Of its folder. */
+  /** This is the name of the failure's folder. */
   readonly name: string
   readonly candidate: Candidate
   readonly values: Readonly<Record<string, VariedValue>>
-  /** The id of the finding that has to fail again. */
+  /** This is the id of the finding that has to fail again. */
   readonly finding: string
   readonly verdict: Verdict
 }
 
-/** A failure that is certain or confirmed. Its candidate gets smaller. */
+/** A find, which is a failure that is certain or confirmed. Shrinking replaces its candidate with smaller ones. */
 export interface Confirmed extends UnconfirmedFailure {
-  /** The name of the find in whose folder it lies, because it is probably the same bug. */
+  /** This find lies in the folder of the find with this name, because it is probably the same bug. */
   readonly parent?: string
   candidate: Candidate
   verdict: Verdict
-  /** The kinds of faults of each form that has failed. A later failure with all kinds of one of them counts as the same. */
+  /**
+   * These are the kinds of faults in each form that has failed. A later failure with all kinds of one of these forms
+   * counts as the same.
+   */
   readonly triggers: string[][]
-  /** Present while it has a list of transactions. */
+  /** Present while the candidate has a list of transactions. */
   clues?: DraftClues | undefined
-  /** The labels of the drafts that were in all the lists that failed in its last step. */
+  /** The drafts with these labels were in all the lists that failed in the last step. */
   commonDrafts?: number[]
-  /** The simplifications after which it did not fail, except those of its list. */
+  /** The find did not fail after these simplifications. Those of its list are in `refusedListSteps`. */
   refusedSteps: string[]
-  /** The refused simplifications of its list. They are forgotten when a step changes what a draft needs. */
+  /** These simplifications of the list were refused. They are forgotten when a step changes what a draft needs. */
   refusedListSteps: string[]
-  /** How many steps were refused, including the forgotten ones. */
+  /** This counts the refused steps, including the forgotten ones. */
   refusals: number
-  /** Digests of the forms with a list that it has had, and of those that did not fail. Several steps can lead to the same form. */
+  /**
+   * These are digests of the forms with a list that the find has had, and of those that did not fail. They are kept
+   * because several steps can lead to the same form.
+   */
   forms?: { readonly had: string[]; refused: string[] }
-  /** Whether a form with a list has failed in one run and not in another. */
+  /** Present if a form with a list has failed in one run and not in another. */
   isFlaky?: true
-  /** Whether it has failed again in some form, without which it is not shrunk. Absent until that was tried. */
+  /**
+   * True if the find has failed again in some form, without which it is not shrunk. It is absent until that was tried.
+   */
   isRepeatable?: boolean
   isShrunk: boolean
+  /** The present form has failed in `fails` out `of` its runs. */
   fails: number
   of: number
   seen: number
@@ -54,24 +64,26 @@ export interface Confirmed extends UnconfirmedFailure {
 export interface SearchState {
   readonly seed: string
   seconds: number
-  /** The number of the next experiment to draw, and those below it that have no result yet. */
+  /**
+   * `next` is the number of the next experiment to draw, and `unfinished` has the lower numbers without a result yet.
+   */
   next: number
   unfinished: number[]
   readonly runs: Record<Result, number>
   reducedRuns: number
   furtherRuns: number
-  /** The time of all drawn runs, and of all further ones. */
+  /** These sum up the time of all drawn runs, and of all further runs. */
   drawnMs: number
   furtherMs: number
-  /** Of the drawn runs. `assertions`: whether each was reached. */
+  /** This is what the drawn runs have tried. `assertions` says for each assertion whether a run has reached it. */
   readonly tried: {
     readonly faults: Record<SearchKind, number>
     differentFaults: number
     pairs: string[]
     readonly themes: Partial<Record<ThemeName, number>>
-    /** Absent until a run has crossed one. */
+    /** This is absent until a run has crossed a boundary. */
     boundaries?: Record<string, number>
-    /** Absent until a run has generated transactions. */
+    /** This is absent until a run has generated transactions. */
     transactionTypes?: Record<string, boolean>
     restarts: number
     blocks: number
@@ -80,46 +92,52 @@ export interface SearchState {
     readonly operations: Record<string, number>
     readonly assertions: { readonly message: string; isReached: boolean }[]
   }
-  /** The last testnets on which drawn runs have passed. */
+  /** These are the last testnets on which drawn runs have passed. */
   passedOn: Candidate['testnet'][]
-  /** The kinds of faults that runs have injected, with or without an effect. */
+  /** Runs have injected these kinds of faults, with or without an effect. */
   injected: SearchKind[]
-  /** Runs by their reason, without its numbers. */
+  /** This counts the inconclusive runs by their reason. The key is the reason without its numbers. */
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
-  /** The first gap of each promise and status, with the number of its runs. */
+  /** This has the first gap of each promise and status, with the number of runs that had such a gap. */
   gaps?: (JudgedGap & { runs: number })[]
-  /** The symptoms of the known bugs that runs have met. */
+  /** These are the symptoms of the known bugs that runs have met. */
   known?: string[]
-  /** By promise and kind of fault: true once a run has tested it, and false while all such runs had a blocking gap. */
+  /**
+   * For each promise and kind of fault, this is true once a run has tested it, and false while all such runs had a
+   * blocking gap.
+   */
   tested?: Record<string, Record<SearchKind, boolean>>
-  /** Those that runs have shown so far. */
+  /** Runs have shown these crash points so far. */
   crashPoints?: CrashPoint[]
-  /** The number of the first run that was drawn for them. */
+  /** This is the number of the first run that was drawn for the crash points. */
   firstCrashRun?: number
-  /** What the drawn runs have run of the clients' code. */
+  /** This is the part of the clients' code that the drawn runs have reached. */
   coverage?: Coverage | undefined
-  /** The runs that have reached new code. */
+  /** These runs have reached new code. */
   corpus?: CorpusRun[]
-  /** The number of the first run that was drawn from it. */
+  /** This is the number of the first run that was drawn from the corpus. */
   firstFunctionRun?: number
-  /** How often a failpoint was drawn at each function, and the functions at which one has held a thread. */
+  /**
+   * `drawnFunctions` counts how often a failpoint was drawn at each function. `heldFunctions` are those at which one
+   * has held a thread.
+   */
   readonly drawnFunctions: Record<string, number>
   heldFunctions?: string[]
-  /** The themes and variations that runs were drawn with together. */
+  /** These are the pairs of themes and variations with which runs were drawn. */
   readonly metPairs: MetPairs
   /** Present once a node has reported its consensus round. */
   reportsRounds?: true
-  /** Notable states. */
+  /** Runs have reached these notable states (reached.ts). */
   reached: string[]
-  /** With the reason. */
+  /** Maps each kind of fault that the search does not draw to the reason. */
   readonly notDrawn: Record<SearchKind, string>
   readonly toConfirm: UnconfirmedFailure[]
   readonly finds: Confirmed[]
-  /** `failsAnyway`: also without faults. */
+  /** `failsAnyway` means that the finding also fails without faults. */
   readonly unconfirmed: (UnconfirmedFailure & { readonly why: string; readonly failsAnyway: boolean })[]
 }
 
-/** Returns the finds that have a folder of their own. */
+/** Returns the finds that have their own folder. */
 export const distinctFinds = ({ finds }: Pick<SearchState, 'finds'>): Confirmed[] =>
   finds.filter(({ parent }) => !parent)
 
@@ -160,7 +178,10 @@ export const newSearch = (seed: string): SearchState => ({
 /** Further reasons are counted, but not listed. */
 const MAX_REASONS = 64
 
-/** `effective`: the faults of the run that took effect. One that did not has tested nothing, and casts no doubt on the others. `theme`: absent if the run left out stages. */
+/**
+ * Counts the result of a drawn run. `effective` is the number of its faults that took effect. A fault without effect
+ * has tested nothing, but casts no doubt on the others. `theme` is absent if the run left out stages.
+ */
 export function countRun(state: SearchState, verdict: Verdict, effective: number, theme?: ThemeName): void {
   const doubt = verdict.findings.find(({ id, passed }) => passed === null && id !== 'effect')
   const isTested = verdict.result === 'inconclusive' && effective > 0

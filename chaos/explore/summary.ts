@@ -58,7 +58,7 @@ function faultText(fault: WrittenFault): string {
   ].join('')
 }
 
-/** `all`: the finds of the search, among which are the related ones. */
+/** Returns the report on one find. `all` has the finds of the search, among which it looks for the related ones. */
 export function findOf(find: Confirmed, all: readonly Confirmed[], placeOf: PlaceOfFailure): Find {
   const { name, finding, candidate, values, fails, of, isRepeatable, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
@@ -89,7 +89,7 @@ export interface SearchGoals {
   readonly kinds: readonly SearchKind[]
   /** With fewer different faults that took effect, a search that finds nothing is inconclusive. */
   readonly leastFaults: number
-  /** A pass needs a run of each. */
+  /** A pass needs a run of each of these themes. */
   readonly themes?: readonly ThemeName[]
   /** A pass needs crash points of each of these groups, and all must be survived. */
   readonly crashedGroups?: readonly string[]
@@ -98,13 +98,13 @@ export interface SearchGoals {
 interface Circumstances {
   readonly testnet: string
   readonly goals: SearchGoals
-  /** Why it ended before its limits. */
+  /** This says why the search ended before its limits. */
   readonly cutShort: string | undefined
   readonly placeOf: PlaceOfFailure
 }
 
-export function reportOf(given: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
-  const state = { ...given, notDrawn: notDrawnOf(given, goals.kinds) }
+export function reportOf(saved: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
+  const state = { ...saved, notDrawn: notDrawnOf(saved, goals.kinds) }
   const { seed, seconds, runs, reducedRuns, furtherRuns, tried } = state
   const missed = tried.assertions.filter(({ isReached }) => !isReached)
   const doubted = ({ name, finding, verdict }: UnconfirmedFailure, why: string) => ({
@@ -153,7 +153,7 @@ export function reportOf(given: SearchState, { testnet, goals, cutShort, placeOf
   }
 }
 
-/** Its call is too rare to be awaited, such as one of a compaction. */
+/** Returns whether the point's call is too rare to be awaited, such as one of a compaction. */
 const isUnreached = ({ outcome, misses }: CrashPoint): boolean => !outcome && misses >= MAX_TRIES
 const reachable = ({ crashPoints = [] }: SearchState): CrashPoint[] => crashPoints.filter(point => !isUnreached(point))
 
@@ -169,7 +169,10 @@ export function crashPointsOf(state: SearchState) {
   }
 }
 
-/** Returns why the crash points of these groups are not all survived; undefined when they are. `survived`: the sentence that counts them. */
+/**
+ * Returns why the crash points of these groups are not all survived, or undefined if they are. `survived` is the
+ * sentence that counts them.
+ */
 function whyNotAllPoints(state: SearchState, groups: readonly string[], survived: string): string | undefined {
   const { crashPoints = [] } = state
   const points = crashPointsOf(state)

@@ -1,15 +1,22 @@
-// Decides whether two runs failed in the same way. In doubt they did not, and are at most related: both are kept, in one folder.
+// Decides whether two runs failed in the same way. In doubt it says that they did not. They may then still be related,
+// in which case both are kept in one folder.
 
 import type { Finding, Verdict } from '../../api/results/verdict.ts'
 import { failuresOf, type TrialRun } from './trial.ts'
 
-/** The last line of a process that has none of these may be any line of its log. */
+/**
+ * The last line of a process counts as its error only if it has one of these words. Otherwise it may be any line of its
+ * log.
+ */
 const ERROR_MARK = /panic|error|\berr\b(?!=)|fatal|assert|exception|fail/i
 /** Programs put these before an error, depending on who reports it. */
 const LABEL = /^(?:panic|error|fatal)$/
-/** A line of source code, outside Go's runtime. */
+/** Matches a line of source code outside Go's runtime. */
 const SOURCE_LINE = /(?<!runtime\/(?:\w+\/)?|[\w-])[\w-]+\.(?:go|rs|java|[jt]s|c|cc|cpp|h):\d+/
-/** What changes from run to run: the line after an error, the thread, folders, anything with a digit, and the words at which a long text is cut. */
+/**
+ * Matches what changes from run to run: the line after an error, the thread, folders, anything with a digit, and the
+ * words at which a long text is cut.
+ */
 const VARYING = /; then .*|thread (['"]).*?\1|\S*\/|[\w+-]*[\d…][\w+…-]*/g
 
 /** A finding that has failed, with the verdict in which it did. */
@@ -34,9 +41,11 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Sympt
   if (isDisagreement(symptom) && failuresOf(verdict).some(finding => isDisagreement({ finding, verdict }))) return true
   const own = { finding: symptom.finding, verdict }
   if (!failuresOf(verdict).includes(own.finding) || !proofOf(own) !== !proofOf(symptom)) return false
-  const [fewer, more] = [errorWords(own), errorWords(symptom)].sort((a, b) => a.size - b.size)
+  const ownWords = errorWords(own)
+  const otherWords = errorWords(symptom)
+  const [fewer, more] = ownWords.size <= otherWords.size ? [ownWords, otherWords] : [otherWords, ownWords]
   // A caller may have added words to the error.
-  return fewer!.size === 0 ? more!.size === 0 : fewer!.isSubsetOf(more!)
+  return fewer.size === 0 ? more.size === 0 : fewer.isSubsetOf(more)
 }
 
 /** A node or a chain that stands still fails one of these, depending on when that is noticed and whether the quorum needs the node. */
@@ -46,8 +55,10 @@ const STANDSTILL: readonly string[] = ['halt', 'healed', 'responsive']
 export const isSameSymptom = (a: Symptom, b: Symptom): boolean => failsLike(a, b) && failsLike(b, a)
 
 /**
- * Returns whether a failure probably has the cause of an earlier one: the same error of a client, or with none, a finding of one that the
- * other has too. A proof is too important to lie in the folder of a missed limit.
+ * Returns whether a failure probably has the same cause as an earlier one. That is so if both quote the same error of a
+ * client. If neither quotes an error, it is enough that one fails like the other, or that both are standstills. A
+ * failure with proof is never related to one without, because it is too important to lie in the folder of a missed
+ * limit.
  */
 export function isRelated(failure: Symptom, earlier: Symptom): boolean {
   if (errorWords(failure).size + errorWords(earlier).size > 0) return isSameSymptom(failure, earlier)

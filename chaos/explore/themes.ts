@@ -1,8 +1,10 @@
-// What each run of a search is about. Whole runs differ, because faults hide each other's bugs: a restart clears what has built up in a
-// process, and a chain that is halted all the time stays young (ADR 122).
+// Chooses the theme of each ordinary run of a search, which is what that run is about. Whole runs differ, because
+// faults hide each other's bugs: a restart clears what has built up in a process, and a chain that is halted all the
+// time stays young (ADR 122).
 
 import type { SearchKind, ThemeName } from '../../api/results/search.ts'
 import { Chance } from '../../foundation/math/chance.ts'
+import { required } from '../../foundation/required.ts'
 import { FaultChoices, type SearchSpace, type Variant } from '../faults/choices.ts'
 import { crashes, impairments, longAbsence, silences } from '../faults/plainest.ts'
 import type { CrashPoint } from './crash-points.ts'
@@ -14,73 +16,86 @@ export interface Theme {
   readonly name: ThemeName
   /** The run has as many of these as the time allows. */
   readonly stages: readonly StageDraw[]
-  /** These follow, and get their time first. Only the last may leave nodes down. */
+  /** These stages follow, and their time is set aside first. Only the last may leave nodes down. */
   readonly closing: readonly StageDraw[]
-  /** Whether the testnet stays as the user wrote it, without the drawn variations. */
+  /** True if the testnet stays as the user wrote it, without the drawn variations. */
   readonly isAsWritten?: boolean
-  /** Whether it gets only variations that rule out no fault. The first run of a theme does, because a short search has no other. */
+  /**
+   * True if the testnet gets only variations that rule out no fault. The first run of a theme has this, because a short
+   * search has no second.
+   */
   readonly needsAllFaults?: boolean
-  /** Whether it has only one validator, whatever else is drawn. */
+  /** True if the testnet has only one validator, whatever else is drawn. */
   readonly hasOneValidator?: boolean
-  /** Whether it gets a late node that starts from a snapshot, if its preset can have one. */
+  /** True if the testnet gets a late node that starts from a snapshot, provided that its preset can have one. */
   readonly hasSnapshotNode?: boolean
-  /** Whether its stages change the testnet for good, so that each is drawn after those before it. */
+  /**
+   * True if the stages change the testnet for good, so that each is drawn for the testnet that those before it leave.
+   */
   readonly isStory?: boolean
 }
 
 export interface ThemeTerms {
   readonly seed: string
-  /** The kinds of faults that the run may have. */
+  /** The run may have these kinds of faults. */
   readonly kinds: readonly SearchKind[]
-  /** Whether a run follows from its seed alone. It is then simulated and costs no start, so a mixed one has a single stage. */
+  /**
+   * True if a run follows from its seed alone. It is then simulated and costs no start, so a mixed run has a single
+   * stage.
+   */
   readonly isDeterministic: boolean
-  /** Whether the testnet has one validator, or may be drawn so. */
+  /** True if the testnet has one validator, or may be drawn with one. */
   readonly mayHaveOneValidator?: boolean
-  /** Times after which the nodes behave differently, in milliseconds. */
+  /** These are the nodes' timers, after which they behave differently. */
   readonly timersMs: readonly number[]
   readonly crashPoints: readonly CrashPoint[]
-  /** The number of the first run that was drawn once there were crash points. */
+  /** This is the number of the first run that was drawn once there were crash points. */
   readonly firstCrashRun?: number | undefined
-  /** The runs that have no result yet. */
+  /** These runs have no result yet. */
   readonly unfinished: readonly number[]
 }
 
-/** These end a process, or may need a restart after them. */
+/** These kinds end a process, or may need a restart after them. */
 const RESTARTING: readonly SearchKind[] = ['kill', 'powerLoss', 'restart', 'wipe', 'damage', 'disk']
-/** The order in which kinds get a run of their own. The others follow. */
+/** These kinds get their own run first, in this order. The others follow. */
 const REPEATED_FIRST: readonly SearchKind[] = ['pause', 'clock', 'kill', 'powerLoss', 'partition', 'latency', 'restart']
-/** In so many stages one node is cut off again and again, while the chain grows old. */
+/** In this many stages, one node is cut off again and again while the chain grows old. */
 const WEAR_STAGES = 6
-/** The stages of a run with one kind. One has about five faults, or ten that only end a process for a moment. */
+/**
+ * A run with one kind has this many stages. Each has about five faults, or ten that only end a process for a moment.
+ */
 const REPEATED_STAGES = { usual: 5, restarts: 3 }
-/** In so many stages that repeat a fault, it hits only its victim. */
+/** In this share of the stages that repeat a fault, it hits only its victim. */
 const ALONE_SHARE = 0.75
-/** The stages of a real mixed run, at first and at most. A longer run would delay the results of the others. */
+/** A real mixed run has this many stages, at first and at most. A longer run would delay the results of the others. */
 const MIXED_STAGES = { first: 6, most: 24 }
-/** Simulated mixed runs that take the place of one real one. */
+/** This many simulated mixed runs take the place of one real one. */
 const SIMULATED_MIXED = 8
 /**
- * Only one of so many real mixed runs has long faults, in this share of its stages. The longest stage sets the time limit of every heal
- * in its run, and a failure is known only when that is over.
+ * Only one in `everyRun` real mixed runs has long faults, in this `share` of its stages. The longest stage sets the
+ * time limit of every heal in its run, and a failure is known only when that limit has passed.
  */
 const LONG_FAULTS = { everyRun: 2, share: 0.2 }
-/** The share of the mixed runs that end with a bare quorum. */
+/** This share of the mixed runs ends with a bare quorum. */
 const BARE_QUORUM_SHARE = 0.6
-/** A form that is refused so often does not suit the testnet, and a milder one takes its place. */
+/** A form that is refused this often does not suit the testnet, and a milder one takes its place. */
 export const STRONG_ATTEMPTS = 4
-/** The calm before each stage of an old chain doubles with each such run, from and to so many block intervals. */
+/**
+ * Before each stage of an old chain comes a calm time, in block intervals. It doubles with each such run, from `first`
+ * up to `most`.
+ */
 const CALM_BLOCKS = { first: 8, most: 256 }
 
-/** A silence lasts so many times as long as the timer that it shall set off. */
+/** A silence lasts this many times as long as the timer that it should set off. */
 const PAST_TIMER = 1.1
 
 const { unevenLinks, slowLinks, slowDisks, noQuorum, lastingBareQuorum } = situations
-/** No spare node reminds a validator of what it has missed. */
+/** Validators crash while the quorum needs each of them, so no spare node reminds one of what it has missed. */
 const NEEDED_CRASH: Strain = { situation: lastingBareQuorum, series: [shortCrashes.kills] }
 
-/** The first runs. */
+/** A search begins with these themes. */
 export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
-/** The runs after them. */
+/** After the opening, a search goes through these themes again and again. */
 const CYCLE: readonly ThemeName[] = [
   'one validator',
   'one kind',
@@ -108,7 +123,10 @@ export function owedThemes(kinds: readonly SearchKind[]): ThemeName[] {
   return ['one kind', 'mixed', ...(hasCalmKinds ? (['no restart', 'old chain'] as const) : [])]
 }
 
-/** Returns the theme of the run with this number. One that the kinds or the crash points do not allow makes way for a mixed one. */
+/**
+ * Returns the theme of the run with this number. If the kinds or the crash points do not allow that theme, the run is a
+ * mixed one.
+ */
 export function themeOf(number: number, terms: ThemeTerms): Theme {
   const cycle = CYCLE.filter(name => name !== 'one validator' || terms.mayHaveOneValidator).flatMap(name =>
     name === 'mixed' && terms.isDeterministic ? Array(SIMULATED_MIXED).fill(name) : name,
@@ -138,7 +156,7 @@ class ThemeDraws {
     this.#calmKinds = terms.kinds.filter(kind => !RESTARTING.includes(kind))
   }
 
-  /** `turn`: the number of earlier runs with this theme. */
+  /** Returns a run of the theme, or undefined if it is not possible. `turn` counts the earlier runs with this theme. */
   of(name: ThemeName, turn: number): Theme | undefined {
     if (name === 'plain') return this.#plain()
     if (name === 'crash points') return this.#crashPoints(turn)
@@ -207,7 +225,8 @@ class ThemeDraws {
   /** Nodes are silent for a little longer than one of their timers. Such runs have a long time limit for each heal. */
   #timers(turn: number): Theme | undefined {
     const { timersMs } = this.#terms
-    const durationMs = PAST_TIMER * timersMs[turn % timersMs.length]!
+    if (timersMs.length === 0) return undefined
+    const durationMs = PAST_TIMER * required(timersMs[turn % timersMs.length], 'the timer of turn', turn)
     const forms = [silences.cutHalf, silences.pauseOne, silences.cutOne, crashes.killOne].map(
       ({ kind, draw }): Variant => ({ kind, draw: choose => ({ ...draw(choose), durationMs }) }),
     )
@@ -215,10 +234,11 @@ class ThemeDraws {
     return stages.length > 0 ? { name: 'timers', stages, closing: [] } : undefined
   }
 
-  #oneKind(turn: number): Theme {
+  #oneKind(turn: number): Theme | undefined {
     const { kinds } = this.#terms
     const order = [...new Set([...REPEATED_FIRST.filter(kind => kinds.includes(kind)), ...kinds])]
-    const kind = order[turn % order.length]!
+    const kind = order[turn % order.length]
+    if (kind === undefined) return undefined
     const count = REPEATED_STAGES[RESTARTING.includes(kind) ? 'restarts' : 'usual']
     return { name: 'one kind', stages: Array(count).fill(this.#repeated(kind)), closing: [] }
   }
@@ -236,7 +256,7 @@ class ThemeDraws {
     const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
     const [last, ...stages] = this.#dealt(kinds, this.#mixedStages(turn), longShare)
     const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#strained([NEEDED_CRASH]) : []
-    return { name: 'mixed', stages, closing: [last!, ...bare] }
+    return { name: 'mixed', stages, closing: [required(last, 'the last stage of a mixed run'), ...bare] }
   }
 
   #mixedStages(turn: number): number {

@@ -1,4 +1,5 @@
-// What a search needs from the world in which it runs.
+// The interface through which a search runs experiments, on real testnets or in the simulator. sdk/explore/ implements
+// it.
 
 import type { LogLine } from '../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../api/observing/thread-dump.ts'
@@ -12,13 +13,15 @@ import type { Candidate, CandidateCheck } from './candidate.ts'
 export interface TrialRun {
   readonly candidate: Candidate
   readonly verdict: Verdict
-  /** From the start of its testnet until that was gone. */
+  /** This is the time from the start of the run's testnet until it was removed. */
   readonly tookMs: number
-  /** Absent when the run did not begin, was lost, or a node ended the simulation. */
+  /** This is absent if the run did not begin, was lost, or a node ended the simulation. */
   readonly record?: RunRecord
-  /** The text of its journal, if it has failed. */
+  /** This is the text of the run's journal, if the run has failed. */
   readonly journal?: string | undefined
-  /** The scene of a real run that has failed: what its threads were doing, and the file with the data of its nodes. */
+  /**
+   * For a real run that has failed, these say what its threads were doing, and which file has the data of its nodes.
+   */
   readonly threads?: readonly ThreadDump[] | undefined
   readonly dataFile?: string | undefined
   /** Returns the lines of all nodes of a run that failed. A simulation runs again for them. Never rejects. */
@@ -39,16 +42,16 @@ export interface SearchExecutor {
   jobs(): number
   /** Calls the listener whenever `jobs` may have changed. */
   watch?(listener: () => void): void
-  /** Whether a run follows from its seed alone. */
+  /** True if a run follows from its seed alone. */
   readonly isDeterministic: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. */
+  /** Runs the candidate. It rejects only when the search must end. */
   run(candidate: Candidate, terms?: RunTerms): Promise<TrialRun>
-  /** Whether a drawn run has passed on this very testnet. It then stands for a control run. */
+  /** Returns whether a drawn run has passed on this very testnet. That run then stands in for a control run. */
   hasPassedOn?(testnet: Candidate['testnet']): boolean
-  /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
+  /** Returns whether this many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
-  /** Whether a new drawn run would end within the time limit. */
+  /** Returns whether a new drawn run would end within the time limit. */
   hasTimeToDraw(): boolean
 }
 
@@ -58,7 +61,10 @@ export function failuresOf(verdict: Verdict): string[] {
   return verdict.findings.length > 0 ? failedFindings(verdict).map(({ id }) => id) : [verdict.cause?.finding ?? 'crash']
 }
 
-/** Whether the run says nothing about its faults, because it was lost, had no valid conditions, or the machine was late. */
+/**
+ * Returns whether the run says nothing about its faults, because it was lost, had no valid conditions, or the machine
+ * was late.
+ */
 export const wasDisturbed = (verdict: Verdict): boolean =>
   verdict.result === 'inconclusive' &&
   (!verdict.cause || verdict.cause.finding === 'conditions' || wasOverloaded(verdict))

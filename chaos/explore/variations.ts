@@ -16,6 +16,7 @@ import { isProducer } from '../../api/testnet/roles.ts'
 import { builtInSettings } from '../../api/testnet/settings.ts'
 import { fractionParts, percentage } from '../../api/values/units.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
+import { required } from '../../foundation/required.ts'
 import { isOlder } from '../../foundation/text/versions.ts'
 import type { WrittenTestnet } from './candidate.ts'
 import type { Levels } from './combinations.ts'
@@ -23,28 +24,36 @@ import type { Levels } from './combinations.ts'
 type Spec = WrittenTestnet['spec']
 type Group = Spec['groups'][number]
 
-/** A change of the testnet, and the value by which a report names it. Changes with the same `level` are alike, and one without gets into no pair. */
+/**
+ * A change of the testnet, and the value by which a report names it. Changes with the same `level` count as alike in
+ * the pairs of combinations.ts, and a change without a level is in no pair.
+ */
 type Change = { readonly value: VariedValue; readonly level?: string; readonly spec: Spec } | undefined
 
-/** With more, few runs fit on a machine. Seven validators can spare two. */
+/** With more validators than this, few runs fit on a machine. Seven validators can spare two. */
 const MOST_VALIDATORS = 7
-/** With fewer, a quorum of two thirds needs every one of them. */
+/** With fewer validators than this, a quorum of two thirds needs every one of them. */
 const FEWEST_WITH_SPARE = 4
-/** The longest name of a group, less the suffix of a part. */
+/** This is the longest name of a group, minus the suffix that a part of a split group gets. */
 const PART_NAME_CHARS = 18
 
-/** Transactions per second. */
+/** Each level of load has a range of transactions per second. */
 const LOADS = [
   ['low', 2, 10],
   ['high', 20, 50],
 ] as const
 
-/** The share of the runs that get each, once all pairs have occurred. A chain without transactions hides many bugs. */
+/**
+ * This share of the runs gets each variation, once all pairs have occurred. Most get a load, because a chain without
+ * transactions hides many bugs.
+ */
 const shares: Readonly<Record<BuiltInVariation, number>> = { size: 0.4, weights: 0.35, load: 0.75, lateNode: 0.4 }
 
 const countOf = (groups: readonly Group[]): number => groups.reduce((sum, { count = 1 }) => sum + count, 0)
 
-/** Returns the testnet with so many nodes in its first group of validators. The value counts all validators. */
+/**
+ * Returns the testnet with `count` nodes in its first group of validators. The reported value counts all validators.
+ */
 export function resized(spec: Spec, count: number): NonNullable<Change> {
   const first = spec.groups.find(isProducer)
   const groups = spec.groups.map(group => (group === first ? { ...group, count } : group))
@@ -68,13 +77,13 @@ export function withSnapshotNode(spec: Spec): Change {
   return { value: 'snapshot on a late node', spec: withJoinAfterSnapshot(late) }
 }
 
-/** Each leaves alone what the file has chosen already, apart from the size. */
+/** These are the built-in variations. Apart from `size`, each leaves alone what the file has already chosen. */
 const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) => Change>> = {
   size(spec, chance) {
     const most = MOST_VALIDATORS - countOf(spec.groups.filter(isProducer).slice(1))
     if (most < 1) return undefined
-    // A sole validator has code paths of its own in most clients, so a third of the sizes are one, as in CometBFT's generator.
-    // It has a theme of its own, and most faults of the others need peers.
+    // A sole validator has its own code paths in most clients, so a third of the sizes are 1, as in CometBFT's
+    // generator. That size gets no level, because it has its own theme, and most faults of the other themes need peers.
     if (most === 1 || chance.is(1 / 3)) return resized(spec, 1)
     const count = chance.whole(2, most)
     return { ...resized(spec, count), level: count < FEWEST_WITH_SPARE ? 'few' : 'many' }
@@ -143,13 +152,16 @@ export function drawTestnet(
   for (const [name, variation] of Object.entries(variations))
     if (hasAlternatives(variation))
       apply(name, percentage(variation.share ?? '50%'), () => drawAlternative(spec, variation, chance))
-  // It names single nodes, which a split of their group would renumber.
+  // The weights come last, because they name single nodes, which a split of their group would renumber.
   applyBuiltIn('weights')
-  values.lateNode &&= `at height ${spec.groups.find(({ joins }) => joins)!.joins!.height}`
+  if (values.lateNode) {
+    const { height } = required(spec.groups.find(({ joins }) => joins)?.joins, 'the group that joins late')
+    values.lateNode = `at height ${height}`
+  }
   return { testnet: { ...written, spec }, values, levels }
 }
 
-/** The drawn late node may have to wait for the snapshot that it starts from. */
+/** Delays the drawn late node, if it has to wait for the snapshot from which it starts. */
 function withJoinAfterSnapshot(spec: Spec): Spec {
   const first = firstSnapshotHeight(spec) ?? 0
   const groups = spec.groups.map(group => {
@@ -164,7 +176,8 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
   const [name, alternative] = chance.pick(Object.entries(oneOf))
   if (nodes === 'late' && !spec.groups.some(({ joins }) => joins)) return undefined
   if (nodes !== 'some') return { value: name, level: name, spec: withAlternative(spec, alternative, nodes) }
-  // A client that refuses the setting then stops the start of the testnet, and does not look like a late node that crashes.
+  // At least one node that runs from the start gets the setting. A client that refuses it then stops the start of the
+  // testnet, and does not look like a late node that crashes.
   const surely = chance.pick(spec.groups.filter(({ joins, role }) => !joins && role !== 'twin'))
   const taken = new Set(spec.groups.map(group => group.name))
   let changed = 0
@@ -196,7 +209,10 @@ const withChainOf = ({ chain }: Alternative, spec: Spec): Spec =>
   chain === undefined ? spec : { ...spec, ...mergeLayers({ chain: spec.chain }, { chain }) }
 
 function changedGroup(group: Group, { client, chain: _, ...fields }: Alternative): Group {
-  const settings = (written: unknown = {}) => (typeof written === 'string' ? { preset: written } : { ...written! })
+  const settings = (written: unknown) => {
+    if (typeof written === 'string') return { preset: written }
+    return typeof written === 'object' ? { ...written } : {}
+  }
   return {
     ...group,
     ...fields,
@@ -204,7 +220,10 @@ function changedGroup(group: Group, { client, chain: _, ...fields }: Alternative
   }
 }
 
-/** A group stays whole if the file names it or its nodes, as in `peers`, `twinOf`, `overrides` or a placeholder. */
+/**
+ * Returns whether the group may be split. It stays whole if the file names it or its nodes, as in `peers`, `twinOf`,
+ * `overrides` or a placeholder.
+ */
 const canSplit = ({ name, overrides, role }: Group, { groups }: Spec): boolean =>
   !overrides &&
   role !== 'twin' &&

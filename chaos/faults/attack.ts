@@ -14,7 +14,7 @@ import { faultOn } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultType } from './fault-type.ts'
 
-/** Allowed difference between the times of an attacker and those of the runner. */
+/** The times in an attacker's report may differ from the runner's by this much. */
 const REPORT_TOLERANCE_MS = 1_000
 
 const schema = z.strictObject({
@@ -42,7 +42,7 @@ const schema = z.strictObject({
     .describe('Share of the deliveries of blocks between honest nodes that must stay timely. Default: `99%`.'),
 })
 
-/** The default of `timelyBlocks`. */
+/** This is the default of `timelyBlocks`. */
 export const USUAL_TIMELY_SHARE = 0.99
 
 export interface AttackAction {
@@ -52,7 +52,7 @@ export interface AttackAction {
   readonly requestsPerSecond: number
   readonly recoverWithinMs: number
   readonly dropWithinMs?: number
-  /** From 0 to 1; 0.99 when it is absent. */
+  /** This is a share from 0 to 1. Default: `USUAL_TIMELY_SHARE`. */
   readonly timelyShare?: number
 }
 
@@ -159,14 +159,16 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
 export const isAttack = (compiled: CompiledFault): compiled is CompiledFault<AttackAction> =>
   compiled.fault.action.kind === 'attack'
 
+/** Returns the counters of every identity that the attackers used during the fault. */
 export const talliesOf = ({ record }: Window): AttackTally[] =>
   (record.attacks ?? []).flatMap(({ identities }) => identities)
-export const tallied = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
+/** Returns the sum of one counter over all tallies. */
+export const sumOfTallies = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
   tallies.reduce((sum, tally) => sum + tally[field], 0)
 
 function attackEffect({ record }: RunHistory, window: Window): FaultEffect {
   const tallies = talliesOf(window)
-  const acts = tallied(tallies, 'acts')
+  const acts = sumOfTallies(tallies, 'acts')
   const effect = (holds: boolean | null, text: string): FaultEffect => ({
     holds,
     text,

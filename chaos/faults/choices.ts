@@ -1,5 +1,8 @@
-// The random choices with which the modules of chaos/faults draw their faults. Sizes and moments follow studies of real failures: most
-// need one node cut off (Alquraan et al., OSDI 2018), or a few crashes whose moment matters (Gao et al., FSE 2018).
+// The random choices with which the modules of chaos/faults/ draw their faults for a search. Sizes and moments follow
+// studies of real failures: most need only one node cut off (Alquraan et al., OSDI 2018), or a few crashes whose moment
+// matters (Gao et al., FSE 2018).
+//
+// A seed must keep drawing the same experiments, so do not change the order in which random numbers are taken.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
@@ -9,17 +12,21 @@ import { canSpare, votingPower } from '../model/chain/quorum.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
 
+/** What a search knows about the testnet for which it draws faults. */
 export interface SearchSpace extends StoragePromises {
   readonly testnet: TestnetFacts
-  /** Times after which the nodes behave differently, in milliseconds. */
+  /** These are the nodes' timers, such as timeouts, after which they behave differently. */
   readonly timersMs: readonly number[]
-  /** Whether faults last only a few blocks. Most bugs of recovery need a certain moment and not a long wait, so many tries find more. */
+  /**
+   * True if faults last only a few blocks. Most bugs of recovery need a certain moment rather than a long wait, so many
+   * short tries find more.
+   */
   readonly isBrief?: boolean
-  /** The longest time that a client has needed from its start to its first answer, as far as runs have shown it. */
+  /** This is the longest time that a client has needed from its start to its first answer in the runs so far. */
   readonly startMs?: number
-  /** Whether a run has shown that the nodes report their consensus rounds. */
+  /** True once a run has shown that the nodes report their consensus rounds. */
   readonly reportsRounds?: boolean | undefined
-  /** A height that the chain has most likely passed when the stage begins. */
+  /** The chain has most likely passed this height when the stage begins. */
   readonly height?: number
 }
 
@@ -29,28 +36,34 @@ export type WrittenAction = Readonly<Record<string, object>>
 /** A fault without its name and its start. */
 export interface FaultDraft {
   readonly action: WrittenAction
-  /** Absent for a fault that chooses among all nodes itself. */
+  /** This is absent for a fault that chooses among all nodes itself. */
   readonly nodes?: readonly string[]
-  /** Absent for a fault that lasts until the end of the run. */
+  /** This is absent for a fault that lasts until the end of the run. */
   readonly durationMs?: number
-  /** How often it is injected. With this, the first fault of a stage begins with it. Default: drawn, and mostly once. */
+  /**
+   * The fault is injected this many times. If this is set on the first fault of a stage, that fault starts when the
+   * stage does. By default the number is drawn, and is mostly 1.
+   */
   readonly times?: number
 }
 
 /** One way in which a search uses a fault. */
 export interface Variant {
-  /** The name by which `--faults` chooses it. */
+  /** `--faults` chooses the variant by this name. */
   readonly kind: SearchKind
-  /** How often it is drawn, compared with the others. Default: 1. */
+  /** This says how often the variant is drawn, compared with the others. Default: 1. */
   readonly weight?: number
   draw(choose: FaultChoices): FaultDraft
   /** May draw a fault that begins a second after this one has ended. */
   afterwards?(choose: FaultChoices, first: FaultDraft): FaultDraft | undefined
-  /** The faults that must meet this one. */
+  /** These faults are drawn together with this one, at moments that depend on it. */
   readonly meets?: readonly MeetingFault[]
 }
 
-/** A fault that begins `offsetMs` after the start of the first fault of its variant. With `event`, the offset counts from that event at the first fault's nodes, after its end. */
+/**
+ * A fault that begins `offsetMs` after the start of its variant's first fault. If it has an `event`, it waits for the
+ * end of the first fault and then for that event at the first fault's nodes, and the offset counts from the event.
+ */
 export interface MeetingFault {
   readonly kind: SearchKind
   draw(
@@ -59,22 +72,26 @@ export interface MeetingFault {
   ): FaultDraft & { readonly offsetMs: number; readonly event?: TriggerEvent }
 }
 
-/** `spare`: as much weight as the chain can do without. `blocking`: just more than that. `most`: all but one validator. */
+/**
+ * How many nodes a fault hits. `spare` is as much weight as the chain can do without, `blocking` is just more than
+ * that, and `most` is all validators but one.
+ */
 export type TargetSize = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
 
 /** Shorter faults are hardly seen in the samples. */
 export const SHORTEST_MS = 2_000
-/** Only the supervisor has to see that a process has ended. */
+/** A kill may be this short, because only the supervisor has to see that the process has ended. */
 const QUICKEST_MS = 200
+/** This share of the durations is drawn close to a timer of the nodes. */
 const AROUND_TIMER_SHARE = 0.2
-/** A fault of links must last so many block intervals to be seen. */
+/** A fault of links must last this many block intervals to be seen. */
 const BRIEF_BLOCKS = 3
 
 /** The random choices that variants share. */
 export class FaultChoices {
   readonly chance: Chance
   readonly space: SearchSpace
-  /** The targets of the fault before. */
+  /** These are the targets of the previous fault. */
   readonly #before: readonly string[] | undefined
 
   constructor(chance: Chance, space: SearchSpace, before?: readonly string[]) {
@@ -83,12 +100,15 @@ export class FaultChoices {
     this.#before = before
   }
 
-  /** The nodes that run from the start. */
+  /** Returns the nodes that run from the start. */
   get present(): RunNode[] {
     return this.space.testnet.nodes.filter(({ joins }) => !joins)
   }
 
-  /** Returns nodes of one of these sizes. Often they are those of the fault before, because recovery is where the bugs are. */
+  /**
+   * Returns nodes of one of these sizes. A single node is often a target of the previous fault, because many bugs are
+   * in recovery.
+   */
   nodes(...sizes: TargetSize[]): string[] {
     const { chance, present } = this
     const before = this.#before
@@ -96,7 +116,8 @@ export class FaultChoices {
     const names = (nodes: readonly RunNode[]): string[] => nodes.map(({ name }) => name)
     if (size === 'all') return names(present)
     if (size === 'one' && before && chance.is(0.5)) return [chance.pick(before)]
-    // Only a fault on one node hits a late one, because the stage must also work on a young chain when it is tried again.
+    // Only a fault on one node may hit a node that joins late, because the stage must also work on a young chain when
+    // it is repeated.
     const joined = this.space.testnet.nodes.filter(
       ({ joins }) => (joins?.height ?? Infinity) < (this.space.height ?? 0),
     )
@@ -114,8 +135,8 @@ export class FaultChoices {
 
   /** Returns as many nodes as the quorum can do without, which may be none. Bootstrap nodes are not among them. */
   unneeded(): string[] {
-    const some = this.spareBesides([])
-    const spare = canSpare(some, this.space.testnet) ? some : []
+    const validators = this.spareBesides([])
+    const spare = canSpare(validators, this.space.testnet) ? validators : []
     return this.present.flatMap(({ name, weight, role }) =>
       (weight === 0 && role !== 'bootstrap') || spare.includes(name) ? name : [],
     )
@@ -141,8 +162,9 @@ export class FaultChoices {
   }
 
   /**
-   * Returns a duration between so many block intervals, or one just below or above a timer of the nodes. A brief one takes only a few.
-   * From 0, it may be so short that the peers of a process are still in the same round when it is back, as under a service manager.
+   * Returns a duration in milliseconds between `fewest` and `most` block intervals, or one just below or above a timer
+   * of the nodes. With `isBrief` it is only a few block intervals. If `fewest` is also 0, it may be so short that a
+   * killed process is back while its peers are still in the same round, as under a service manager.
    */
   duration(fewest: number, most: number): number {
     const { chance, space } = this
@@ -157,12 +179,15 @@ export class FaultChoices {
     return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))
   }
 
-  /** Works like `duration`, but even a brief one lets a node fall far enough behind to sync, or start and then sign some blocks. */
+  /**
+   * Works like `duration`, but returns at least eight block intervals. That lets a node fall far enough behind to sync,
+   * or start and then sign some blocks.
+   */
   longDuration(fewest: number, most: number): number {
     return Math.max(this.duration(fewest, most), this.blocks(8))
   }
 
-  /** Returns the time of so many blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
+  /** Returns the time of `count` blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
   blocks(count: number): number {
     return count * Math.max(750, this.space.testnet.blockIntervalMs)
   }
@@ -175,7 +200,10 @@ export class FaultChoices {
 
 export const anySize: TargetSize[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
 
-/** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
+/**
+ * Returns a variant's `draw` for this action, on nodes of one of these sizes, for a number of block intervals in this
+ * range.
+ */
 export const faultOn =
   (sizes: TargetSize[], [fewest, most]: [number, number], action: (choose: FaultChoices) => WrittenAction) =>
   (choose: FaultChoices): FaultDraft => ({
@@ -184,7 +212,7 @@ export const faultOn =
     durationMs: choose.duration(fewest, most),
   })
 
-/** Sometimes gives a `stagger`. */
+/** Returns a `stagger` field in three of ten draws, and no field otherwise. */
 export const inTurn = (choose: FaultChoices) =>
   choose.chance.is(0.3) ? { stagger: tenthsText(choose.chance.between(500, choose.blocks(3))) } : {}
 
@@ -193,28 +221,31 @@ export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 10
 
 /** What the nodes promise beyond the description of their chain. */
 export interface StoragePromises {
-  /** Whether a node works again without a restart when its disk does. */
+  /** True if a node works again without a restart once its disk does. */
   readonly recoversFromFailedWrites: boolean
-  /** Whether a node starts with a log that ends within a record. */
+  /** True if a node starts with a log that ends in the middle of a record. */
   readonly repairsTornLogs?: boolean
-  /** Globs of the files whose damage a node repairs by itself. */
+  /** A node repairs by itself the damage to files that match these globs. */
   readonly repairs: readonly string[]
-  /** Whether a validator that has lost its data still never signs twice. */
+  /** True if a validator that has lost its data still never signs twice. */
   readonly signsSafelyAfterWipe: boolean
-  /** Whether the protocol assumes that the clock of every node is at most a minute behind. */
+  /** True if the protocol assumes that no node's clock is more than a minute behind. */
   readonly boundsClockLag?: boolean
-  /** Whether a chain whose validators change keeps one that is away, for however long. */
+  /** True if a chain whose validators change keeps a validator however long it is away. */
   readonly keepsAbsentValidators?: boolean
-  /** Whether a validator that alone has the quorum makes blocks without any peer. */
+  /** True if a validator that has the quorum by itself makes blocks without any peer. */
   readonly startsAlone?: boolean
-  /** The nodes serve snapshots, whose files they do not sync. */
+  /** True if the nodes serve snapshots whose files they do not sync, so that they need not survive a power loss. */
   readonly needsPower?: boolean
-  /** Where some nodes lack old blocks: those from which any other can catch up. */
+  /** If some nodes lack old blocks, these are the nodes from which any other can catch up. */
   readonly keepers?: readonly string[] | undefined
-  /** Whether the others delete blocks, which a keeper that falls behind may need. */
+  /** True if the other nodes delete blocks, which a keeper that falls behind may need. */
   readonly prunesBlocks?: boolean
-  /** Whether a node joins by a state sync, which it gives up when no peer answers. */
+  /** True if a node joins by a state sync, which it gives up when no peer answers. */
   readonly joinsBySnapshot?: boolean
-  /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
+  /**
+   * If this many nodes have lost their data and reach only each other, they wait `ms` for the rest and then begin
+   * another chain.
+   */
   readonly waitTogether?: { readonly nodes: number; readonly ms: number }
 }

@@ -1,4 +1,6 @@
-// Gives the faults of an experiment their targets, their cut links and their traits.
+// Compiles the faults of an experiment: it chooses their targets and the links that they cut, and adds their traits.
+// Traits describe what a fault does, and are all that other code knows about it. A `grudge`, a term from Jepsen, maps
+// each node to the nodes that it cannot hear.
 
 import { isHonest } from '../../api/control/attack.ts'
 import { openLink } from '../../api/control/link.ts'
@@ -13,8 +15,9 @@ import { type FaultTraits, keepsNodesDown } from '../model/traits.ts'
 import type { Experiment, ExperimentFault } from '../model/values.ts'
 import { faultTypeOf } from './table.ts'
 /**
- * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.
- * `starts`: of a run, with the nodes that it has picked.
+ * Compiles the faults for these nodes. A fault's random choices derive from the experiment's seed and the fault's name,
+ * so adding a fault changes no other. `starts` comes from a run, and has the nodes that `select.pick` has picked. Until
+ * then such a fault is marked `isTentative`.
  */
 export function compile(
   experiment: Pick<Experiment, 'seed' | 'faults'>,
@@ -29,8 +32,14 @@ export function compile(
   })
 }
 
-/** A run is not meant to test what Trellis has added to it, so such a fault can fail the run but leaves no gap. */
-const describe = ({ action, when, isImplied }: ExperimentFault, selected?: readonly SelectableNode[]): FaultTraits => ({
+/**
+ * Returns the traits of the fault. A fault that Trellis has added by itself tests no promise, so it can fail the run
+ * but leaves no gap.
+ */
+const traitsOfFault = (
+  { action, when, isImplied }: ExperimentFault,
+  selected?: readonly SelectableNode[],
+): FaultTraits => ({
   ...faultTypeOf(action).traits(action, when, selected),
   ...(isImplied && { tests: [] }),
 })
@@ -41,12 +50,12 @@ function compileFault(
   nodes: readonly SelectableNode[],
   seed: string,
 ): CompiledFault {
-  const own = fault.select.seed ?? (fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name)
-  const rng = seededRng(`${seed}/${own}`)
+  const faultSeed = fault.select.seed ?? (fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name)
+  const rng = seededRng(`${seed}/${faultSeed}`)
   const { canSelect, cut } = faultTypeOf(fault.action)
   if (servicesNamedBy(fault, nodes).length > 0) return compileOnServices(fault, nodes, rng)
   const chosen = selectNodes(canSelect ? nodes.filter(node => canSelect(node, fault.action)) : nodes, select, rng)
-  const traits = describe(fault, chosen)
+  const traits = traitsOfFault(fault, chosen)
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
   const { grudge, ...sides } = cut(fault.action, chosen, nodes, rng)
@@ -61,7 +70,10 @@ export function servicesNamedBy({ select, action }: ExperimentFault, nodes: read
   return servicesOf(nodes).flatMap(({ name }) => (names.includes(name) ? name : []))
 }
 
-/** Of the links that its shape would cut, such a fault keeps those between a service and a node that it uses. */
+/**
+ * Compiles a fault that names services. Of the links that its shape would cut, it keeps only those between a service
+ * and a node that the service uses.
+ */
 function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNode[], rng: Rng): CompiledFault {
   const { cut } = faultTypeOf(fault.action)
   const named = servicesNamedBy(fault, nodes)
@@ -70,7 +82,7 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
     .map(service => ({ ...service, group: service.name, role: SERVICE_ROLE, region: '' }))
   const chosen = selectNodes(services, fault.select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
-  const traits = describe(fault)
+  const traits = traitsOfFault(fault)
   const isGone =
     keepsNodesDown(traits) || traits.splitsNetwork || traits.loses === 'failed-writes' || traits.link?.loss === 1
   const outage: CompiledFault['outage'] = isGone ? 'throughout' : traits.process && 'brief'

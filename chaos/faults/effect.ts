@@ -1,14 +1,19 @@
 /** What the record shows of one fault's effect. */
 export interface FaultEffect {
-  /** Whether it took effect; null when the record does not show it. */
+  /** This says whether the fault took effect. It is null if the record does not show that. */
   readonly holds: boolean | null
   readonly text: string
-  /** True when it does not hold only because the fault found nothing to act on. */
+  /** True if the fault had no effect only because it found nothing to act on. */
   readonly isIdle?: boolean
   readonly lines: readonly string[]
   readonly figures: Readonly<Record<string, number>>
 }
 
-/** false if either is false, else null if either is null, else true. */
-export const both = (a: boolean | null, b: boolean | null): boolean | null =>
-  a === false || b === false ? false : a === null || b === null ? null : true
+/**
+ * Combines two results in three-valued logic: false if either is false, otherwise null if either is null, otherwise
+ * true.
+ */
+export function both(a: boolean | null, b: boolean | null): boolean | null {
+  if (a === false || b === false) return false
+  return a === null || b === null ? null : true
+}

@@ -1,5 +1,5 @@
-// A fault on another testnet of the run, as this one sees it: it has its times, and does nothing here unless it hits all testnets.
-// No file can name this kind.
+// In a run on several testnets, this stands in for a fault that hits another testnet. It keeps the fault's times, and
+// does nothing here unless the fault hits all testnets. No file can name this kind.
 
 import { z } from 'zod'
 import { usualWaitMs } from '../model/run-length.ts'
@@ -9,14 +9,20 @@ import type { FaultType } from './fault-type.ts'
 
 export type ElsewhereAction = {
   readonly kind: 'elsewhere'
-  /** What it does there, and the height or event for which it waits. */
+  /**
+   * `does` is the action on the other testnet. `awaits` is present if the fault waits there for a height, a boundary or
+   * an event.
+   */
   readonly does: ActionValues
   readonly awaits?: Pick<Trigger, 'withinMs'>
 }
 
 export const isElsewhere = (action: ActionValues): action is ElsewhereAction => action.kind === 'elsewhere'
 
-/** Returns the module that stands for a fault of this type. The runner copies the times from the other record. */
+/**
+ * Returns the module that stands in for a fault of this type. The runner copies the times from the other testnet's
+ * record.
+ */
 export const elsewhereFault = (type: FaultType): FaultType<z.ZodType, ElsewhereAction> => ({
   meaning: type.meaning,
   page: type.page,

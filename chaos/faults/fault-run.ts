@@ -1,4 +1,5 @@
-// What the module of a fault gives the runner to inject and lift it, and what it gets for that.
+// The interfaces between the runner and the module of a fault. The module gives the runner a `FaultActuator`, which
+// injects and lifts the fault at one node. The runner gives the module a `FaultRun`, with all the means to act.
 
 import type { Maintenance } from '../../api/control/maintenance.ts'
 import type { ProcessAct } from '../../api/control/node-action.ts'
@@ -26,23 +27,25 @@ export interface FaultActuator {
    */
   inject(node: string, until: number): Promise<ProcessAct | undefined>
   /**
-   * For a fault that lasts, and that each target gets at its own time: resolves when that has come, or with the reason why it does not.
+   * For a lasting fault that each target gets at its own time, this resolves with undefined when that time has come, or
+   * with the reason why it will not.
    */
   readonly whyNotDue?: (node: string) => Promise<string | undefined>
-  /** For a fault that lasts: moves its end at a node that has it. Rejects when the node has not confirmed that. */
+  /** Moves the end of a lasting fault at a node that has it. Rejects if the node has not confirmed that. */
   readonly prolong?: ((node: string, until: number) => Promise<void>) | undefined
-  /** Rejects with the reason when the node still has the fault. */
+  /** Lifts the fault. Rejects with the reason if the node still has it. */
   lift(node: string): Promise<void>
   /**
-   * Extends the lease of a fault, or injects it again into a node that lost it. Never rejects. Absent for faults without
-   * leases: repeating those would be another fault, so the record must name them before they are injected.
+   * Extends the fault's lease, or injects the fault again into a node that lost it. It never rejects. A fault without a
+   * lease has no `renew`, because repeating it would be a second fault. The record must name the targets of such a
+   * fault before it is injected.
    */
   readonly renew?: (node: string, until: number) => Promise<void>
   /** True when the lease does not outlast the fault, so that it must be renewed as soon as the end is known. */
   readonly endsWithLease?: boolean
-  /** How long the lease lasts. Default: LEASE_MS. */
+  /** A lease lasts this long. Default: `LEASE_MS`. */
   readonly leaseMs?: number
-  /** The time until the first renewal. It doubles with each one, up to the usual interval. */
+  /** The first renewal comes after this time. The interval doubles with each renewal, up to the usual one. */
   readonly firstRenewalMs?: number
 }
 
@@ -51,7 +54,7 @@ export interface Leased {
   readonly endsAt: number
 }
 
-/** Describes link rows, host faults or orders of attacks, which a store holds for each node. */
+/** Describes what a fault puts into a store for each node: a link rule, a host fault or the order for an attack. */
 export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
   extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs' | 'firstRenewalMs'> {
   readonly store: Omit<FaultStore<Item, Status>, 'inForce'>
@@ -62,7 +65,7 @@ export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
   readonly revive?: (node: string) => Promise<void>
 }
 
-/** The testnet as a fault sees it, if it has to follow the chain or talk to nodes. Times are those of the chain. */
+/** The running testnet, for a fault that has to follow the chain or talk to nodes. Times are those of the chain. */
 export interface LiveTestnet {
   readonly testnet: TestnetFacts
   readonly experiment: Pick<Experiment, 'name' | 'heal'>
@@ -75,7 +78,10 @@ export interface LiveTestnet {
     readonly eras: readonly ValidatorEra[]
     readonly lastAnswered: RunRound | undefined
     readonly intervalMs: number
-    /** Resolves with what `find` finds; with undefined at the deadline, or when the signal aborts. */
+    /**
+     * Resolves with the first value that `find` returns. Resolves with undefined at the deadline, or when the signal
+     * aborts.
+     */
     until<T>(
       find: (rounds: readonly RunRound[]) => T | undefined,
       deadline: number,
@@ -90,12 +96,12 @@ export interface LiveTestnet {
   /** Brings the events of a running node up to date. Rejects if it does not answer in time. */
   refresh(node: string, timeoutMs: number): Promise<void>
   isStopped(node: string): boolean
-  /** Whether a fault keeps the node from having a process. */
+  /** Returns whether a fault keeps the node from having a process. */
   isDown(node: string): boolean
   /** Tells the user something immediately, and keeps it in the record. */
   note(text: string): void
   showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
-  /** Returns how a fault began, as far as it has. */
+  /** Returns what the record has so far about the start of a fault. */
   findStart(fault: string | undefined): Readonly<FaultStart> | undefined
   reportStart(fault: string, evidence: StartEvidence): void
 }
@@ -105,17 +111,17 @@ export interface FaultRun {
   readonly net: LiveTestnet
   readonly target: Pick<ChaosTarget, 'testnet' | 'links' | 'linksToOthers' | 'machines' | 'exec' | 'log'>
   readonly processes: Processes
-  /** The evidence so far. Only `report` changes it. */
+  /** This is the evidence so far. Only `report` changes it. */
   readonly window: Readonly<FaultWindow>
   readonly report: (evidence: FaultEvidence) => void
-  /** Id of the fault's rows, or of what its nodes hold. */
+  /** The nodes store the fault's link rules, host faults or orders under this id. */
   readonly id: string
   readonly now: () => number
-  /** True for a node that joins later and has not started yet. */
+  /** Returns whether the node joins later and has not started yet. */
   readonly isAwaited: (node: string) => boolean
-  /** Takes a function that ends what lasts until the end of the run. */
+  /** Registers a function that the runner calls at the end of the run, to end a lasting fault. */
   readonly onLasting: (end: () => Promise<void>) => void
-  /** Ends the hold of the failpoint that has set the fault off. Never rejects. */
+  /** Releases the client that is held at the failpoint which triggered the fault. It never rejects. */
   readonly releaseFailpoint: () => Promise<void>
   /** Reports why the fault cannot begin after all. */
   giveUp(reason: string): void
@@ -125,11 +131,17 @@ export interface FaultRun {
   hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
   /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
   leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
-  /** Gives a jump of the time to all nodes and services of all testnets. Resolves with those that may not have it. */
+  /**
+   * Announces a jump of the time to all nodes and services of all testnets. Resolves with those that may have missed
+   * it.
+   */
   announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
-  /** Lets the workload send drafts, and returns a function that ends that; undefined if the run has no generator. */
+  /**
+   * Makes the workload send drafts, and returns a function that stops that. Returns undefined if the run has no
+   * generator.
+   */
   sendDrafts(order: DraftOrder): (() => void) | undefined
-  /** Gives a shape to all that the workload sends, and returns a function that ends it. */
+  /** Applies a shape to all that the workload sends, and returns a function that removes it. */
   shapeLoad(shape: LoadShape): () => void
   /** Runs a command of the user, at most once. */
   step(command: UserCommand): Promise<void>

@@ -1,5 +1,6 @@
-// What the module of a fault provides. table.ts lists the modules, and the schema of an experiment, its checks, the runner, the judge
-// and the search all derive from that table. A module does no I/O of its own: it gets the means in `FaultRun`.
+// The interface of a fault's module. table.ts lists the modules, and the schema of an experiment, its checks, the
+// runner, the judge and the search all derive from that table. A module does no I/O of its own, but acts through
+// `FaultRun`.
 
 import type { z } from 'zod'
 import type { Lacks } from '../../api/abilities.ts'
@@ -20,21 +21,27 @@ import type { FaultRun, LiveTestnet } from './fault-run.ts'
 
 /** `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field. */
 export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = ActionValues> {
-  /** Describes the field in the reference. */
+  /** This text describes the field in the reference. */
   readonly meaning: string
   readonly page: FaultPage
   readonly schema: Schema
   /** Converts units to values. The result is stored in the record, so it must be plain JSON. */
   resolve(fields: z.infer<Schema>): Action
-  /** True when it may omit `duration`, and then lasts until the end of the run. */
+  /** True if the fault may omit `duration`, and then lasts until the end of the run. */
   readonly mayLast?: true
-  /** Gives the time limit of a fault that needs no `duration`. `inCel` does the same for an API server. */
+  /**
+   * Gives the time limit of a fault that needs no `duration`. `inCel` is the same as a CEL expression, for the
+   * Kubernetes API server.
+   */
   readonly timeLimit?: {
     of(fields: z.infer<Schema>, duration: string | undefined): string
     readonly inCel: string
   }
 
-  /** What it does to one process of a node, if it can name one. one-process.ts then replaces most of this module. */
+  /**
+   * Present if the fault can hit a single process of a node, and says what it does to it. one-process.ts then replaces
+   * most of this module.
+   */
   readonly onOneProcess?: ProcessFault['does']
 
   /** Returns what the fault does, which is all that other code knows about it. `selected` is absent where only a file is checked. */
@@ -43,16 +50,19 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
     when?: Trigger,
     selected?: readonly SelectableNode[],
   ): FaultTraits & Required<Pick<FaultTraits, 'tests'>>
-  /** True when it needs nothing but a process or its links, so that it can hit a service too. */
+  /** True if the fault needs only a process or its links, so that it can hit a service too. */
   readonly suitsServices?: true
-  /** Whether `select` may choose the node. Default: any node. */
+  /** Returns whether `select` may choose the node. By default it may choose any node. */
   canSelect?(node: SelectableNode, action: Action): boolean
-  /** Returns the links that it cuts. Without this, its link acts on all traffic to and from the selected nodes. */
+  /**
+   * Returns the links that the fault cuts. Without this method, the trait `link` acts on all traffic to and from the
+   * selected nodes.
+   */
   cut?(action: Action, selected: readonly SelectableNode[], all: readonly SelectableNode[], rng: Rng): Cut
 
   /** Returns the rules between its fields, and between them and the other fields of the fault. */
   rules?(fields: z.infer<Schema>, fault: SharedFields): FaultRule[]
-  /** The same for an API server, as far as CEL can say it. */
+  /** These are the same rules for the Kubernetes API server, as far as CEL can express them. */
   readonly serverRules?: Partial<KindRules>
   /** Returns the names of groups or nodes in its fields, each with its field. The testnet must have them. */
   nodeNames?(action: Action): (readonly [field: string, name: string])[]
@@ -67,32 +77,43 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   /** Returns its fields with the absolute paths of the user's programs that they name. */
   withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
 
-  /** What the fault itself waits for, after its `when`. */
+  /** Present if the fault waits for something of its own after its `when`. */
   readonly trigger?: {
     readonly adds: Partial<Trigger>
     /** Resolves with the reason if the fault cannot begin, and never rejects. */
     wait(fault: CompiledFault<Action>, net: LiveTestnet): Promise<string | undefined>
   }
-  /** True when its failpoint holds on while it lasts. Otherwise the runner ends that hold once the fault is injected. */
+  /**
+   * True if the client stays held at its failpoint while the fault lasts. Otherwise the runner releases it once the
+   * fault is injected.
+   */
   readonly keepsFailpoint?: true
-  /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
+  /**
+   * Runs the fault from its start to its end, and reports the evidence. It continues from what `run.window` already
+   * has, and never rejects.
+   */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
-  /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */
+  /**
+   * Ends anything without a lease that an earlier run may have left. The runner calls it before every run, even one
+   * without this fault.
+   */
   cleanUp?(net: LiveTestnet): Promise<void>
   /** Returns what the record shows of its effect. No run passes without that proof. */
   effect(history: RunHistory, window: Window<Action>): FaultEffect
 
-  /** Present if it hits all testnets of a run: the parts of the module that hold for the others. */
+  /**
+   * Present if the fault hits all testnets of a run. It has the parts of the module that apply to the other testnets.
+   */
   readonly inOtherTestnets?: Pick<FaultType, 'whyNotOnChain' | 'effect'>
 
   readonly search?: FaultSearch<Action>
 }
 
-/** What only a search asks of a fault. */
+/** The parts of a fault's module that only the search uses. */
 interface FaultSearch<Action> {
-  /** How a search draws it. It is never drawn without any. */
+  /** These are the ways in which a search draws the fault. A fault without variants is never drawn. */
   readonly variants?: readonly Variant[]
-  /** Returns why a chain need not survive it beside the other faults of its stage. */
+  /** Returns why a chain need not survive the fault together with the other faults of its stage. */
   whyNotSurvived?(
     fault: CompiledFault<Action>,
     others: readonly CompiledFault[],
@@ -100,32 +121,42 @@ interface FaultSearch<Action> {
   ): string | false | undefined
   /** Returns how much longer than usual a chain may take to heal after it. */
   extraHealMs?(action: Action, testnet: TestnetFacts): number
-  /** The fields that shrinking tries to leave out. */
+  /** Shrinking tries to leave out these fields. */
   readonly extras?: readonly string[]
-  /** Returns the fields of a fault that repeats what this one did at random until a time; undefined if there are none. */
+  /**
+   * Returns the fields of a fault that repeats exactly what this one did at random until `until`. Returns undefined if
+   * there is no such fault.
+   */
   asRecorded?(fault: CompiledFault<Action>, record: RunRecord, until: number): WrittenAction | undefined
   /** Returns other faults that shrinking tries in its place, each with a name for that step. */
   simpler?(fault: CompiledFault<Action>): Iterable<SimplerFault>
-  /** Returns the nodes of which shrinking tries fewer. Default: the selected ones. */
+  /** Returns the nodes among which shrinking tries smaller subsets. By default these are the selected nodes. */
   shrinkableTargets?(fault: CompiledFault<Action>): readonly string[]
 }
 
-/** The written parts of the fault's page in docs/reference/faults, in Markdown. Where it works follows from its traits. */
+/**
+ * The hand-written parts of the fault's page in docs/reference/faults/, in Markdown. The list of sites where it works
+ * follows from its traits.
+ */
 type FaultPage = {
-  /** What people call it. */
+  /** The title is what people usually call the fault. */
   readonly title: string
-  /** The bugs that it can find. */
+  /** This names the bugs that the fault can find. */
   readonly finds: string
-  /** Completes "The fault took effect if". */
+  /** This completes the sentence "The fault took effect if". */
   readonly tookEffectWhen: string
-  /** A file with an experiment and the file of a testnet for it, or else one entry of `spec.faults` in YAML. */
+  /**
+   * The example is a file with an experiment and a file with its testnet, or else one entry of `spec.faults` in YAML.
+   */
   readonly example: { readonly file: string; readonly on: string } | { readonly fault: string }
-  /** The few facts that its user must know. */
+  /** These are the few facts that a user of the fault must know. */
   readonly notes: readonly string[]
-  /** Values of its field that work in different places, each under a label. Default: that of the example. */
+  /**
+   * These values of the fault's field work at different sites, and each has a label. Default: the value in the example.
+   */
   readonly forms?: Readonly<Record<string, object>>
   readonly onlyOn?: 'built-in node' | 'clients' | 'several testnets'
-  /** What it needs of a chain, if not every client has that. */
+  /** This says what the fault needs of a chain, if not every client has that. */
   readonly requires?: string
 }
 
@@ -138,24 +169,29 @@ export interface SharedFields {
   readonly select?: Omit<Select, 'share'> & { readonly process?: string }
 }
 
-/** Whether the rule is broken, the field below the fault such as `kill.wipe`, what is wrong, and the fix. */
+/**
+ * A rule for a fault: whether it is broken, the path below the fault (such as `kill.wipe`), what is wrong, and the fix.
+ */
 export type FaultRule = readonly [isBroken: unknown, field: string, message: string, fix: string]
 
 export interface FaultSetting {
-  /** With attackers and twins. */
+  /** The list includes attackers and twins. */
   readonly nodes: readonly SelectableNode[]
-  /** The faults that come before this one in the file. */
+  /** These faults come before this one in the file. */
   readonly earlier: readonly CompiledFault[]
   readonly staysApart: boolean
 }
 
 export interface FaultOutlook extends TestnetOutlook {
   readonly testnet: TestnetFacts
-  /** All faults of the experiment. */
+  /** These are all faults of the experiment. */
   readonly all: readonly CompiledFault[]
 }
 
-/** Each function throws when the program does not exist or does not suit the testnet. */
+/**
+ * Resolves the programs that a fault names to absolute paths. Each method throws if the program does not exist or does
+ * not suit the testnet.
+ */
 export interface ProgramFinder {
   command<Fields extends { command: string[] }>(fields: Fields): Fields
   /** Finds the program of another build of the nodes. Containers take its image instead. */
@@ -169,12 +205,12 @@ export type SimplerFault = readonly [step: string, fields: WrittenAction]
 
 /** What is known about the testnet besides the recorded facts. */
 export interface TestnetOutlook {
-  /** Bytes of transactions a second, of the whole testnet; undefined when not known. */
+  /** The whole testnet sends this many bytes of transactions a second. It is undefined if that is not known. */
   readonly loadBytes?: number | undefined
-  /** Whether large blocks are sent without their transactions. */
+  /** True if large blocks are sent without their transactions. */
   readonly hasCompactRelay?: boolean
-  /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
+  /** The testnet's ttl removes it this many milliseconds from now. It is undefined without a ttl. */
   readonly endsInMs?: number | undefined
-  /** Returns what a node lacks besides what the files show. */
+  /** Returns the abilities that a node lacks, besides those that the files show. */
   readonly lacksOf?: ((node: string) => Lacks | undefined) | undefined
 }

@@ -1,4 +1,5 @@
-// Compiles the faults of a record for history/, which knows only their traits.
+// Builds the history of a run from its record. It compiles the faults for chaos/history/, which knows only their
+// traits.
 
 import type { RunHistory } from '../history/history.ts'
 import { historyUnder } from '../history/history.ts'
@@ -11,8 +12,9 @@ import { withoutAction } from '../model/network/link-rules.ts'
 import { compile } from './compile.ts'
 
 /**
- * Returns the history of a run. With `side`, the other nodes count as stopped and their samples are left out. `known` has read a part
- * of the same record, and is extended. That puts the histories out of date that were made with it before.
+ * Returns the history of a run. With `side`, all other nodes count as stopped and their samples are left out. `known`
+ * has already read a part of the same record, and this call extends it. Histories that were made with `known` before
+ * are then out of date.
  */
 export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known?: ObservedPart): RunHistory {
   const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)
@@ -25,8 +27,8 @@ export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known
 }
 
 /**
- * Returns the history of a run as if it had begun with this round, in which the network had healed from all faults
- * that were over. It lacks earlier causes and excuses, so no verdict may rest on it.
+ * Returns the history of a run as if it had begun with this round, by which the network had healed from all faults that
+ * were over. The result lacks earlier causes and excuses, so no verdict may rest on it.
  */
 export function historySince(record: RunRecord, known: Observations, { round, at: from }: RunRound): RunHistory {
   const windows = record.windows.filter(({ endedAt }) => (endedAt ?? from) >= from)
@@ -43,7 +45,10 @@ export function historySince(record: RunRecord, known: Observations, { round, at
   return historyOf(recent, undefined, known.since(from))
 }
 
-/** Returns the samples from a round on. Those of that round get the validators that they leave out as unchanged. */
+/**
+ * Returns the samples from this round on. A sample leaves out an unchanged validator set, so those of the first round
+ * get it back.
+ */
 function samplesSince({ samples }: RunRecord, round: number): Sample[] {
   const first = samples.findLastIndex(sample => sample.round < round) + 1
   const sets = new Map<string, StatusDigest['validators']>()
@@ -54,7 +59,10 @@ function samplesSince({ samples }: RunRecord, round: number): Sample[] {
   })
 }
 
-/** Returns the history of the same run with its services in the place of the nodes, so that all that reads processes works for them. */
+/**
+ * Returns the history of the same run with its services in place of the nodes, so that all code that reads processes
+ * works for services too.
+ */
 export const serviceHistoryOf = oncePerHistory(({ record }): RunHistory => {
   const faults = compile(record.experiment, record.testnet.nodes, record.starts)
   const nothing = { samples: [], events: [], exits: [], statusErrors: [], gaps: [], usage: [] }

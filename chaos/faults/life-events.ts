@@ -24,30 +24,39 @@ export interface DrawnTrigger {
   readonly within?: string
 }
 
-/** One fault of an event. Each begins when the one before has ended. */
+/** One fault of an event. Each step begins when the one before has ended. */
 export interface EventStep extends Pick<FaultDraft, 'action' | 'nodes' | 'durationMs'> {
   readonly kind: SearchKind
-  /** Returns the trigger for the moment at which this step, under its drawn name, changes the chain. Default: its end. */
+  /**
+   * Returns the trigger for the moment at which this step changes the chain, given the name that was drawn for it. By
+   * default that moment is the step's end.
+   */
   readonly moment?: (name: string) => DrawnTrigger
 }
 
 export interface LifeEvent {
   readonly kind: SearchKind
-  /** Why a testnet gets no event of this kind, if its faults have no other refusal. */
+  /** This explains why a testnet gets no event of this kind, unless its faults are refused for another reason. */
   readonly whyNone: string
-  /** The chain halts for it. It can come only once, and may have to come first. */
+  /** True if the chain halts for the event. Such an event can come only once, and may have to come first. */
   readonly halts?: true
-  /** Returns no steps if the testnet has no node for it now. `taken`: the nodes of the other events of its stage. */
+  /**
+   * Draws the steps, or none if the testnet has no suitable node now. `taken` has the nodes of the stage's other
+   * events.
+   */
   draw(choose: FaultChoices, taken: readonly string[]): EventStep[]
 }
 
 /** With fewer validators than this, most chains stop for any fault, and some refuse the change. */
 const FEWEST_VALIDATORS = 3
-/** A new weight is the old or the usual one times one of these. Three times an equal weight of four is half of all. */
+/**
+ * A new weight is the old or the usual weight times one of these factors. Among four equal validators, tripling one
+ * gives it half of all weight.
+ */
 const WEIGHT_FACTORS = [0.1, 0.5, 1.5, 2, 3]
-/** An absence lasts so many blocks longer than the window in which a chain counts missed blocks. */
+/** A validator stays away for this many blocks longer than the window in which the chain counts missed blocks. */
 const PAST_WINDOW_BLOCKS = 6
-/** A jump without an aim passes between so many days. */
+/** A jump that aims at no boundary lets a number of days in this range pass. */
 const JUMP_DAYS = [2, 800] as const
 
 const NO_CHANGE = 'Trellis knows no way to make this change of the validators (docs/guides/validators.md)'
@@ -80,7 +89,10 @@ function otherWeight(weight: number, { chance }: FaultChoices): number {
   return drawn === weight ? weight + 1 : drawn
 }
 
-/** `isWanted` says which of the nodes without weight it prefers. */
+/**
+ * Returns an event in which a node without weight joins the validators. It prefers the nodes for which `isWanted` is
+ * true.
+ */
 const joining = (isWanted: (node: RunNode) => boolean): LifeEvent => ({
   kind: 'join',
   whyNone: NO_CHANGE,
@@ -113,7 +125,10 @@ const weight: LifeEvent = {
   },
 }
 
-/** A validator is away for longer than every near period or window of the calendar, which may get it jailed. */
+/**
+ * In this event a validator is away for longer than every near period or window of the calendar, which may get it
+ * jailed. It is then unjailed.
+ */
 const jail: LifeEvent = {
   kind: 'unjail',
   whyNone: `${NO_CHANGE}, or the calendar has no window or time in jail that is short enough`,
@@ -132,7 +147,10 @@ const jail: LifeEvent = {
   },
 }
 
-/** `share`: of the nodes that have the other release, rounded up. */
+/**
+ * Returns an event that changes the release of nodes one after the other. It takes this `share` of the nodes that run
+ * the other release, rounded up.
+ */
 function rolling(kind: 'rollingUpgrade' | 'downgrade', share: number): LifeEvent {
   const release = kind === 'downgrade' ? 'previous' : 'next'
   return {
@@ -143,7 +161,7 @@ function rolling(kind: 'rollingUpgrade' | 'downgrade', share: number): LifeEvent
         choose.present.filter(node => (node.release ?? 'previous') !== release),
         choose.chance.rng,
       )
-      // Validators come first, because only their blocks and votes can set the releases against each other.
+      // Validators come first, because only their blocks and votes can make the two releases disagree.
       const names = others.toSorted((a, b) => Math.sign(b.weight) - Math.sign(a.weight)).map(({ name }) => name)
       const nodes = names.slice(0, Math.ceil(share * names.length)).sort()
       const stagger = nodes.length > 1 && { stagger: tenthsText(choose.blocks(choose.chance.between(1, 3))) }
@@ -175,7 +193,10 @@ const toBoundary: LifeEvent = {
   },
 }
 
-/** The longest wait has all others within it. Without any, the clocks jump by days. */
+/**
+ * Jumps past the longest wait in the calendar, and so past all others. If the calendar has no wait, the clocks jump by
+ * days.
+ */
 const pastWaits: LifeEvent = {
   kind: 'timeJump',
   whyNone: NO_JUMP,
@@ -220,5 +241,5 @@ export const allLifeEvents: readonly LifeEvent[] = Object.values({
   ...timeEvents,
 })
 
-/** The kinds of faults that a search draws only as these events. */
+/** A search draws these kinds of faults only as part of an event. */
 export const lifeKinds: readonly SearchKind[] = [...new Set(allLifeEvents.map(({ kind }) => kind))]

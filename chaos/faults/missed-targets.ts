@@ -1,6 +1,8 @@
-// The counters of a fault show what Trellis did. This looks at each target for signs that the client did not feel it.
+// Looks for signs that a fault missed the client of a target. The fault's own counters cannot show that, because they
+// only count what Trellis did.
 
 import { can } from '../../api/abilities.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { madeAfter } from '../history/chain/blocks.ts'
 import { POLL_MS, REPEATS, SPELL_MS } from '../history/constants.ts'
@@ -15,11 +17,12 @@ import type { FaultEffect } from './effect.ts'
 
 const IN_FOREGROUND = 'let `command` run the program itself, and not through `docker run` or another daemon'
 
-/** Returns the effect, refuted if the fault has missed one of its targets. */
+/** Returns the effect unchanged, or as failed if the fault has missed one of its targets. */
 export function unlessMissed(history: RunHistory, window: Window, effect: FaultEffect): FaultEffect {
   const missed = [...unreached(history, window), ...(effect.holds ? bypassing(history, window) : [])]
-  if (missed.length === 0) return effect
-  return { ...effect, holds: false, isIdle: false, text: missed[0]!, lines: [...missed, ...effect.lines] }
+  const [first] = missed
+  if (first === undefined) return effect
+  return { ...effect, holds: false, isIdle: false, text: first, lines: [...missed, ...effect.lines] }
 }
 
 /** Returns a sentence for each target whose client is not among the processes on which the fault acted. */
@@ -36,10 +39,17 @@ function unreached(history: RunHistory, { compiled: { traits, targets, fault } }
   })
 }
 
-/** Says what a node did while it should have been stopped. Its sidecar gives no samples then, whatever it does. */
+/**
+ * Describes what a node did while it should have been stopped. Samples cannot show that, because its sidecar gives none
+ * in that time.
+ */
 function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): string | undefined {
   const { node, how } = stop
-  const { to, record } = windows.find(window => window.record.fault === stop.fault)!
+  const { to, record } = required(
+    windows.find(window => window.record.fault === stop.fault),
+    'the window of fault',
+    stop.fault,
+  )
   // Another fault may start a new process, and the supervisor ends the fault by itself if the runner is late.
   const others = stops.filter(other => other.node === node && other.from > stop.from).map(({ from }) => from)
   const time = { from: stop.from + POLL_MS, to: Math.min(stop.to, to, record.plannedEnd, ...others) - POLL_MS }
@@ -48,12 +58,15 @@ function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): 
   const served = fresh.find(it => madeAfter(it) > time.from && isWithin([time], it.arrivals.get(node) ?? Infinity))
   if (served) return `answered with the new block ${served.height} ${state}`
   const beside = partsInside(windows, { from: stop.from - SPELL_MS, to: time.to }).map(({ compiled }) => compiled)
-  // A twin makes blocks in its name.
+  // A twin makes blocks in the node's name.
   if (beside.some(({ twinNodes }) => twinNodes)) return undefined
-  // A block from before the stop may appear late, but not on a newer parent. Nor do many, if nothing holds them up.
+  // A block that was made before the stop may appear late, but its parent cannot be newer than the stop. Nor do many
+  // blocks appear late, unless another fault delays them.
   const made = fresh.filter(({ maker, stampedAt }) => maker === node && stampedAt > time.from)
   const isOnNewParent = made.some(({ parent }) => madeAfter(blocks.known.get(parent)) > time.from)
-  const isSteady = made.length >= REPEATS && made.some(({ seenAt }) => seenAt > made[0]!.seenAt + SPELL_MS)
+  const [firstMade] = made
+  const isSteady =
+    firstMade !== undefined && made.length >= REPEATS && made.some(({ seenAt }) => seenAt > firstMade.seenAt + SPELL_MS)
   return isOnNewParent || (isSteady && beside.length === 1)
     ? `made ${plural(made.length, 'block')} ${state}`
     : undefined
@@ -65,7 +78,7 @@ function bypassing(history: RunHistory, window: Window): string[] {
   // A partition of nodes has its own proof, and some of its nodes may have no link across it.
   if (!actsOnLinks(compiled) || (compiled.traits.splitsNetwork && !compiled.isOnServices)) return []
   const counted = new Set(record.counters.flatMap(({ node, links }) => links.flatMap(({ peer }) => [node, peer])))
-  // Counters end with their process.
+  // A process that ends loses its counters.
   if (history.stops.some(stop => stop.from <= window.gone && stop.to >= from)) return []
   return history.nodes.flatMap(({ name: node, host }) => {
     // The kernel knows a peer by its address.
@@ -76,7 +89,7 @@ function bypassing(history: RunHistory, window: Window): string[] {
   })
 }
 
-/** Whether the node got a block in this time that another one had made in it. */
+/** Returns whether the node received a block in this time that another node had made in the same time. */
 const hasReceived = ({ blocks }: RunHistory, node: string, { from, to }: TimeSpan): boolean =>
   blocks.known
     .values()

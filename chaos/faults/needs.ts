@@ -1,4 +1,4 @@
-// The abilities that a fault needs. They follow from its traits, so that a new fault knows no site.
+// Derives the abilities that a fault needs from its traits, so that the module of a fault need not know the sites.
 
 import type { Ability } from '../../api/abilities.ts'
 import type { CompiledFault } from '../model/network/link-rules.ts'
@@ -24,7 +24,7 @@ export function needsOfTraits(traits: FaultTraits): Ability[] {
   return [...needs]
 }
 
-/** Returns what the fault needs with its trigger and its targets, in a testnet of so many nodes. */
+/** Returns the abilities that the fault needs with its trigger and its targets, in a testnet of `nodeCount` nodes. */
 export function needsOf({ fault, traits, sides = [] }: CompiledFault, nodeCount: number): Ability[] {
   const isIsolation = sides.flat().length === nodeCount && sides.filter(side => side.length > 1).length <= 1
   const needs = needsOfTraits(traits).map(need => (need === 'split' && isIsolation ? 'isolate' : need))

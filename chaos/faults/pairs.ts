@@ -1,4 +1,6 @@
-// Faults that must meet on the same nodes at the right moment. Independent draws seldom bring them together.
+// Variants for the search that draw two or three faults together, because they must meet on the same nodes at the right
+// moment. Independent draws seldom bring them together.
+import { required } from '../../foundation/required.ts'
 import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from './choices.ts'
 import { drawDamage } from './host/disk.ts'
 import { drawPowerLoss } from './host/power-loss.ts'
@@ -7,7 +9,14 @@ import { isolation } from './partition/partition.ts'
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
 
-/** Returns a short crash of these nodes between these shares of the first fault. By default they have reported its effect by then. */
+// Every first fault in this file names its nodes, and all but that of `bareQuorum` have a duration.
+const nodesOfFirst = (first: FaultDraft): readonly string[] => required(first.nodes, 'the selection of the first fault')
+const durationOfFirst = (first: FaultDraft): number => required(first.durationMs, 'the duration of the first fault')
+
+/**
+ * Returns a short crash of these nodes during the first fault. `earliest` and `latest` are shares of that fault's
+ * duration. With the default shares, the nodes have reported its effect before they crash.
+ */
 const crashDuring = (
   crash: Crash,
   choose: FaultChoices,
@@ -18,16 +27,17 @@ const crashDuring = (
   action: crash === 'kill' ? { kill: {} } : drawPowerLoss(choose),
   nodes,
   durationMs: choose.duration(0, 4),
-  offsetMs: choose.chance.between(earliest, latest) * first.durationMs!,
+  offsetMs: choose.chance.between(earliest, latest) * durationOfFirst(first),
 })
 
+/** Cuts off the nodes of the first fault halfway through it, so that they come back without peers. */
 const cutAtReturn: MeetingFault = {
   kind: 'partition',
-  draw: (choose, { nodes, durationMs }) => ({
+  draw: (choose, first) => ({
     action: isolation,
-    nodes: nodes!,
-    offsetMs: durationMs! / 2,
-    durationMs: durationMs! / 2 + choose.longDuration(14, 40),
+    nodes: nodesOfFirst(first),
+    offsetMs: durationOfFirst(first) / 2,
+    durationMs: durationOfFirst(first) / 2 + choose.longDuration(14, 40),
   }),
 }
 
@@ -35,7 +45,10 @@ const fallBehind =
   (action: FaultDraft['action']): Variant['draw'] =>
   choose => ({ action, nodes: choose.nodes('one'), durationMs: choose.longDuration(8, 20) })
 
-/** Ends the node of the first fault, or all the others, when that node syncs. Each of the `times` waits until it syncs again. */
+/**
+ * Kills or restarts the node of the first fault, or all the others, when that node begins to sync. Each repetition
+ * waits until it syncs again.
+ */
 const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers', times = 1): MeetingFault => ({
   kind,
   draw: (choose, { nodes = [] }) => ({
@@ -57,12 +70,12 @@ function wipeOne(choose: FaultChoices): FaultDraft {
   return { action: { kill: { wipe: true } }, nodes: [name], durationMs: choose.duration(0, 4) }
 }
 
-/** On a fast disk, a node has caught up with a young chain before another fault can hit it. */
+/** Slows down the node's disk. On a fast disk, a node catches up with a young chain before another fault can hit it. */
 const slowCatchUp: MeetingFault = {
   kind: 'disk',
-  draw: (choose, { nodes }) => ({
+  draw: (choose, first) => ({
     action: { disk: { delay: `${Math.round(choose.chance.logarithmic(20, 150))}ms` } },
-    nodes: nodes!,
+    nodes: nodesOfFirst(first),
     event: 'restarted',
     offsetMs: 0,
     durationMs: choose.blocks(10),
@@ -79,8 +92,8 @@ const bareQuorum: Variant = {
   meets: [
     {
       kind: 'kill',
-      draw: (choose, { nodes }) => {
-        const rest = nodesBesides(nodes!, choose)
+      draw: (choose, first) => {
+        const rest = nodesBesides(nodesOfFirst(first), choose)
         return {
           action: { kill: {} },
           nodes: rest.length > 0 && choose.chance.is(0.7) ? [choose.chance.pick(rest)] : rest,
@@ -100,7 +113,7 @@ export const pairs: readonly Variant[] = [
       draw: faultOn(['one', 'most', 'all'], [12, 20], ({ chance }) => ({
         disk: { delay: `${Math.round(chance.logarithmic(100, 1_000))}ms` },
       })),
-      meets: [{ kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, first.nodes!) }],
+      meets: [{ kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, nodesOfFirst(first)) }],
     }),
   ),
   // While no side has the quorum, a validator comes back to the very round in which it has signed.
@@ -135,16 +148,17 @@ export const pairs: readonly Variant[] = [
     meets: [
       {
         kind: 'latency',
-        draw: (choose, { nodes, durationMs }) => ({
+        draw: (choose, first) => ({
           action: { latency: { delay: `${Math.round(choose.chance.logarithmic(400, 3_000))}ms` } },
-          nodes: nodes!,
-          offsetMs: durationMs! + choose.chance.between(0, 1_500),
+          nodes: nodesOfFirst(first),
+          offsetMs: durationOfFirst(first) + choose.chance.between(0, 1_500),
           durationMs: choose.duration(12, 30),
         }),
       },
     ],
   },
-  // A node ends again while it catches up, also from nothing, or the peers from which it fetches blocks do.
+  // A node crashes again while it catches up, in some variants after a wipe. Or the peers from which it fetches blocks
+  // crash.
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('restart', 'itself')] },
   { kind: 'kill', weight: 2, draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'wipe', draw: wipeOne, meets: [slowCatchUp, duringCatchUp('kill', 'itself', 3)] },
@@ -152,17 +166,17 @@ export const pairs: readonly Variant[] = [
   { kind: 'partition', draw: fallBehind(isolation), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'peers')] },
   bareQuorum,
-  // A validator that only seems to have recovered shows once the quorum depends on it.
+  // If a validator only seems to have recovered, that shows once the quorum depends on it.
   {
     kind: 'partition',
     draw: choose => ({ action: isolation, nodes: [choose.validator()], durationMs: choose.duration(10, 26) }),
     meets: [
       {
         kind: 'kill',
-        draw: (choose, { nodes, durationMs }) => ({
+        draw: (choose, first) => ({
           action: { kill: {} },
-          nodes: choose.spareBesides(nodes!),
-          offsetMs: durationMs! + choose.blocks(6),
+          nodes: choose.spareBesides(nodesOfFirst(first)),
+          offsetMs: durationOfFirst(first) + choose.blocks(6),
         }),
       },
     ],

@@ -1,4 +1,5 @@
-// Names the accounts of the user from which a run spends, for its plan and its verdict. There is a text for each purpose.
+// Names the user's accounts from which a run spends, for its plan and its verdict. Each purpose, such as the workload
+// or a bridge, gets one text.
 
 import type { RouteRecord, RunRecord } from '../journal/record.ts'
 import { maySpend } from '../model/load.ts'

@@ -5,7 +5,7 @@ import type { FaultChoices, TargetSize, Variant, WrittenAction } from './choices
 import { restartAfterFailedWrites } from './host/disk.ts'
 import { isolation } from './partition/partition.ts'
 
-/** Returns one fault on nodes of this size, for so many block intervals. */
+/** Returns a variant that is one fault on nodes of this size, and lasts `blocks` block intervals. */
 const plain = (
   kind: SearchKind,
   size: TargetSize,
@@ -21,7 +21,7 @@ const plain = (
   }),
 })
 
-/** These end processes. Here and below, the forms that find the most come first. */
+/** These forms end processes. In this table and those below, the forms that find the most bugs come first. */
 export const crashes = {
   killAll: plain('kill', 'all', 1, { kill: {} }),
   powerLossOfAll: plain('powerLoss', 'all', 1, { powerLoss: {} }),
@@ -31,10 +31,13 @@ export const crashes = {
   fullDisk: { ...plain('disk', 'one', 4, { disk: { full: true } }), afterwards: restartAfterFailedWrites },
 } satisfies Record<string, Variant>
 
-/** The others keep what they could not send to this validator, and it has much to fetch when it returns. */
+/**
+ * One validator is away for long. The others keep what they could not send to it, and it has much to fetch when it
+ * returns.
+ */
 export const longAbsence = plain('kill', 'one', 64, { kill: {} })
 
-/** Under these, some nodes hear nothing from the others. */
+/** Under these forms, some nodes hear nothing from the others. */
 export const silences = {
   cutHalf: plain('partition', 'half', 16, isolation),
   // This is longer than the usual `blockWithin`, so the others must go on without the node.
@@ -43,7 +46,7 @@ export const silences = {
   pauseAll: plain('pause', 'all', 8, { pause: {} }),
 } satisfies Record<string, Variant>
 
-/** Under these, all nodes run and reach each other. */
+/** Under these forms, all nodes run and reach each other. */
 export const impairments = {
   clockAhead: plain('clock', 'one', 6, { clock: { ahead: '1h' } }),
   clockBehind: plain('clock', 'one', 6, { clock: { behind: '1h' } }),

@@ -16,7 +16,7 @@ type StepAction = UserCommand & { readonly kind: 'run' }
 
 export const isStep = (action: ActionValues): action is StepAction => action.kind === 'run'
 
-/** Returns the command of a fault as a file has it; empty unless it is a step. */
+/** Returns the command of a fault as the file has it. The list is empty unless the fault is a step. */
 export const writtenCommand = ({ run }: { readonly run?: z.infer<typeof schema> }): string[] => run?.command ?? []
 
 export const runStepFault: FaultType<typeof schema, StepAction> = {

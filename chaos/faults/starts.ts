@@ -1,4 +1,5 @@
-// How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
+// Describes, for the verdict, how faults began that waited for something or picked their targets. It also judges
+// whether a fault on the next proposer came in time for that proposer's turn.
 
 import { MAX_HOLD_MS } from '../../api/experiment/failpoints.ts'
 import { plural, span } from '../../foundation/text/format.ts'
@@ -13,7 +14,10 @@ import type { ExperimentFault } from '../model/values.ts'
 const startOf = ({ record }: RunHistory, window: Window): FaultStart | undefined =>
   record.starts?.find(({ fault }) => fault === window.record.fault)
 
-/** Returns `began 12 ms after miner-0 signed, at height 40`; undefined for a fault that waited for no event and no boundary. */
+/**
+ * Returns a text such as `began 12 ms after miner-0 signed, at height 40`, or undefined if the fault waited for no
+ * event and no boundary.
+ */
 export function causeText(history: RunHistory, window: Window): string | undefined {
   const event = window.compiled.fault.when?.event
   const cause = startOf(history, window)?.cause
@@ -24,7 +28,7 @@ export function causeText(history: RunHistory, window: Window): string | undefin
   return `began ${span(laterMs)} after ${cause.node} ${did}, at height ${cause.height}`
 }
 
-/** Says so if a node had left its failpoint before the fault was injected. */
+/** Returns a message if the node had already left its failpoint when the fault was injected. */
 export function whyFailpointMissed(history: RunHistory, window: Window): string | undefined {
   const { at = 0, node } = startOf(history, window)?.cause ?? {}
   const laterMs = (window.record.injectedAt ?? 0) - at
@@ -34,7 +38,10 @@ export function whyFailpointMissed(history: RunHistory, window: Window): string 
 }
 
 interface Turn {
-  /** `late`: the target had produced its block before the fault. `kept`: it produced it in spite of the fault. */
+  /**
+   * With `late`, the target had produced its block before the fault. With `kept`, it produced the block in spite of the
+   * fault.
+   */
   readonly outcome: 'missed' | 'late' | 'kept' | 'unknown'
   readonly text: string
 }
@@ -50,7 +57,8 @@ export function turnOf(history: RunHistory, window: Window): Turn | undefined {
   })
   const own = blocks.find(({ maker }) => maker === node)
   if (own) {
-    // A block's time may be that of its votes, so one from the time in which its producer was down was proposed before.
+    // A block's time may be that of its votes. So a block whose time is while its producer was down was proposed before
+    // the fault.
     const isLate = own.madeAt < (stopsNodes(window.compiled.traits) ? window.to : window.from)
     return isLate ? of('late', ', and had done so before the fault began') : of('kept', ', and did')
   }
@@ -59,29 +67,34 @@ export function turnOf(history: RunHistory, window: Window): Turn | undefined {
 }
 
 /**
- * Sums up the turns of a fault's repetitions. `isDoubted`: the record does not show that any of them hit the next proposer.
- * Returns undefined for faults that pick no proposer.
+ * Sums up the turns of a fault's repetitions. `isDoubted` means that the record does not show that any of them hit the
+ * next proposer. Returns undefined for faults that pick no proposer.
  */
 export function turnsSummary(
   history: RunHistory,
   windows: readonly Window[],
 ): { readonly text: string; readonly isDoubted: boolean } | undefined {
   const turns = windows.flatMap(window => turnOf(history, window) ?? [])
-  if (turns.length === 0) return undefined
+  const [firstTurn] = turns
+  const [firstWindow] = windows
+  if (!firstTurn || !firstWindow) return undefined
   const { right, all } = announcements(history)
   const record = `outside the faults the announced proposer produced ${right} of ${plural(all, 'block')}`
   if (all > REPEATS && right < all / 2)
     return { text: `the clients name the wrong next proposer: ${record}`, isDoubted: true }
   const count = (outcome: Turn['outcome']): number => turns.filter(turn => turn.outcome === outcome).length
-  if (count('late') === turns.length && actsOnProcesses(windows[0]!.compiled.traits))
-    return { text: `it came too late: ${turns[0]!.text}`, isDoubted: true }
+  if (count('late') === turns.length && actsOnProcesses(firstWindow.compiled.traits))
+    return { text: `it came too late: ${firstTurn.text}`, isDoubted: true }
   const late = count('late') > 0 ? `, and was hit too late for ${count('late')}` : ''
   const text =
-    turns.length === 1 ? turns[0]!.text : `the next proposer missed ${count('missed')} of ${turns.length} turns${late}`
+    turns.length === 1 ? firstTurn.text : `the next proposer missed ${count('missed')} of ${turns.length} turns${late}`
   return { text: all > 0 ? `${text} (${record})` : text, isDoubted: false }
 }
 
-/** Counts the blocks before and after the faults whose parent named a running proposer, and those that this validator produced. */
+/**
+ * Measures how reliably the clients announce the next proposer. `all` counts the blocks before and after the faults
+ * whose parent named a running proposer, and `right` those that this proposer then produced.
+ */
 function announcements({ events, blocks, nodes, injecting, faults, stopped }: RunHistory) {
   const names = new Map(nodes.map(({ validator, name }) => [validator, name]))
   const announced = new Map(

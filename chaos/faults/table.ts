@@ -1,4 +1,4 @@
-// The table of faults, and what follows from it for all of them.
+// The table of all kinds of faults, and the lookups that derive from it.
 
 import type { z } from 'zod'
 import type { ProcessAim } from '../model/process-names.ts'
@@ -34,7 +34,10 @@ import { twinsFault } from './twins/twins.ts'
 import { upgradeFault } from './upgrade/upgrade.ts'
 import { validatorFault } from './validator/validator.ts'
 
-/** By the field that the user writes. A search deals its faults in this order, so another order changes what a seed draws. */
+/**
+ * The key is the field that the user writes. A search goes through the faults in this order, so another order changes
+ * what a seed draws.
+ */
 const faultTypes = {
   partition: partitionFault,
   kill: killFault,
@@ -82,14 +85,14 @@ export const allFaultTypes = faultKinds.map(kind => ({ kind, ...faultTypeOf({ ki
 
 export const traitsOf = (action: ActionValues): FaultTraits => faultTypeOf(action).traits(action)
 
-/** One optional field for each kind, for the schema of a fault. */
+/** The schema of a fault gets these fields, one optional field for each kind. */
 export const actionFields = Object.fromEntries(
   allFaultTypes.map(({ kind, schema, meaning }) => [kind, schema.optional().describe(meaning)]),
 ) as { readonly [Kind in FaultKind]: z.ZodOptional<FaultTypes[Kind]['schema']> }
 
 type ActionFields = { readonly [Kind in FaultKind]?: unknown } & ProcessNaming
 
-/** Returns the kinds of which a written fault has the field, with their modules. A valid fault has one. */
+/** Returns the modules of the kinds whose field the written fault has. A valid fault has exactly one. */
 export const typesIn = (fault: ActionFields) => allFaultTypes.filter(({ kind }) => fault[kind] !== undefined)
 
 /** Returns the action of a fault that has passed `checkFaults`. */
@@ -112,14 +115,17 @@ export function writtenTraits(fault: ActionFields): FaultTraits {
   return type && fields?.success ? traitsOf(withAim(type.resolve(fields.data), fault)) : {}
 }
 
-/** Tells whether the `duration` of the fault is only the most that it takes. The cut of `twins` lasts for all of it. */
+/**
+ * Returns whether the fault's `duration` is only a time limit. That is not so for `twins`, whose cut lasts for the
+ * whole duration.
+ */
 export const hasOpenLength = ({ action }: { readonly action: ActionValues }): boolean =>
   traitsOf(action).ends === 'when-done' && faultTypeOf(action).timeLimit !== undefined
 
-/** The kinds that may last until the end of the run. */
+/** These kinds may last until the end of the run. */
 export const lastingKinds = allFaultTypes.flatMap(({ kind, mayLast }) => (mayLast ? [kind] : []))
 
-/** Everything that a search can draw, besides the events in life-events.ts. */
+/** These are all variants that a search can draw, besides the events in life-events.ts. */
 export const allVariants: readonly Variant[] = [
   ...allFaultTypes.flatMap(({ search }) => search?.variants ?? []),
   ...pairs,

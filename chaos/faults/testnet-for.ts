@@ -1,5 +1,6 @@
-// Some faults need a testnet that was started for them. A power loss covers a node's whole life only if its writes were watched,
-// and generated transactions find more where the nodes differ.
+// Adapts a Testnet to its experiments, because some faults need a testnet that was started for them. A power loss
+// covers a node's whole life only if its writes were watched from the start, and generated transactions find more if
+// the nodes differ.
 
 import type { z } from 'zod'
 import { canHaveCoverage, possibleDifferences, type testnetSpecSchema } from '../../api/testnet/testnet.ts'
@@ -11,7 +12,10 @@ interface StartedTestnet {
   readonly spec: Pick<z.input<typeof testnetSpecSchema>, 'chaos' | 'groups' | 'compose'>
 }
 
-/** Returns the testnet with the defaults of `spec.chaos` that the experiments call for. What it sets itself stays. */
+/**
+ * Returns the testnet with the defaults of `spec.chaos` that the experiments call for. Values that the testnet sets
+ * itself are kept.
+ */
 export function testnetFor<Document extends StartedTestnet & { readonly others?: readonly Document[] }>(
   testnet: Document,
   experiments: Experiments,
@@ -33,7 +37,10 @@ export function testnetFor<Document extends StartedTestnet & { readonly others?:
   }
 }
 
-/** Returns the testnet with coverage for all its clients. One that refuses coverage keeps that, unless it `isDemanded`. */
+/**
+ * Returns the testnet with coverage for all its clients. A testnet that turns coverage off keeps it off, unless
+ * `isDemanded` is true.
+ */
 export function withCoverage<Document extends StartedTestnet & { readonly others?: readonly Document[] }>(
   testnet: Document,
   isDemanded = false,

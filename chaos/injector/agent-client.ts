@@ -1,4 +1,5 @@
-// Client of the net agent for one node (runtime/network/protocol.ts).
+// The runner's client for the net agent of one node. The net agent is the privileged program that applies link rules in
+// the kernel, and runtime/network/protocol.ts describes its API.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import { isWorthPacking, withoutPeerIds } from '../../api/observing/compact.ts'
@@ -15,7 +16,7 @@ import { callNode, type NodeCallOptions, NodeRefused } from '../target/node-clie
 
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024
 
-/** The packed form of long classes, and the URLs of the agents that have it. */
+/** Caches the packed form of long lists of link classes, together with the URLs of the agents that have received it. */
 const packedClasses = new WeakMap<LinkRow['classes'], ReturnType<typeof pack>>()
 
 function pack(classes: LinkRow['classes']) {
@@ -25,14 +26,20 @@ function pack(classes: LinkRow['classes']) {
 }
 
 export interface AgentAccess {
-  /** Returns the node's pod, and the base URL of the agent on its machine. @throws when the node has no pod */
+  /**
+   * Returns the node's pod, and the base URL of the agent on its machine.
+   * @throws If the node has no pod.
+   */
   readonly place: () => { readonly url: string; readonly pod: PodReference }
   readonly token: () => Promise<string>
-  /** The absolute end of the run, milliseconds since the epoch. */
+  /** No rule lasts beyond this time, which is the end of the run in milliseconds since the epoch. */
   readonly notAfter: number
 }
 
-/** Methods reject with NodeRefused when the agent refuses, and with a network error when it does not answer in time. */
+/**
+ * Calls the net agent of one node. The methods reject with `NodeRefused` if the agent refuses, and with a network error
+ * if it does not answer in time.
+ */
 export class AgentClient {
   readonly #access: AgentAccess
 
@@ -40,7 +47,10 @@ export class AgentClient {
     this.#access = access
   }
 
-  /** Replaces the rows of what the agent knows as one experiment. They are in force until the last of them ends. */
+  /**
+   * Replaces the link rules that the agent stores under the name `experiment`. They stay in force until the last of
+   * them ends.
+   */
   async put(
     experiment: string,
     rows: readonly LinkRow[],
@@ -54,7 +64,8 @@ export class AgentClient {
       const body = { until, startsAt, rows: classes ? [{ ...bounded[0], classes }] : bounded }
       return (await this.#call(`experiments/${experiment}`, 'PUT', options, body)) as Report
     }
-    const long = rows.length === 1 && packedClasses.getOrInsertComputed(rows[0]!.classes, pack)
+    const onlyRow = rows.length === 1 ? rows[0] : undefined
+    const long = onlyRow && packedClasses.getOrInsertComputed(onlyRow.classes, pack)
     if (!long) return await send()
     const { packed, digest, agents } = long
     const { url } = this.#access.place()
@@ -73,12 +84,12 @@ export class AgentClient {
     return (await this.#call(`experiments/${experiment}`, 'GET', options)) as Report
   }
 
-  /** Ends the experiment; the agent then refuses rows for it. */
+  /** Ends the experiment. From then on the agent refuses rules for it. */
   async end(experiment: string, options: NodeCallOptions): Promise<Report> {
     return (await this.#call(`experiments/${experiment}`, 'DELETE', options)) as Report
   }
 
-  /** What the kernel can do. `afresh`: the agent tests that again, which takes it a dozen commands. */
+  /** Returns what the kernel can do. With `afresh` the agent tests that again, which takes a dozen commands. */
   async preflight(options: NodeCallOptions, afresh = false): Promise<Preflight> {
     return (await this.#call('preflight', afresh ? 'POST' : 'GET', options)) as Preflight
   }

@@ -1,5 +1,5 @@
-// Applies link rows by kernel rules, through the net agents. For an agent each row is a separate experiment, so that rows
-// of different faults are independent, and a row that was ended is refused from then on.
+// Applies link rules in the kernel, through the net agents. Each rule is a separate experiment for the agent. That
+// keeps the rules of different faults independent, and makes the agent refuse a rule that has already been ended.
 
 import { createHash } from 'node:crypto'
 import { dropsEverything, type LinkRow } from '../../api/control/link.ts'
@@ -11,20 +11,26 @@ import { LeaseHistory } from './lease-history.ts'
 
 export interface AgentLinksOptions {
   readonly client: Pick<AgentClient, 'put' | 'report' | 'end'>
-  /** Identifies the network that has the node's rules now. A lease says nothing about another one. */
+  /** Returns an id of the network that now has the node's rules. A lease in one network says nothing about another. */
   readonly place: () => string | undefined
-  /** Identifies the run: the uid of its experiment. */
+  /** This is the uid of the run's experiment. */
   readonly run: string
-  /** Ids of all rows that the run may put at this node. */
+  /** These are the ids of all rules that the run may put at this node. */
   readonly ids: readonly string[]
-  /** When a row starts to drop packets, milliseconds since the epoch; at once when absent. */
+  /** Returns when a rule starts to drop packets, in milliseconds since the epoch. By default it starts immediately. */
   readonly startOf?: (row: LinkRow) => number | undefined
 }
 
-/** The same classes stay the same object, by which the client recognises a renewal. */
+/**
+ * Caches the classes without the peers that have no address. `AgentClient` recognises a renewal by getting the same
+ * object again.
+ */
 const addressed = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
 
-/** Returns the store of one node's rows. Its `end` reports a lapsed lease as a failure, also when the agent no longer answers. */
+/**
+ * Returns the store of one node's link rules. Its `end` reports a lapsed lease as a failure, even if the agent no
+ * longer answers.
+ */
 export function agentLinks(
   { client, place, run, ids, startOf }: AgentLinksOptions,
   now = Date.now,
@@ -37,7 +43,7 @@ export function agentLinks(
   }
   return {
     put: async (row, options) => {
-      // A peer without an address has no traffic yet; the row is put again when it has one.
+      // A peer without an address has no traffic yet. The rule is put again once the peer has an address.
       const classes = addressed.getOrInsertComputed(row.classes, all =>
         all
           .map(({ peers, ...same }) => ({ ...same, peers: peers.filter(({ host, port }) => host !== '' || port) }))
@@ -62,11 +68,17 @@ export function agentLinks(
   }
 }
 
-/** The agent's name for a row. It is a digest, because row ids may be too long or contain characters that agents refuse. */
+/**
+ * Returns the agent's name for a link rule. It is a digest, because ids may be too long or contain characters that
+ * agents refuse.
+ */
 export const agentExperiment = (run: string, id: string): string =>
   `${run}.${createHash('sha256').update(id).digest('hex').slice(0, 16)}`
 
-/** Counters in the format of nodes, one for each peer and direction. A row has none before it ends. */
+/**
+ * Converts the agent's report on a rule to the format in which nodes report, with counters for each peer and direction.
+ * A rule has no counters before it ends.
+ */
 export function faultStatus(id: string, { rows }: Pick<Report, 'rows'>): FaultStatus | undefined {
   const row = rows.find(entry => entry.id === id)
   if (!row) return undefined

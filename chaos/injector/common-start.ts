@@ -1,39 +1,42 @@
-// Makes a fault cut its links at the same moment at all nodes, although the agents apply their rows at different times:
-// every row has the same start, a second in the near future, and the kernels wait for it (runtime/network/protocol.ts,
-// `startsAt`).
+// Makes a fault cut its links at the same moment at all nodes, although the agents apply their rules at different
+// times. Every rule gets the same start, a whole second in the near future, and the kernels wait for it (`startsAt` in
+// runtime/network/protocol.ts).
 import type { LinkRow } from '../../api/control/link.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { hasRules } from '../../runtime/network/nftables/steering.ts'
 
-/** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
+/**
+ * All agents get this long to apply their rules. On two busy cores, ten agents took 0.3 s. The rule of a slower agent
+ * starts late.
+ */
 const LEAD_MS = 500
-const LEAD_A_NODE_MS = 20
-/** Applying a row takes an agent about as long as so many answers, because it runs two commands. */
+const LEAD_PER_NODE_MS = 20
+/** An agent needs about as long to apply a rule as to answer this many requests, because it runs two commands. */
 const ROW_IN_ANSWERS = 3
 /**
- * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/model/run-length.ts,
- * ALLOWANCE_MS).
+ * The lead must stay below the four seconds by which rules outlast their fault (`ALLOWANCE_MS` in
+ * chaos/model/run-length.ts), and rounding up adds up to a second.
  */
 const MAX_LEAD_MS = 2_500
 
 export class CommonStart {
   readonly #leadMs: number
   readonly #now: () => number
-  /** Start times by row id; there is one id for each fault. */
+  /** Maps the id of a rule to its start. All rules of a fault have the same id. */
   readonly #moments = new Map<string, number>()
 
   /**
-   * @param nodes number of nodes that get a row at the same time
-   * @param answeredMs time in which all agents answered the last request to all
+   * @param nodes The number of nodes that get a rule at the same time.
+   * @param answeredMs The time that all agents took to answer the last request that went to all of them.
    */
   constructor(nodes: number, answeredMs = 0, now: () => number = Date.now) {
-    this.#leadMs = Math.min(Math.max(LEAD_MS + nodes * LEAD_A_NODE_MS, ROW_IN_ANSWERS * answeredMs), MAX_LEAD_MS)
+    this.#leadMs = Math.min(Math.max(LEAD_MS + nodes * LEAD_PER_NODE_MS, ROW_IN_ANSWERS * answeredMs), MAX_LEAD_MS)
     this.#now = now
   }
 
   /**
-   * The row's start, milliseconds since the epoch; undefined for one that only delays or limits, which kernels cannot
-   * postpone.
+   * Returns the rule's start in milliseconds since the epoch. Returns undefined for a rule that only delays traffic or
+   * limits its rate, because the kernel cannot postpone those.
    */
   of({ id, classes }: LinkRow): number | undefined {
     if (!classes.some(({ link }) => hasRules(link))) return undefined
@@ -44,7 +47,7 @@ export class CommonStart {
     return moment
   }
 
-  /** Resolves when a row that was put is in force, or the signal aborts. */
+  /** Resolves when a rule that was put has come into force, or when the signal aborts. */
   async reached(row: LinkRow, signal: AbortSignal): Promise<void> {
     const start = this.of(row) ?? 0
     // A timer counts from the event loop's last look at its own clock, so it can fire early by the wall clock.

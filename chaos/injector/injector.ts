@@ -1,4 +1,5 @@
-// Decides whether the kernel or the nodes themselves inject the faults, from what was found at each node. Pure.
+// Chooses the injector, which is what applies the link rules of a run: the kernel, or the nodes themselves in
+// userspace. The choice depends on the net agent and the kernel of each node. Pure.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import { listed } from '../../foundation/text/listed.ts'
@@ -12,21 +13,23 @@ import type { Experiment } from '../model/values.ts'
 
 export interface AgentStatus {
   readonly node: string
-  /** What its kernel supports; undefined when there is no agent, or it did not answer. */
+  /** The node's kernel supports these features. This is undefined if there is no agent, or the agent did not answer. */
   readonly primitives: readonly Primitive[] | undefined
-  /** Why `primitives` is undefined. */
+  /** This says why `primitives` is undefined. */
   readonly reason?: string
 }
 
 export interface InjectorChoice {
   readonly fidelity: 'kernel' | 'userspace'
-  /** Why the kernel cannot inject the faults, each reason once with its nodes; empty when it can. */
+  /**
+   * These are the reasons why the kernel cannot inject the faults, each with its nodes. The list is empty if it can.
+   */
   readonly reasons: readonly string[]
 }
 
 const MAX_REASONS = 5
 
-/** The rows that the experiment will need, by node. Their ends are not set. */
+/** Returns the link rules that the experiment will need, by node. Their ends are not set. */
 export function rowsNeeded(experiment: Experiment, { nodes }: TestnetFacts): Map<string, LinkRow[]> {
   const needed = new Map<string, LinkRow[]>()
   for (const compiled of compile(experiment, nodes))
@@ -35,7 +38,7 @@ export function rowsNeeded(experiment: Experiment, { nodes }: TestnetFacts): Map
   return needed
 }
 
-/** The kernel features that the rows need and the kernel lacks, without repetitions. */
+/** Returns the kernel features that the rules need and the kernel lacks, each once. */
 export function missingForAny(rows: readonly LinkRow[], primitives: readonly Primitive[]): Primitive[] {
   const missing = rows
     .flatMap(({ classes }) => classes)
@@ -44,8 +47,8 @@ export function missingForAny(rows: readonly LinkRow[], primitives: readonly Pri
 }
 
 /**
- * The experiment's choice. Without one: the kernel if every node with rows has an agent whose kernel supports them, else
- * the nodes.
+ * Chooses the kernel if every node that needs rules has an agent whose kernel supports them, and userspace otherwise.
+ * `injector: userspace` always gets userspace. `whyUnsupported` says whether the experiment can run with the choice.
  */
 export function chooseInjector(
   injector: Experiment['injector'],
@@ -53,7 +56,7 @@ export function chooseInjector(
   found: readonly AgentStatus[],
 ): InjectorChoice {
   if (injector === 'userspace') return { fidelity: 'userspace', reasons: [] }
-  // Kills and clock faults need no link rows, so both injectors can make them.
+  // Kills and clock faults need no link rules, so either injector will do.
   if (needed.size === 0) return { fidelity: injector === 'kernel' ? 'kernel' : 'userspace', reasons: [] }
   const byNode = new Map(found.map(agent => [agent.node, agent]))
   const nodesByReason = new Map<string, string[]>()
@@ -70,7 +73,7 @@ export function chooseInjector(
   }
 }
 
-/** Why the kernel of a node cannot inject the rows; undefined when it can. */
+/** Returns why the kernel of a node cannot apply the rules, or undefined if it can. */
 function whyNotAt(agent: AgentStatus | undefined, rows: readonly LinkRow[]): string | undefined {
   if (!agent?.primitives) return agent?.reason ?? 'no net agent'
   const missing = missingForAny(rows, agent.primitives)
@@ -78,7 +81,7 @@ function whyNotAt(agent: AgentStatus | undefined, rows: readonly LinkRow[]): str
   return missing.length === 0 ? undefined : `the kernel lacks ${names.join(', ')}`
 }
 
-/** Why the faults cannot be injected; undefined when they can. */
+/** Returns why the chosen injector cannot inject the faults, or undefined if it can. */
 export function whyUnsupported(
   { injector, faults }: Pick<Experiment, 'injector' | 'faults'>,
   { fidelity, reasons }: InjectorChoice,

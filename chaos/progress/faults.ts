@@ -1,5 +1,6 @@
-// What a record says of each fault of its experiment. Pure.
+// Reads the state of each fault from the record of a running experiment. Pure.
 
+import { required } from '../../foundation/required.ts'
 import { testnetLinkOf } from '../faults/network/link.ts'
 import type { FaultWindow, RunRecord } from '../journal/record.ts'
 import { Reachability } from '../model/network/connectivity.ts'
@@ -10,10 +11,10 @@ import type { CountedFault, FaultProgress } from './progress.ts'
 
 type FaultAim = Omit<FaultProgress, 'state' | 'until'>
 
-/** The sides of thousands of nodes take seconds to compute. */
+/** The results are cached, because the sides of thousands of nodes take seconds to compute. */
 const aims = new WeakMap<CompiledFault, FaultAim>()
 
-/** Returns the nodes that a fault acts on. `nodes` are those for which it was compiled. */
+/** Returns the targets and sides of a fault. `nodes` are those for which it was compiled. */
 export const aimOf = (compiled: CompiledFault, nodes: readonly SelectableNode[]): FaultAim =>
   aims.getOrInsertComputed(compiled, ({ fault, traits, targets, selected, isTentative, isOnServices }) => ({
     name: writtenName(fault),
@@ -24,11 +25,15 @@ export const aimOf = (compiled: CompiledFault, nodes: readonly SelectableNode[])
     ...(fault.select.pick && !isTentative && { picked: [...selected] }),
   }))
 
-/** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */
+/**
+ * Returns one entry for each fault of the file. A repeated fault shows its last repetition that has begun, or else its
+ * first.
+ */
 export function readFaults(record: RunRecord, all: readonly CompiledFault[], isEnded: boolean): CountedFault[] {
   const windows = new Map(record.windows.map(window => [window.fault, window]))
   return [...Map.groupBy(all, ({ fault }) => writtenName(fault)).values()].map(repetitions => {
-    const compiled = repetitions.findLast(({ fault }) => windows.has(fault.name)) ?? repetitions[0]!
+    const compiled =
+      repetitions.findLast(({ fault }) => windows.has(fault.name)) ?? required(repetitions[0], 'the first repetition')
     const window = windows.get(compiled.fault.name)
     const testnet = compiled.fault.elsewhere ?? (record.others && record.testnet.name)
     const linkTo = testnetLinkOf(compiled)?.to
@@ -65,10 +70,14 @@ function readState(
   return { state: 'active', until: isLasting(compiled) ? null : plannedEnd + (step ? injectedAt - plannedStart : 0) }
 }
 
-/** Counts the targets that have had the fault, and those that are free of it. No fault outlasts its run. */
+/**
+ * Counts the targets into which the fault was injected, and those from which it was lifted. No fault outlasts its run.
+ */
 function countTargets({ targets, failures, injectedAt, endedAt }: FaultWindow, isEnded: boolean) {
   const stuck = new Set(failures.map(({ node }) => node))
-  const whole = targets.filter(node => !stuck.has(node)).length
-  const injected = injectedAt !== null ? targets.length : isEnded ? whole : 0
-  return { injected, recovered: endedAt !== null ? whole : isEnded ? injected : 0 }
+  const withoutFailure = targets.filter(node => !stuck.has(node)).length
+  let injected = targets.length
+  if (injectedAt === null) injected = isEnded ? withoutFailure : 0
+  if (endedAt !== null) return { injected, recovered: withoutFailure }
+  return { injected, recovered: isEnded ? injected : 0 }
 }

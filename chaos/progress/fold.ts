@@ -1,6 +1,7 @@
-// Turns the entries of a journal into the progress of its run. Every screen gets it from here, in the runner's
-// process or in another, and so does the status of a ChaosExperiment. Pure.
+// Turns the entries of a journal into the progress of its run. Every screen gets the progress from here, whether it
+// runs in the runner's process or in another, and so does the status of a ChaosExperiment. Pure.
 
+import { required } from '../../foundation/required.ts'
 import { compile } from '../faults/compile.ts'
 import type { RunRound } from '../history/rounds.ts'
 import { countTransfers } from '../history/workload/transfers.ts'
@@ -12,7 +13,7 @@ import { runLength } from '../model/run-length.ts'
 import { readFaults } from './faults.ts'
 import type { CountedFault, JournalProgress } from './progress.ts'
 
-/** Allows for judging the record. */
+/** `endsBy` allows this much time for judging the record. */
 const JUDGE_MS = 10_000
 
 const phaseNews: Readonly<Record<PhaseName, string>> = {
@@ -33,32 +34,35 @@ const newsWithoutFaults: typeof phaseNews = {
 
 export class ProgressFold {
   readonly #record: RunRecord
-  /** A script replaces its plan as it goes, but the plan still bounds the run. */
+  /**
+   * This is the experiment as it was planned. A script replaces it as the run goes on, but the plan still limits the
+   * run's length.
+   */
   #planned: RunRecord['experiment']
   readonly #names = new BranchNames()
   readonly #others = new Map<RunRecord, ProgressFold>()
   #wait: EntryOf<'wait'> | undefined
   #traffic: JournalProgress['traffic']
   #end: EntryOf<'end'> | undefined
-  /** These three are undefined when an entry has put them out of date. */
+  /** The next three fields are caches, which are undefined when an entry has put them out of date. */
   #compiled: readonly CompiledFault[] | undefined
   #faults: readonly CountedFault[] | undefined
   #routes: JournalProgress['routes']
   #heads: JournalProgress['heads'] = []
   #namedRounds = 0
 
-  /** `record` is the one into which the same entries are folded. */
+  /** The caller folds the same entries into `record`. */
   constructor(record: RunRecord) {
     this.#record = record
     this.#planned = record.experiment
   }
 
-  /** The name of the testnet, or of the first of several. */
+  /** This is the name of the testnet, or of the first of several. */
   get testnet(): string {
     return this.#record.testnet.name
   }
 
-  /** Takes an entry that the record already has. Returns whether the screens should be drawn again. */
+  /** Applies an entry that the record already has. Returns whether the screens should be drawn again. */
   apply(entry: JournalEntry): boolean {
     const { steady, experiment } = this.#record
     if (!steady) this.#planned = experiment
@@ -66,12 +70,14 @@ export class ProgressFold {
     if (entry.kind === 'traffic') this.#traffic = entry.traffic
     if (entry.kind === 'end') this.#end = entry
     if (entry.kind === 'end')
-      for (const { testnet } of this.#record.others ?? []) this.#foldOf(testnet.name)!.apply(entry)
+      for (const { testnet } of this.#record.others ?? [])
+        required(this.#foldOf(testnet.name), 'the progress of', testnet.name).apply(entry)
     if (entry.kind === 'route' || entry.kind === 'route-reading') this.#routes = undefined
     if (entry.kind === 'other')
       return Boolean(this.#foldOf(entry.testnet)?.apply(entry.entry)) && entry.entry.kind === 'evidence'
-    if (entry.kind === 'facts' ? entry.facts.experiment : entry.kind === 'start' && entry.start.picked)
-      this.#compiled = undefined
+    const changesTargets =
+      entry.kind === 'facts' ? entry.facts.experiment : entry.kind === 'start' && entry.start.picked
+    if (changesTargets) this.#compiled = undefined
     if (['facts', 'phase', 'start', 'window', 'evidence', 'command', 'end'].includes(entry.kind))
       this.#faults = undefined
     if (entry.kind !== 'evidence') return entry.kind === 'wait' || entry.kind === 'round'
@@ -79,7 +85,7 @@ export class ProgressFold {
     return (injectedAt ?? liftedAt ?? endedAt) !== undefined
   }
 
-  /** Returns the progress so far. It has heads only with the `rounds` of the record's history. */
+  /** Returns the progress so far. `heads` is filled only if the caller passes the `rounds` of the record's history. */
   read(rounds: readonly RunRound[] = []): JournalProgress {
     const record = this.#record
     for (const { views } of rounds.slice(this.#namedRounds)) this.#heads = this.#names.of(views)
@@ -138,7 +144,7 @@ export class ProgressFold {
       .sort((a, b) => a.at - b.at)
   }
 
-  /** Returns undefined unless the name is that of another testnet of the run. */
+  /** Returns the fold of another testnet of the run, or undefined if no other testnet has this name. */
   #foldOf(name: string | undefined): ProgressFold | undefined {
     const record = this.#record.others?.find(({ testnet }) => testnet.name === name)
     return record && this.#others.getOrInsertComputed(record, () => new ProgressFold(record))

@@ -9,63 +9,66 @@ import type { NodeChain } from '../model/chain/convergence.ts'
 import type { Repetition } from '../model/values.ts'
 
 export interface FaultProgress {
-  /** The name, as in the file. */
+  /** This is the fault's name in the file. */
   readonly name: string
-  /** In a run on several testnets, the one that it hits, and the other end if it hits a link. */
+  /**
+   * In a run on several testnets, `testnet` is the one that the fault hits, and `linkTo` is the other end if it hits a
+   * link.
+   */
   readonly testnet?: string | undefined
   readonly linkTo?: string | undefined
-  /** The repetition that the other fields describe, if the fault has `repeat`. */
+  /** If the fault has `repeat`, the other fields describe this repetition. */
   readonly repetition?: Pick<Repetition, 'number' | 'times'>
-  /** The nodes of `select.pick`. Until they are picked, the fault has no targets. */
+  /** `select.pick` has picked these nodes. Until it has, the fault has no targets. */
   readonly picked?: readonly string[]
   readonly state: (typeof faultStates)[number]
-  /** When the state is due to end, milliseconds since the epoch; null when unknown. */
+  /** The state is due to end at this time, in milliseconds since the epoch. It is null if that is unknown. */
   readonly until: number | null
-  /** Whether `until` is only a time limit, as for a fault that ends when it has done its work. */
+  /** True if `until` is only a time limit, as for a fault that ends when it has done its work. */
   readonly mayEndEarly?: boolean | undefined
   readonly targets: readonly string[]
-  /** The groups of nodes that a partition leaves connected. */
+  /** A partition leaves these groups of nodes connected. */
   readonly sides: readonly (readonly string[])[]
 }
 
-/** The message of a run with faults, while none of them has a wait of its own. */
+/** A run with faults shows this as what it waits for, unless a fault shows a wait of its own. */
 export const END_OF_FAULTS = 'the end of the last fault'
 
 export interface RunProgress {
   readonly phase: PhaseName
-  /** What the run is waiting for. */
+  /** This says what the run is waiting for. */
   readonly message: string
-  /** When the phase ends or times out, milliseconds since the epoch; null when unknown. */
+  /** The phase ends or times out at this time, in milliseconds since the epoch. It is null if that is unknown. */
   readonly until: number | null
-  /** The branches that the nodes followed in the last round. */
+  /** The nodes followed these branches in the last round of samples. */
   readonly heads: readonly Branch[]
-  /** The views of the nodes that answered in the last round. */
+  /** These nodes answered in the last round. */
   readonly views: readonly Pick<NodeChain, 'name' | 'height'>[]
-  /** Nodes that did not answer in the last round. */
+  /** These nodes did not answer in the last round. */
   readonly silent: readonly string[]
   readonly faults: readonly FaultProgress[]
-  /** Notes so far, the oldest first. */
+  /** These are the runner's notes so far, oldest first. */
   readonly notes: readonly string[]
-  /** In a run on several testnets, the state of each. */
+  /** In a run on several testnets, this has the state of each. */
   readonly chains?: readonly (RunProgress & { readonly testnet: string })[]
 }
 
-/** What the journal says of a run, also to a reader that has not followed it from its start. */
+/** The progress that follows from the journal alone, even for a reader that has not followed the run from its start. */
 export interface JournalProgress extends RunProgress {
   readonly faults: readonly CountedFault[]
   readonly fidelity: RunRecord['injector']
-  /** When the faults began; undefined before that. */
+  /** The faults began at this time. It is undefined before that. */
   readonly injectingAt: number | undefined
-  /** Absent until the workload has sent something. */
+  /** This is absent until the workload has sent something. */
   readonly traffic?: TrafficSeries | undefined
-  /** Absent without bridges. */
+  /** This is absent if the run has no bridges. */
   readonly routes?: RouteProgress[] | undefined
-  /** Whether the run has ended because its caller aborted it. */
+  /** True if the run has ended because its caller aborted it. */
   readonly isAborted: boolean
 }
 
 export interface CountedFault extends FaultProgress {
-  /** The number of targets into which the fault was injected, and from which it was lifted. */
+  /** These count the targets into which the fault was injected, and those from which it was lifted. */
   readonly injected: number
   readonly recovered: number
 }

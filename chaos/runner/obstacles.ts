@@ -1,4 +1,5 @@
-// The obstacles of a run as the runner sees them: those of the plan, with what only the running nodes know.
+// Finds the obstacles of a run as the runner sees them. These are the ones that the plan finds
+// (chaos/experiment/obstacles.ts), and those that only the running nodes can show.
 
 import type { Lacks } from '../../api/abilities.ts'
 import { hostAbilities, lacksOfHost } from '../../api/control/host-faults.ts'
@@ -28,7 +29,10 @@ const runOf = ({ experiment, compiled, testnet, target, shared }: Session): Inte
   hasOwnWorkload: target.ownWorkload !== undefined,
 })
 
-/** Asks the nodes of whose machines these faults need something, and returns the run with all that its nodes lack. */
+/**
+ * Returns the run together with all abilities that its nodes lack. It asks each node at which one of these faults needs
+ * an ability of the host.
+ */
 async function withLiveLacks(session: Session, compiled: readonly CompiledFault[]): Promise<IntendedRun> {
   const { processClients, target, testnet, signal } = session
   const asked = compiled.flatMap(fault => {
@@ -74,7 +78,7 @@ export async function runProblems(session: Session): Promise<string[]> {
   ]
 }
 
-/** Returns the same for a fault that a script has added. What the earlier faults have done counts too. */
+/** Returns why a fault that a script has added cannot be injected. What the earlier faults have done counts too. */
 export async function faultProblems(session: Session, added: CompiledFault): Promise<string[]> {
   const run = await withLiveLacks(session, [added])
   const own = whyImpossible(added, run).map(text => ({ fault: writtenName(added.fault), text }))

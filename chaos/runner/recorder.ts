@@ -1,10 +1,12 @@
-// Decides which entries a run's journal gets, within the record's bounds. The runner's record is the fold of those entries.
+// Writes the journal of a run. The recorder decides which entries the journal gets, so that the record stays within its
+// bounds. The runner's own record is the fold of those entries.
 
 import { isDeepStrictEqual } from 'node:util'
 import { type Alarm, alarmSchema, assertionSchema, MAX_ASSERTIONS, placeOfAlarm } from '../../api/client/alarm.ts'
 import { exitSchema, isCrash } from '../../api/observing/node-exit.ts'
 import type { NodeEvent, NodeStatus } from '../../api/observing/observation.ts'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
+import { required } from '../../foundation/required.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import type { Newcomers } from '../history/nodes/newcomers.ts'
 import { withServicesAsNodes } from '../history/nodes/services.ts'
@@ -36,10 +38,10 @@ import { ProgressFold } from '../progress/fold.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 
 const MAX_NOTES = 1_000
-/** Ends that went as requested leave the rest of the room to crashes. */
+/** The record keeps at most this many exits that went as requested, which leaves the rest of the room to crashes. */
 const MAX_ORDERLY_EXITS = MAX_NODE_ERRORS / 4
 const MAX_ERROR_CHARS = 400
-/** Other events leave so much of the record free. */
+/** Other events leave room for this many alarms in the record. */
 const ROOM_FOR_ALARMS = 1_000
 
 const compiledDigest = compileLazily(digestSchema)
@@ -92,22 +94,25 @@ export function startRecording(
 }
 
 export class Recorder {
-  /** Only entries may change it, at any depth. */
+  /** Only journal entries may change the record, at any depth. */
   readonly record: Readonly<RunRecord>
   readonly append: (entry: JournalEntry) => void
-  /** They get each new event, also one for which the record has no room. */
+  /** The listeners get each new event, even one for which the record has no room. */
   readonly listeners = new Set<(event: RecordedEvent) => void>()
-  /** Called before an entry that shows the end of a process. What explains it must come first, because a journal can stop anywhere. */
+  /**
+   * The recorder calls this before an entry that shows the end of a process. What explains the end must be written
+   * first, because a journal can stop anywhere.
+   */
   beforeProcessEnd = (): void => {}
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
-  /** The alarms as they were sent, with their positions among the events, by node and name. */
+  /** Holds the alarms as they were sent, with their positions among the events, by node and name. */
   readonly #alarms = new Map<string, { position: number; event: Alarm }[]>()
-  /** Whether each assertion has been reached. */
+  /** Maps the message of each assertion to whether a node has reached it. */
   readonly #assertions = new Map<string, boolean>()
   readonly #now: () => number
   readonly #journal: OpenJournal
-  /** The part of the record into which this recorder observes. */
+  /** This recorder writes its observations into this part of the record. */
   readonly #observed: RunRecord | NonNullable<RunRecord['services']>
   /** Rounds state the block interval, so they are read again once that has been measured. */
   readonly #observations = new WeakMap<RunRecord['testnet'], Observations>()
@@ -142,7 +147,7 @@ export class Recorder {
     return this.observations.readRounds().newcomers
   }
 
-  /** Whether the record has no room for another round of the nodes. */
+  /** True if the record has no room for another round of the nodes. */
   get isFull(): boolean {
     return this.record.samples.length + this.record.testnet.nodes.length > MAX_SAMPLES
   }
@@ -165,18 +170,18 @@ export class Recorder {
   /** Records that a fault begins. Returns its window, which shows all later evidence too. */
   window(window: FaultWindow): Readonly<FaultWindow> {
     this.append({ kind: 'window', window })
-    return this.record.windows.at(-1)!
+    return required(this.record.windows.at(-1), 'the window of fault', window.fault)
   }
 
   evidence(fault: string, evidence: FaultEvidence): void {
     this.append({ kind: 'evidence', fault, evidence })
   }
 
-  /** Records what is new about the start of a fault. Returns that start, which shows later news too. */
+  /** Records what is new about the start of a fault. Returns that start, which shows later additions too. */
   start(fault: string, start?: StartEvidence): Readonly<FaultStart> {
     const find = () => this.record.starts?.find(known => known.fault === fault)
     if (start || !find()) this.append({ kind: 'start', fault, start: start ?? {} })
-    return find()!
+    return required(find(), 'the start of fault', fault)
   }
 
   /** Takes all interruptions so far, and records what has changed. */
@@ -204,7 +209,7 @@ export class Recorder {
       const since = previous?.endedAt ?? phases.find(({ phase }) => phase === 'steady-state')?.at ?? Infinity
       if (event.at < since) return
       const exit = exitSchema.safeParse(event).data
-      // What a silent node answers is recorded already, and explains more.
+      // If the node has answered with an error, that is already recorded and explains more than the timeout.
       if (event.kind === 'timeout' && this.#statusErrors.get(node) === undefined)
         this.#addStatusError(node, event.at, event.reason)
       if (exit) this.beforeProcessEnd()
@@ -223,7 +228,9 @@ export class Recorder {
     for (const listener of this.listeners) listener({ node, event })
   }
 
-  /** A node sends an alarm again when its report has grown, on each new stream, and after a restart. */
+  /**
+   * Records an alarm once. A node sends it again when its report has grown, on each new stream, and after a restart.
+   */
   #alarm(node: string, event: Alarm): void {
     const key = `${node} ${event.name}`
     const entries = this.#alarms.get(key) ?? []
@@ -243,7 +250,10 @@ export class Recorder {
     }
   }
 
-  /** All nodes have the same assertions, so the record has each once, and once more when a node has reached it. */
+  /**
+   * Returns whether to record the assertion. All nodes have the same assertions, so the record has each once, and once
+   * more when a node has reached it.
+   */
   #isNewAssertion(sent: NodeEvent): boolean {
     const event = assertionSchema.safeParse(sent).data
     if (!event) return false
@@ -253,7 +263,10 @@ export class Recorder {
     return isNew
   }
 
-  /** Records a time in which events may be missing; adjacent ones of a node are merged. Ignored for nodes that have not joined. */
+  /**
+   * Records a time in which events of the node may be missing, and merges it with an adjacent one. A node that has not
+   * joined has no gaps.
+   */
   gap(node: string, from: number, to: number): void {
     if (this.newcomers.isAwaited(node)) return
     const { gaps } = this.#observed
@@ -264,7 +277,10 @@ export class Recorder {
     } else if (gaps.length < MAX_NOTES) this.#observe({ kind: 'gap', gap: { node, from: Math.min(from, to), to } })
   }
 
-  /** Records an end once. The first crashes of a node are kept, because they name the cause. */
+  /**
+   * Records the exit of a process once. If room is short, the first crashes of a node are kept, because they name the
+   * cause.
+   */
   exit(exit: NodeExit): void {
     const all = this.#observed.exits ?? []
     const own = all.filter(({ node }) => node === exit.node)
@@ -275,7 +291,10 @@ export class Recorder {
     if (hasRoom) this.#observe({ kind: 'exit', exit })
   }
 
-  /** Records what a node answered instead of its status, if that is new; undefined when it gave a status or nothing. Keeps the last ones. */
+  /**
+   * Records the error that a node answered instead of its status, if it is new. Pass undefined if the node gave a
+   * status or no answer. The record keeps only the latest errors.
+   */
   statusError(node: string, error: string | undefined): void {
     if (this.#statusErrors.get(node) === error) return
     this.#statusErrors.set(node, error)
@@ -309,10 +328,10 @@ export class Recorder {
       })
       this.#observe({ kind: 'round', round, samples })
     }
-    return this.rounds.at(-1)!
+    return required(this.rounds.at(-1), 'the last round')
   }
 
-  /** Omits the large fields while they are unchanged: they would be most of the record. */
+  /** Omits the large fields while they are unchanged, because they would make up most of the record. */
   #withoutKnown(node: string, digest: StatusDigest): StatusDigest {
     const previous = this.#previous.get(node)
     this.#previous.set(node, digest)
@@ -331,7 +350,10 @@ export class Recorder {
   }
 }
 
-/** null when the answer is not a valid status: the node counts as silent. */
+/**
+ * Reduces a status to what the record keeps. Returns null if the answer is not a valid status, and the node then counts
+ * as silent.
+ */
 function digestOf(status: NodeStatus): StatusDigest | null {
   try {
     const { pid, startedAt, now, lagMs, head, finalized, peers, mesh, pool, reorgs, state, validators } = status
@@ -358,7 +380,8 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       ...(peers && { peers: peers.inbound + peers.outbound }),
       pool: pool.count,
     })
-    // These were checked with the status. A copy for each node would take memory by the square of their number.
+    // These lists were checked with the status, and are not copied. A copy for each node would take memory by the
+    // square of the number of nodes.
     const lists = { validators, ...(status.consensus && { consensus: status.consensus }) }
     return { ...digest, ...(lists as Pick<StatusDigest, 'validators' | 'consensus'>) }
   } catch {

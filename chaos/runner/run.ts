@@ -23,35 +23,44 @@ import type { SharedRun } from './shared-run.ts'
 import { OwnWorkload } from './user-commands/own-workload.ts'
 import { runFinalChecks, startRepeatedChecks } from './user-commands/user-checks.ts'
 
-/** The event history of larger testnets would not fit into the record. */
+/**
+ * Only up to this many nodes does the runner ask for earlier events, because those of a larger testnet would not fit
+ * into the record.
+ */
 const MAX_NODES_WITH_HISTORY = 100
-/** Rounds without any answer after which the runner checks whether the testnet still exists. */
+/** After this many rounds without any answer, the runner checks whether the testnet still exists. */
 const SILENT_ROUNDS = 4
-/** The longest wait for a round of samples before a refusal. */
+/** Before it refuses a run, the runner waits at most this long for one more round of samples. */
 const LAST_LOOK_MS = 5_000
 
 export interface ChainOptions {
   readonly experiment: Experiment
   readonly target: ChaosTarget
-  /** Aborting lifts every fault at once and ends the run with the record so far. */
+  /** Aborting lifts every fault immediately, and ends the run with the record so far. */
   readonly signal?: AbortSignal | undefined
-  /** No stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
+  /** A stage begins only if the run would still be over by this time, in milliseconds since the epoch. */
   readonly endsBy?: number | undefined
-  /** True for a run whose purpose is to show the gaps, so that none keeps it from beginning. */
+  /** True for a run whose purpose is to show its gaps. Such a run is not refused for them. */
   readonly showsGaps?: boolean | undefined
-  /** In a later round of a soak: how the one before has ended. What has happened to the nodes since then is judged too. */
+  /**
+   * In a later round of a soak, this says how the previous round ended. What has happened to the nodes since then is
+   * judged too.
+   */
   readonly previous?: PreviousRound | undefined
-  /** Called on every round and change; must not throw. */
+  /** The runner calls this on every round and change. It must not throw. */
   readonly onProgress?: ((progress: JournalProgress) => void) | undefined
   /** Receives every entry before it changes the record. */
   readonly journal?: JournalSink | undefined
   /** Connects the session with those of the other chains. It is called before `recordChain` returns. */
   readonly join: (session: Session) => SharedRun
-  /** Milliseconds since the epoch. */
+  /** Returns the time in milliseconds since the epoch. */
   readonly now?: (() => number) | undefined
 }
 
-/** Runs the phases and resolves with the record of the chain, also when aborted. Rejects with PreflightFailed before any fault. */
+/**
+ * Runs the phases, and resolves with the record of the chain, even if the run is aborted.
+ * @throws PreflightFailed, and only before the first fault.
+ */
 export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   const { signal } = options
   const ended = new AbortController()
@@ -78,7 +87,7 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
   const { shared } = session
   const { previous } = options
   if (previous) session.recorder.set({ previous })
-  // A refusal would hide why a chain that was well is no longer.
+  // A later round of a soak is not refused, because that would hide why a chain that was healthy no longer is.
   const refusesGaps = !options.showsGaps && !previous
   session.enter('preflight', 'every node to answer', null)
   await preflight(session, refusesGaps ? gapProblems(session) : [])
@@ -164,7 +173,7 @@ async function record(
     await work()
     isComplete = true
   } finally {
-    // First, so that the record ends with the round that the judge has seen.
+    // These stop first, so that the record ends with the round that the judge has seen.
     sending.abort()
     services.stop()
     await sampler.stop()

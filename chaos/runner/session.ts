@@ -1,6 +1,8 @@
-// The state that the phases of one run share: the clients of its nodes, and the record.
+// `Session` holds the state that the phases of a run share for one chain: the clients of its nodes, the compiled
+// faults, the sampler, the workload and the record.
 
 import { mergeRanImages } from '../../api/results/ran-images.ts'
+import { required } from '../../foundation/required.ts'
 import { compile } from '../faults/compile.ts'
 import type { LiveTestnet } from '../faults/fault-run.ts'
 import { historyOf } from '../faults/history-of.ts'
@@ -30,7 +32,7 @@ import { Sampler } from './observing/sampler.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 import type { SharedRun } from './shared-run.ts'
 
-/** Least time between two requests for the ends of processes. */
+/** The runner asks for the exits of processes at most this often. */
 const EXITS_MS = 1_000
 
 type Wait = Pick<JournalProgress, 'message' | 'until'>
@@ -57,9 +59,12 @@ export class Session implements LiveTestnet {
   readonly now: () => number
   /** Lifts all faults and ends the run. */
   readonly abort: (reason: string) => void
-  /** By node, whether it has left a set whose members alone serve transactions and reads. */
+  /**
+   * Maps a node to whether it is a learner. A learner has left a validator set whose members alone serve transactions
+   * and reads.
+   */
   readonly #isLearner = new Map<string, boolean>()
-  /** What a lease needs to know of the nodes. */
+  /** Leases need to know these facts about the nodes. */
   readonly nodeStates = {
     isStopped: (node: string): boolean => this.isStopped(node),
     isKeptStopped: (node: string): boolean => this.isStopped(node, new Set()),
@@ -67,7 +72,7 @@ export class Session implements LiveTestnet {
     isGone: (): boolean => this.gone,
   }
   readonly clients: ReadonlyMap<string, NodeClient>
-  /** Those of the nodes, and those of the services. */
+  /** This has the clients of both the nodes and the services. */
   readonly processClients: ReadonlyMap<string, NodeClient>
   readonly services: { readonly clients: ReadonlyMap<string, NodeClient>; readonly recorder: Recorder }
   readonly processes: Processes
@@ -78,20 +83,20 @@ export class Session implements LiveTestnet {
   readonly inquiry: DisagreementInquiry
   /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
-  /** End the faults that last until the end of the run. */
+  /** These functions end the faults that last until the end of the run. */
   readonly lasting: (() => Promise<void>)[] = []
-  /** The halts for upgrades, as of the last round. */
+  /** These are the halts for upgrades, as of the last round. */
   halts: readonly Halt[] = []
-  /** The round in which the network had healed before the present stage; undefined in the first. */
+  /** The network had healed in this round before the present stage. It is undefined in the first stage. */
   healedIn: RunRound | undefined
-  /** When the judge began the look that ends the run. No node is read during it, and it can take seconds. */
+  /** At this time the judge began the evaluation that ends the run. That can take seconds, in which no node is read. */
   observedUntil: number | undefined
   readonly shared: SharedRun
   /** True when the testnet no longer exists. */
   gone = false
-  /** The functions that did not come in time, by the faults that waited for them. */
+  /** Maps each fault that waited in vain for a function to the name of that function. */
   readonly missedFunctions = new Map<string, string>()
-  /** The first of these is shown in place of the wait of the phase. */
+  /** These are the waits of faults. The first is shown in place of the wait of the phase. */
   readonly #waits = new Set<Wait>()
   #phaseWait: Wait = { message: '', until: null }
   #phase: PhaseName = 'preflight'
@@ -100,7 +105,7 @@ export class Session implements LiveTestnet {
   #exitsAt = 0
   readonly #starts = new Map<string, number>()
   #silent: ReadonlySet<string> = new Set()
-  /** The nodes that were silent or had a new process since their ends were last polled. */
+  /** These nodes were silent or had a new process since their exits were last polled. */
   #mayHaveEnded = new Set<string>()
 
   constructor({ experiment, target, signal, onProgress, journal, abort, now, join }: SessionOptions) {
@@ -113,8 +118,13 @@ export class Session implements LiveTestnet {
     this.#journal = journal
     this.abort = abort
     const endpoints = new Map(target.nodes.map(node => [node.name, node.endpoint]))
-    const clientsOf = (some: readonly { readonly name: string }[]): Map<string, NodeClient> =>
-      new Map(some.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])))
+    const clientsOf = (nodes: readonly { readonly name: string }[]): Map<string, NodeClient> =>
+      new Map(
+        nodes.flatMap(({ name }) => {
+          const endpoint = endpoints.get(name)
+          return endpoint ? [[name, new NodeClient(endpoint)]] : []
+        }),
+      )
     this.clients = clientsOf(testnet.nodes)
     const ofServices = clientsOf(servicesOf(testnet.nodes))
     this.processClients = new Map([...this.clients, ...ofServices])
@@ -163,7 +173,7 @@ export class Session implements LiveTestnet {
     if (this.experiment.heal.steps) this.#setHealLimit(this.experiment)
   }
 
-  /** The longest time that a fault of open length has lasted so far. */
+  /** Returns the longest time that a fault of open length, such as a reorg, has lasted so far. */
   get measuredCutMs(): number {
     const lengths = this.record.windows.flatMap(({ fault, injectedAt, liftedAt }) => {
       const isOpenEnded = this.compiled.some(each => each.fault.name === fault && hasOpenLength(each.fault))
@@ -189,9 +199,18 @@ export class Session implements LiveTestnet {
   /** Gives a fault the targets that the record says were picked for it. */
   retarget(name: string): void {
     const index = this.compiled.findIndex(({ fault }) => fault.name === name)
-    const faults = [this.compiled[index]!.fault]
+    const faults = [this.compiledFault(name).fault]
     const [picked] = compile({ ...this.experiment, faults }, this.testnet.nodes, this.record.starts)
-    this.compiled = this.compiled.with(index, picked!)
+    this.compiled = this.compiled.with(index, required(picked, 'compiled fault', name))
+  }
+
+  /** Returns the fault with this name, with the targets that it has now. The experiment must have it. */
+  compiledFault(name: string): CompiledFault {
+    return required(
+      this.compiled.find(({ fault }) => fault.name === name),
+      'compiled fault',
+      name,
+    )
   }
 
   /** Extends the history by what is new in the record, and returns it. It is valid until the next `await`. */
@@ -214,12 +233,20 @@ export class Session implements LiveTestnet {
     if (!this.isStopped(node)) await this.clients.get(node)?.refresh({ signal: this.signal, timeoutMs })
   }
 
-  /** Clients of the nodes that have a complete pool: no light nodes, and none that are still joining or have halted. */
+  /**
+   * Returns the clients of the nodes that have a complete pool. That leaves out light nodes, and those that are still
+   * joining or have halted.
+   */
   get fullClients(): ReadonlyMap<string, NodeClient> {
     const full = this.testnet.nodes.filter(
       ({ name, role }) => role !== 'light' && this.recorder.newcomers.takesPart(name) && !this.#isHalted(name),
     )
-    return new Map(full.flatMap(({ name }) => (this.clients.has(name) ? [[name, this.clients.get(name)!]] : [])))
+    return new Map(
+      full.flatMap(({ name }) => {
+        const client = this.clients.get(name)
+        return client ? [[name, client]] : []
+      }),
+    )
   }
 
   findStart(fault: string | undefined): Readonly<FaultStart> | undefined {
@@ -230,7 +257,7 @@ export class Session implements LiveTestnet {
     this.recorder.start(fault, evidence)
   }
 
-  /** When the run entered the phase; undefined when it has not. */
+  /** Returns when the run entered the phase, or undefined if it has not. */
   enteredAt(phase: PhaseName): number | undefined {
     return this.record.phases.find(entry => entry.phase === phase)?.at
   }
@@ -265,12 +292,14 @@ export class Session implements LiveTestnet {
     this.#recordedWait = text
   }
 
-  /** Waits until the journal would outlive this process, before an action that no lease ends. */
+  /**
+   * Waits until the journal is stored outside this process. The runner calls this before an action that no lease ends.
+   */
   async flush(): Promise<void> {
     await this.#journal?.flush?.()
   }
 
-  /** The wanted interval between rounds, or a longer one if the record could not hold the run otherwise. */
+  /** Returns the wanted interval between rounds, or a longer one if the record could not hold the run otherwise. */
   interval(wanted: number): number {
     return Math.max(wanted, sampleIntervalMs(this.experiment, this.compiled, this.testnet))
   }
@@ -279,7 +308,10 @@ export class Session implements LiveTestnet {
     return this.halts.some(halt => halt.node === node && halt.to > this.now())
   }
 
-  /** True while the node is stopped by a fault, not back after one, halted for an upgrade, or has not joined yet. */
+  /**
+   * Returns whether the node is stopped by a fault, is not back after one, has halted for an upgrade, or has not joined
+   * yet.
+   */
   isStopped(node: string, silent: ReadonlySet<string> = this.#silent): boolean {
     if (this.recorder.newcomers.isAwaited(node) || this.#isHalted(node)) return true
     return this.compiled.some(compiled => {
@@ -299,7 +331,7 @@ export class Session implements LiveTestnet {
     this.recorder.note(text)
   }
 
-  /** True while a fault keeps the node's process dead, or has stopped it for the rest of the run. */
+  /** Returns whether a fault keeps the node's process dead, or has stopped it for the rest of the run. */
   isDown(node: string): boolean {
     return this.compiled.some(compiled => {
       const { name } = compiled.fault
@@ -309,13 +341,18 @@ export class Session implements LiveTestnet {
     })
   }
 
-  /** Nodes that a fault keeps down until the end of the run, and those that have halted and got no upgrade. */
+  /**
+   * Returns the nodes that a fault keeps down until the end of the run, and those that have halted and got no upgrade.
+   */
   stoppedForGood(): ReadonlySet<string> {
     const begun = this.compiled.filter(({ fault }) => this.record.windows.some(window => window.fault === fault.name))
     return new Set([...neverUpgraded(this), ...begun.filter(stopsForGood).flatMap(({ targets }) => targets)])
   }
 
-  /** Handles a new round, of the nodes or of the services. A node that restarted or was silent may have lost its rows and gets them again. */
+  /**
+   * Handles a new round of samples, of the nodes or of the services. A node that restarted or was silent may have lost
+   * its link rules, and gets them again.
+   */
   sampled({ digests, silent }: RunRound): void {
     for (const { name, validator, changes } of this.testnet.nodes) {
       const members = changes?.leave === 'member' ? digests.get(name)?.validators?.members : undefined
@@ -348,14 +385,17 @@ export class Session implements LiveTestnet {
     if (images.length > 0) this.recorder.set({ images })
   }
 
-  /** Records the images that have run so far once more, so that the judge can tell whether another release has others. */
+  /**
+   * Records a copy of the images that have run so far, so that the judge can tell whether another release has other
+   * images.
+   */
   noteImagesBefore(): void {
     if (!this.testnet.releases) return
     this.noteImages()
     this.recorder.set({ imagesBefore: this.record.images })
   }
 
-  /** Records the ends that are known, and then those that these nodes report. Never rejects. */
+  /** Records the exits that are known, and then those that these nodes report. It never rejects. */
   async pollExits(nodes: Iterable<string> = this.processClients.keys()): Promise<void> {
     this.#mayHaveEnded = new Set()
     this.noteExits()
@@ -363,13 +403,17 @@ export class Session implements LiveTestnet {
     this.noteExits()
   }
 
-  /** Records the ends of processes and the interruptions, from the wait for a steady state, or the end of the round before, until the end of the record. */
+  /**
+   * Records the exits of processes and the interruptions. They count from the start of the steady-state phase, or in a
+   * soak from the end of the previous round, until the end of the record.
+   */
   noteExits(): void {
     this.#exitsAt = this.now()
     const since = this.record.previous?.endedAt ?? this.enteredAt('steady-state') ?? this.#exitsAt
     try {
       const until = this.enteredAt('done') ?? Infinity
-      // The user's last checks run after that, and an interruption can explain their failure.
+      // Interruptions also count after `until`, because the user's last checks run then, and an interruption can
+      // explain their failure.
       const interruptions = this.target.interruptions().filter(it => (it.to ?? Infinity) >= since)
       this.recorder.interruptions(interruptions.slice(0, MAX_NODE_ERRORS))
       const exits = this.target.exits().filter(({ at }) => at >= since && at <= until)

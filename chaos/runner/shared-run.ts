@@ -19,7 +19,10 @@ export interface SharedRun {
   reportOver(fault: string): void
   /** Resolves when all testnets have come this far, with whether the next stage may begin. */
   beforeStage(isWell: boolean): Promise<boolean>
-  /** When all chains had healed and their transfers were settled, or that was no longer awaited. No record ends before. */
+  /**
+   * Returns the time at which all chains had healed and their transfers were settled, or at which the wait for that
+   * ended. Until then it returns undefined, and no record ends.
+   */
   settledAt(): number | undefined
   /** Resolves when no testnet is observed any more, so that last checks and the end of lasting faults disturb none. */
   observed(): Promise<void>

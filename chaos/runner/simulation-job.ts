@@ -1,17 +1,17 @@
-// What the simulator (sim/) and the process that started it tell each other.
+// The calls between the simulator (sim/) and the process that started it.
 
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../experiment/schema.ts'
 
 export interface SimulationJob {
   readonly testnet: Testnet
-  /** A single run, without a matrix. */
+  /** This is a single run, without a matrix. */
   readonly experiment: ChaosExperiment
-  /** Every random choice follows from it. */
+  /** Every random choice follows from this seed. */
   readonly seed: string
-  /** The simulator's own program, which has the code of the nodes. */
+  /** This identifies the simulator's own program, which has the code of the nodes. */
   readonly program?: { readonly image: string; readonly digest: string } | undefined
-  /** Where the simulator writes the log lines of all nodes. */
+  /** The simulator writes the log lines of all nodes to this file. */
   readonly logFile?: string | undefined
 }
 
@@ -26,11 +26,13 @@ export interface SimulationListener {
   alive(): void
 }
 
-/** The pipe for the journal. Writes to it block, so they arrive even if a node then loops forever. */
+/**
+ * The simulator writes the journal to this pipe. The writes block, so they arrive even if a node then loops forever.
+ */
 export const JOURNAL_FD = 4
 
-/** The simulator's exit code when the runner or the log file has failed, which says nothing about the nodes. */
+/** The simulator exits with this code if the runner or the log file has failed, which says nothing about the nodes. */
 export const OWN_FAILURE_CODE = 70
 
-/** The message of the log lines that the simulator writes about a node (sim/witness.ts). */
+/** The log lines that the simulator itself writes about a node have this message (sim/witness.ts). */
 export const WITNESSED = 'chain seen by the simulator'

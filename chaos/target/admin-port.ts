@@ -1,4 +1,5 @@
-// The rows, faults of machines and orders for maintenance that a node holds itself, behind its administration port.
+// Gives the runner access to the link rules, host faults and maintenance orders that a node stores itself, through the
+// node's administration port.
 import type { HostFault, HostFaultStatus } from '../../api/control/host-faults.ts'
 import type { LinkRow } from '../../api/control/link.ts'
 import type { MaintenanceOrders, NodeStore } from './node.ts'
@@ -6,7 +7,7 @@ import type { NodeClient } from './node-client.ts'
 
 export const adminLinks = (client: NodeClient): NodeStore<LinkRow> => ({
   put: (row, options) => client.putRow(row, options),
-  // The node keeps a row that expired, with its counters, for a while.
+  // The node keeps an expired rule and its counters for a while.
   end: async (id, options) => (await client.deleteRow(id, options)) ?? (await client.row(id, options)),
   inForce: async options => (await client.faults(options)).map(({ id }) => id),
 })

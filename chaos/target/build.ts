@@ -1,4 +1,4 @@
-// Builds the target of a run from its nodes, for every site.
+// Builds the `ChaosTarget` of a run from a list of nodes. Every site uses this.
 import { undoesAction } from '../../api/control/node-action.ts'
 import type { Interruption } from '../journal/record.ts'
 import { adminLinks, adminMachine, adminMaintenance } from './admin-port.ts'
@@ -20,11 +20,11 @@ type FromNodes =
   | 'pollExits'
   | 'interruptions'
 
-/** What belongs to a testnet as a whole, and to none of its nodes. */
+/** The parts of a target that belong to the testnet as a whole, and not to one of its nodes. */
 export interface WholeTestnet extends Omit<ChaosTarget, FromNodes> {
   /** Lists the changes to the testnet itself, such as a node that somebody has added. */
   readonly changes?: () => readonly Interruption[]
-  /** No fault lasts beyond this time, even if the runner has started late. Milliseconds since the epoch. */
+  /** No fault lasts beyond this time, in milliseconds since the epoch, even if the runner has started late. */
   readonly endsBy?: number
 }
 
@@ -78,7 +78,7 @@ export function buildTarget(
     maintenance: name => adminMaintenance(clientOf(name)),
     exits: () => nodes.flatMap(node => (node.exits?.() ?? []).map(exit => ({ node: node.name, ...exit }))),
     pollExits: async names => void (await Promise.all(names.map(poll))),
-    // In the order of time, so that a new one moves no earlier one in the journal.
+    // The list is sorted by time, so that a new interruption does not move an earlier one in the journal.
     interruptions: () =>
       [...nodes.flatMap(node => node.interruptions?.() ?? []), ...changes()].sort((a, b) => a.from - b.from),
   }

@@ -1,4 +1,4 @@
-// One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
+// The runner's client for the HTTP ports of one node. Every call has a deadline, and every answer has a size limit.
 
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/control/attack.ts'
@@ -46,14 +46,14 @@ import { NodeStream, type NodeStreamOptions } from './node-stream.ts'
 
 export interface NodeEndpoint {
   readonly name: string
-  /** Base of the public port, such as `http://127.0.0.2:8080`. */
+  /** This is the base URL of the public port, such as `http://127.0.0.2:8080`. */
   readonly statusUrl: string
-  /** Base of the administration port. */
+  /** This is the base URL of the administration port. */
   readonly adminUrl: string
   readonly adminToken?: string | undefined
-  /** Takes the place of `requestText` for a node that is not on a real network. */
+  /** This replaces `requestText` for a node that is not on a real network. */
   readonly request?: ((url: string, options: BoundedRequest) => Promise<Omit<TextAnswer, 'headers'>>) | undefined
-  /** Takes the place of `checkedNodeStatus`, where `request` asks for the compact form. */
+  /** This replaces `checkedNodeStatus` if `request` asks for the compact form of the status. */
   readonly checkStatus?: ((value: unknown, options: NodeCallOptions) => Promise<NodeStatus>) | undefined
 }
 
@@ -95,11 +95,14 @@ const blocksSchema = z.object({
   ),
 })
 
-/** Methods reject with NodeRefused when the node answers with an error, and with a network error when it does not answer in time. */
+/**
+ * Calls one node. The methods reject with `NodeRefused` if the node answers with an error, and with a network error if
+ * it does not answer in time.
+ */
 export class NodeClient {
   readonly endpoint: NodeEndpoint
   #stream: NodeStream | undefined
-  /** Whether a status had an age, as that of a polled client has. */
+  /** True once a status has had an age, which shows that the node's sidecar polls its client. */
   #isPolled = false
 
   constructor(endpoint: NodeEndpoint) {
@@ -129,17 +132,17 @@ export class NodeClient {
     return status
   }
 
-  /** Has a sidecar that polls its client do so now, so that its events have the newest blocks. */
+  /** Makes a sidecar that polls its client do so now, so that its events include the newest blocks. */
   async refresh(options: NodeCallOptions): Promise<void> {
     if (this.#isPolled) await this.#public('GET', '/status?fresh=true', options)
   }
 
-  /** Rows in force. */
+  /** Returns the link rules that are in force. */
   async faults(options: NodeCallOptions): Promise<readonly FaultStatus[]> {
     return faultsSchema.parse(JSON.parse(await this.#admin('GET', '/v1/faults', options))).faults
   }
 
-  /** A row in force, or one that ended not long ago; undefined when the node remembers none. */
+  /** Returns a link rule that is in force or has ended recently, or undefined if the node does not remember it. */
   async row(id: string, options: NodeCallOptions): Promise<FaultStatus | undefined> {
     return await unlessMissing(faultStatusSchema, this.#admin('GET', `/v1/faults/${encodeURIComponent(id)}`, options))
   }
@@ -148,7 +151,7 @@ export class NodeClient {
     await this.#admin('PUT', `/v1/faults/${encodeURIComponent(row.id)}`, options, row)
   }
 
-  /** Ends the row. Its counters; undefined when no such row is in force. */
+  /** Ends the link rule and returns its counters. Returns undefined if no such rule is in force. */
   async deleteRow(id: string, options: NodeCallOptions): Promise<FaultStatus | undefined> {
     return await unlessMissing(
       faultStatusSchema,
@@ -156,19 +159,27 @@ export class NodeClient {
     )
   }
 
-  /** The faults of its machine that are in force, and those that it cannot make. */
+  /**
+   * Returns the clock, CPU and disk faults that are in force at the node, and the kinds that the node cannot inject.
+   */
   async machine(options: NodeCallOptions, withDiskCalls = false): Promise<HostReport> {
     const path = withDiskCalls ? '/v1/host?diskCalls' : '/v1/host'
     return hostReportSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
   }
 
-  /** Returns what has run of its client, with times from `since`; undefined when the node has no coverage. */
+  /**
+   * Returns the code that the node's client has run, with times counted from `since`. Returns undefined if the node has
+   * no coverage.
+   */
   async coverage(since: number, options: NodeCallOptions): Promise<Coverage | undefined> {
     const call = { ...this.#adminCall('GET', `/v1/coverage?since=${since}`), maxBytes: MAX_COVERAGE_BYTES }
     return await unlessMissing(coverageSchema, callNode(call, options))
   }
 
-  /** Returns why no failpoint can wait at this function of its client, with the fix; undefined if one can. */
+  /**
+   * Returns why no failpoint can be set at this function of the client, with the fix. Returns undefined if one can be
+   * set.
+   */
   async whyNoFunction(name: string, options: NodeCallOptions): Promise<string | undefined> {
     const answer = await this.#admin('GET', `/v1/functions?name=${encodeURIComponent(name)}`, options)
     return problemSchema.parse(JSON.parse(answer)).problem
@@ -178,13 +189,16 @@ export class NodeClient {
     await this.#admin('PUT', `/v1/host/${encodeURIComponent(fault.id)}`, options, fault)
   }
 
-  /** Ends the fault. Its counters; undefined when the node remembers no such fault. */
+  /** Ends the fault and returns its counters. Returns undefined if the node remembers no such fault. */
   async deleteHostFault(id: string, options: NodeCallOptions): Promise<HostFaultStatus | undefined> {
     const answer = this.#admin('DELETE', `/v1/host/${encodeURIComponent(id)}`, options)
     return await unlessMissing(hostFaultStatusSchema, answer)
   }
 
-  /** Has the sidecar of a service read its progress, and with a node also compare its data with that. */
+  /**
+   * Makes the sidecar of a service read the service's progress. If `node` is given, the sidecar also compares the
+   * service's data with that node's.
+   */
   async reading(node: string | undefined, options: NodeCallOptions): Promise<ServiceReading> {
     const path = node ? `/v1/service?node=${encodeURIComponent(node)}` : '/v1/service'
     return readingSchema.parse(JSON.parse(await this.#admin('GET', path, options)))
@@ -194,7 +208,7 @@ export class NodeClient {
     await this.#admin('PUT', `/v1/maintenance/${encodeURIComponent(order.id)}`, options, order)
   }
 
-  /** undefined until the node has begun with that order. */
+  /** Returns the report on a maintenance order, or undefined until the node has begun to carry it out. */
   async maintenance(id: string, options: NodeCallOptions): Promise<MaintenanceReport | undefined> {
     return await unlessMissing(
       maintenanceReportSchema,
@@ -211,7 +225,7 @@ export class NodeClient {
     await this.#admin('PUT', '/v1/twin', options, { until })
   }
 
-  /** Makes the node send none of `spec.load` for this time from now. */
+  /** Stops the node from sending the transactions of `spec.load` for the next `forMs`. */
   async yieldLoad(forMs: number, options: NodeCallOptions): Promise<void> {
     await this.#admin('PUT', '/v1/load/lease', options, { forMs })
   }
@@ -220,7 +234,7 @@ export class NodeClient {
     await this.#admin('PUT', `/v1/attacks/${encodeURIComponent(order.id)}`, options, order)
   }
 
-  /** Ends the attack; undefined when the attacker remembers no such attack. */
+  /** Ends the attack and returns its report. Returns undefined if the attacker remembers no such attack. */
   async deleteAttack(id: string, options: NodeCallOptions): Promise<AttackReport | undefined> {
     return await unlessMissing(
       attackReportSchema,
@@ -285,7 +299,7 @@ export class NodeClient {
     return await unlessMissing(blockTransfersSchema, this.#public('GET', `/v1/blocks/${hash}/transfers`, options))
   }
 
-  /** undefined when the node cannot measure it. */
+  /** Returns the node's use of resources and the queried metrics, or undefined if the node cannot measure them. */
   async usage({ selectors, withGauges }: MetricsQuery, options: NodeCallOptions): Promise<NodeUsage | undefined> {
     const query = new URLSearchParams({ metrics: selectors.join('\n'), gauges: String(withGauges) })
     const path = withGauges || selectors.length > 0 ? `/v1/usage?${query}` : '/v1/usage'
@@ -322,7 +336,10 @@ interface NodeCall extends Pick<NodeEndpoint, 'request'> {
   readonly maxBytes?: number
 }
 
-/** Returns the answer of a node or of its net agent. @throws NodeRefused, or a network error when it does not answer in time */
+/**
+ * Sends a request to a node or its net agent, and returns the text of the answer.
+ * @throws NodeRefused if the answer is an error, or a network error if no answer comes in time.
+ */
 export async function callNode(
   { base, request = requestText, token, method, path, body, maxBytes = MAX_ANSWER_BYTES }: NodeCall,
   { signal, timeoutMs = CALL_TIMEOUT_MS }: NodeCallOptions,
@@ -353,11 +370,14 @@ export function refusalIn({ status, text }: Omit<TextAnswer, 'headers'>, request
 export const readForDisplay = (base: string, path: string, signal: AbortSignal): Promise<string> =>
   callNode({ base, method: 'GET', path, maxBytes: 1_024 * 1_024 }, { signal, timeoutMs: 2_000 })
 
-/** @throws Error that says what the node did instead of answering */
+/**
+ * Returns the peers of the node with this base URL.
+ * @throws An `Error` that says what the node did instead of answering.
+ */
 export const fetchPeers = async (base: string, signal: AbortSignal): Promise<PeerStatus[]> =>
   readPeers(await readForDisplay(base, '/v1/peers', signal))
 
-/** The JSON of the answer; undefined when the node answers 404. */
+/** Parses the JSON of the answer. Returns undefined if the node answers 404. */
 async function unlessMissing<T>(schema: z.ZodType<T>, answer: Promise<string>): Promise<T | undefined> {
   try {
     return schema.parse(JSON.parse(await answer))

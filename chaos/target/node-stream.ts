@@ -1,5 +1,6 @@
 // Follows one node across reconnects and restarts, for the runner, the operator and the dashboard. One connection
-// carries its events and its statuses (api/observing/status-change.ts). The node may run any image, so all of it is checked.
+// carries the node's events and its statuses (api/observing/status-change.ts). Every message is validated, because the
+// node may run any image.
 import type { Duplex } from 'node:stream'
 import { createParser, type EventSourceMessage } from 'eventsource-parser'
 import type { NodeEvent } from '../../api/observing/observation.ts'
@@ -22,7 +23,7 @@ const MAX_MESSAGE_CHARS = 1_048_576
 const backoff = { baseMs: 500, maxMs: 4_000 }
 
 interface StreamEndpoint {
-  /** It is read for each connection, because a replaced pod has another address. */
+  /** The stream reads this anew for each connection, because a replaced pod has another address. */
   readonly statusUrl: string
   readonly request?: ((url: string, options: BoundedRequest) => Promise<unknown>) | undefined
 }
@@ -32,9 +33,9 @@ export interface NodeStreamOptions {
   readonly onEvent: (event: NodeEvent) => void
   /** Called when events may be missing since the last one. */
   readonly onGap?: () => void
-  /** The kinds of events, separated by commas. Default: all. */
+  /** The stream asks only for these kinds of events, separated by commas. Default: all. */
   readonly kinds?: string
-  /** Whether to begin with the events that the node still stores. */
+  /** If true, the stream begins with the earlier events that the node still stores. */
   readonly history?: boolean
   /** Resolves when it is time to connect again. By default the stream retries with backoff. */
   readonly untilRetry?: () => Promise<void>
@@ -52,12 +53,12 @@ export class NodeStream {
   #wasOpen = false
   /** True after an unreadable message. No further status is requested, so that none can interrupt the events again. */
   #wasGarbled = false
-  /** The connections that have ended since one was last opened. */
+  /** Counts the connections that have ended or failed since the last one was opened. */
   #failures = 0
-  /** The present connection, if the node serves statuses on it. */
+  /** Holds the current connection, if the node serves statuses on it. */
   #upgraded: { readonly url: string; readonly socket: Duplex } | undefined
   #status: StreamedStatus = { recent: [] }
-  /** Present until the node has answered the last request, also when that has timed out. */
+  /** This is set until the node has answered the last request for a status, even if that request has timed out. */
   #onReply: ((reply: StatusReply | undefined) => void) | undefined
 
   constructor(endpoint: StreamEndpoint, options: NodeStreamOptions) {
@@ -67,8 +68,9 @@ export class NodeStream {
   }
 
   /**
-   * Requests a status that the node makes after this call. Resolves to undefined when the stream cannot bring one,
-   * which says nothing about the node. @throws the signal's reason, or a `TimeoutError`
+   * Requests a status that the node makes after this call. Resolves to undefined if the stream cannot deliver one,
+   * which says nothing about the node's health.
+   * @throws The signal's reason, or a `TimeoutError`.
    */
   async status(withinMs: number, signal: AbortSignal): Promise<StatusReply | undefined> {
     signal.throwIfAborted()

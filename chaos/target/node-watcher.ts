@@ -1,5 +1,6 @@
-// Watches nodes for the operator, the supervisor of one machine, the commands and the dashboard (ADR 103). A node has
-// one stream while anybody listens to its events, and its statuses then use that too. Others keep no connection.
+// Watches nodes for the operator, the supervisor of one machine, the commands and the dashboard (ADR 103). The watcher
+// keeps one stream to a node while anybody listens to its events, and then gets the node's statuses over that stream
+// too. It keeps no connection to other nodes.
 import pLimit from 'p-limit'
 import type { NodeEvent, NodeStatus } from '../../api/observing/observation.ts'
 import { MAX_STATUS_BYTES } from '../../api/observing/read-node.ts'
@@ -7,10 +8,16 @@ import { requestText } from '../../foundation/net/http-request.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { NodeClient, NodeRefused } from './node-client.ts'
 
-/** Concurrent requests. The limit for one round keeps silent nodes from delaying the rounds of other testnets. */
+/**
+ * These limit the concurrent requests. The limit for one round keeps silent nodes from delaying the rounds of other
+ * testnets.
+ */
 export const MAX_STATUS_REQUESTS = { ofRound: 64, inAll: 512 }
 const MAX_STREAMS = 512
-/** A mesh event of a node with all the peers it may have takes a quarter of it. A longer status comes by a request. */
+/**
+ * A mesh event of a node with the maximum number of peers takes a quarter of this limit. A status that exceeds the
+ * limit is fetched with a separate request.
+ */
 const MAX_MESSAGE_CHARS = 64 * 1_024
 const MAX_ERROR_CHARS = 512
 const BAD_ANSWER = 502
@@ -21,10 +28,10 @@ export interface PollTarget {
   readonly port: number
 }
 
-/** The result of the last request. `at`: time of the request, milliseconds since the epoch. */
+/** The result of the last request for a status. `at` is its time in milliseconds since the epoch. */
 export interface StatusAnswer {
   readonly at: number
-  /** Undefined when it did not answer; `error` says why. */
+  /** This is undefined if the node did not answer, and `error` then says why. */
   readonly status: NodeStatus | undefined
   readonly error?: string
   /** Present when `error` is a mistake in the adapter of a client, which names the field and the fix. */
@@ -32,21 +39,24 @@ export interface StatusAnswer {
 }
 
 export interface AskOptions {
-  /** Name of the testnet that the node must belong to. */
+  /** The node must belong to the testnet with this name. */
   readonly testnet: string
-  /** Recent blocks that are kept. */
+  /** The answer keeps at most this many of the node's recent blocks. */
   readonly maxRecent: number
   readonly withinMs: number
 }
 
 type Listener = (node: string, event: NodeEvent) => void
 
-/** In its methods, `key` tells the testnets of one watcher apart. */
+/** Watches the nodes of several testnets. In its methods, `key` identifies the testnet. */
 export class NodeWatcher {
   readonly #followed = new Map<string, ReturnType<typeof follow>>()
   readonly #limit = pLimit(MAX_STATUS_REQUESTS.inAll)
 
-  /** Passes on the events of the nodes. Returns the function that ends that, or undefined if they are too many. */
+  /**
+   * Passes the events of the nodes to the listener. Returns a function that stops listening, or undefined if the
+   * watcher would need more than `MAX_STREAMS` streams.
+   */
   listen(key: string, nodes: readonly string[], urlOf: (node: string) => string, listener: Listener) {
     const ids = new Map(nodes.map(node => [`${key}/${node}`, node]))
     if (new Set(ids.keys()).union(this.#followed).size > MAX_STREAMS) return undefined

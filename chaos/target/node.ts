@@ -1,10 +1,11 @@
-// The one interface of a node, at every site (ADR 134). A site implements this and nothing else of a run.
+// The interface that a node has at every site (ADR 134). It is all that a site has to implement for a run.
 //
-// - A call resolves when the change is done, and rejects with the reason when it is not. A node never retries a fault: a kill
-//   whose answer came late would happen twice.
-// - Rows and faults of machines contain their absolute end (`endsAt`), at which they are removed without another call. The runner
-//   renews them with a later end, so they expire when it dies. Actions on processes contain the fault's own end and are not
-//   renewed, because a late renewal would repeat them.
+// A call resolves when the change is done, and otherwise rejects with the reason. A node never retries a fault, because
+// a kill whose answer came late would then happen twice.
+//
+// Link rules and host faults (of the clock, the CPU or the disk) carry an absolute end, `endsAt`, at which they are
+// removed without another call. The runner keeps renewing them with a later end, so they expire if it dies. Actions on
+// processes carry the fault's own end and are not renewed, because a late renewal would repeat them.
 
 import type { Lacks } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/control/link.ts'
@@ -20,22 +21,25 @@ export const LOG_TAIL_LINES = 200
 
 export interface TargetNode {
   readonly name: string
-  /** The ports of the node or of its observer. The faults of its clock, CPU and disk go there too. */
+  /** These are the ports of the node or of its observer. Faults of the node's clock, CPU and disk go there too. */
   readonly endpoint: NodeEndpoint
-  /** The abilities that it lacks although its site has them, which only the running node shows. */
+  /** The node lacks these abilities although its site has them. Only the running node shows that. */
   readonly lacks?: Lacks | undefined
   readonly act: ActOnNode
-  /** Absent when its administration port takes the rows. */
+  /** This is absent if the node's administration port takes the link rules. */
   readonly links?: NodeStore<LinkRow> | undefined
   /** Runs a command in the running node, with its files, variables and network. Absent when its administration port does that. */
   readonly exec?: Exec | undefined
-  /** Returns the last `LOG_TAIL_LINES` lines of its log as it wrote them, also while it is down. They may contain secrets. */
+  /**
+   * Returns the last `LOG_TAIL_LINES` lines of the node's log unchanged, even while the node is down. They may contain
+   * secrets.
+   */
   log?(): Promise<readonly string[]>
-  /** Lists the latest ends of its processes, also those that it has listed before. */
+  /** Lists the latest exits of the node's processes, including those that an earlier call has listed. */
   exits?(): readonly ProcessExit[]
-  /** Lists what the platform and people have done to it, also what it has listed before. */
+  /** Lists what the platform and people have done to the node, including what an earlier call has listed. */
   interruptions?(): readonly Interruption[]
-  /** Brings those two lists up to date, where that takes a request. */
+  /** Updates `exits` and `interruptions` at a site where that takes a request. */
   poll?(): Promise<unknown>
 }
 
@@ -44,24 +48,24 @@ export interface LeasedItem {
   readonly endsAt: number
 }
 
-/** Holds the link rows of one node, or the faults of its machine, until they end. */
+/** Stores the link rules or the host faults of one node until they end. */
 export interface NodeStore<Item extends LeasedItem, Status = FaultStatus> {
   /**
-   * Puts the item in force. It replaces one with the same id without a gap, and continues its counters. May return the counters so
-   * far, where a node can lose them before the item ends.
+   * Puts the item in force. It replaces an item with the same id without a gap, and continues that item's counters. If
+   * a node can lose the counters before the item ends, this may return the counters so far.
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: most stores return nothing
   put(item: Item, options: NodeCallOptions): Promise<Status | undefined | void>
-  /** Ends the item if it is in force, and returns its last counters. `liftedAt`: until when the run counts it as in force. */
+  /** Ends the item if it is in force, and returns its last counters. The run counts it as in force until `liftedAt`. */
   end(id: string, options: NodeCallOptions & { readonly liftedAt?: number }): Promise<Status | undefined>
   /** Returns the ids in force. An earlier run may have left some. */
   inForce(options: NodeCallOptions): Promise<readonly string[]>
 }
 
-/** Holds one order, which the node's next process carries out before it starts the client. */
+/** Stores a maintenance order, which the node's next process carries out before it starts the client. */
 export interface MaintenanceOrders {
   put(order: MaintenanceOrder, options: NodeCallOptions): Promise<void>
-  /** Returns undefined until the node has begun with it. */
+  /** Returns the report on the order, or undefined until the node has begun to carry it out. */
   report(id: string, options: NodeCallOptions): Promise<MaintenanceReport | undefined>
   /** Removes the order and its report. */
   end(id: string, options: NodeCallOptions): Promise<void>

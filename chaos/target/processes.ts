@@ -1,12 +1,13 @@
-// Combines overlapping faults on processes: a node is down while any fault kills it, and paused while any other fault pauses
-// it. Their supervisor gets only the changes, one at a time for each node.
+// Combines overlapping faults on processes. A node is down while any fault kills it, and otherwise paused while any
+// fault pauses it. The node's supervisor gets only the changes, one at a time. Every `until` is an absolute time, at
+// which the supervisor ends the fault by itself.
 
 import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../api/control/node-action.ts'
 import type { ReleaseName } from '../../api/testnet/releases.ts'
 import type { ActOnNodes } from './target.ts'
 
 interface Holds {
-  /** The time at which the supervisor ends each kill and each pause in force. */
+  /** `kills` and `pauses` list the times at which the supervisor ends the kills and pauses that are in force. */
   readonly kills: number[]
   readonly pauses: number[]
   /** Resolves when the current change of the node is done. */
@@ -41,7 +42,10 @@ export class Processes {
     })
   }
 
-  /** Starts a node whose process has ended by itself, unless a fault stops it. Never rejects: the verdict names a node that stays down. */
+  /**
+   * Starts a node whose process has ended by itself, unless a fault keeps it down. It never rejects, because the
+   * verdict names a node that stays down.
+   */
   async reviveCrashed(node: string): Promise<void> {
     await this.#next(node, async ({ kills, pauses }) => {
       if (kills.length + pauses.length === 0) await this.#act(node, 'revive')
@@ -75,17 +79,17 @@ export class Processes {
     })
   }
 
-  /** Does nothing to a node that is down: it gets a new process anyway. */
+  /** Restarts the node. It does nothing to a node that is killed, because that node gets a new process anyway. */
   restart(node: string): Promise<ProcessAct> {
     return this.#startAgain(node, {})
   }
 
-  /** As `restart`, with another build until it is restored. */
+  /** Restarts the node with another build, which it runs until `restore` is called. */
   replace(node: string, until: number, { release, command, image, args, keep }: OtherBuild): Promise<ProcessAct> {
     return this.#startAgain(node, { build: { release, command, image, args, keep }, until })
   }
 
-  /** Moves the end of the node's other build. */
+  /** Changes the time at which the node returns to its original build. */
   extendBuild(node: string, until: number): Promise<void> {
     const end = this.#delayed(until)
     return this.#next(node, async () => void (await this.#act(node, 'extend-build', { until: end() })))
@@ -98,7 +102,7 @@ export class Processes {
     })
   }
 
-  /** Starts another process, which is paused if the node is to be. */
+  /** Starts a new process, and pauses it if a pause is in force. */
   #startAgain(node: string, options: ActionOptions): Promise<ProcessAct> {
     return this.#next(node, async ({ kills, pauses }) => {
       if (kills.length > 0) return noProcess
@@ -108,13 +112,16 @@ export class Processes {
     })
   }
 
-  /** Returns a function that moves the end by the time since this call: a fault may have to wait for a slow shutdown. */
+  /**
+   * Returns a function that gives `until` plus the time that has passed since this call. A fault may have to wait for a
+   * slow shutdown, and that wait must not shorten it.
+   */
   #delayed(until: number): () => number {
     const askedAt = this.#now()
     return () => until + (this.#now() - askedAt)
   }
 
-  #of(node: string): Holds {
+  #holdsOf(node: string): Holds {
     const known = this.#holds.get(node)
     if (known) return known
     const holds: Holds = { kills: [], pauses: [], running: Promise.resolve() }
@@ -122,8 +129,9 @@ export class Processes {
     return holds
   }
 
+  /** Runs the change after the node's earlier changes are done. */
   async #next<T>(node: string, change: (holds: Holds) => Promise<T>): Promise<T> {
-    const holds = this.#of(node)
+    const holds = this.#holdsOf(node)
     const done = holds.running.then(() => change(holds))
     holds.running = done.then(
       () => {},

@@ -1,4 +1,4 @@
-/** The error in one line, with its cause. */
+/** Describes the error and its cause in one line. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const cause = error.cause instanceof Error ? error.cause : undefined

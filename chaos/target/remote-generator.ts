@@ -1,4 +1,4 @@
-// The generator beside a client's observer, as the runner reaches it.
+// The runner's client for a generator of transactions, which runs beside a client's observer.
 import type { z } from 'zod'
 import type { TransactionGenerator } from '../../api/workload/generator.ts'
 import { GENERATOR_PATH, generatorCalls } from '../../api/workload/generator-calls.ts'

@@ -1,4 +1,4 @@
-// The wallet beside a client's observer, as the runner reaches it.
+// The runner's client for a wallet, which runs beside a client's observer.
 
 import { z } from 'zod'
 import type { Wallet } from '../../api/workload/wallet.ts'
@@ -7,13 +7,16 @@ import { callNode, type NodeEndpoint, NodeRefused } from './node-client.ts'
 import { reasonOf } from './reason.ts'
 import { remoteGenerator } from './remote-generator.ts'
 
-/** A call may take several requests to the client. Their own limits should end first, because those keep the ids. */
+/**
+ * A call may take several requests to the client. Their own time limits should end first, because the wallet then still
+ * returns the ids of the transactions.
+ */
 const CALL_WITHIN_MS = 15_000
 const BUSY = 503
 
-const compiled = new Map<keyof Wallet, z.ZodType>()
+const compiledSchemas = new Map<keyof Wallet, z.ZodType>()
 
-/** Whether the call has surely not reached the wallet. */
+/** Returns whether the call has certainly not reached the wallet. */
 const wasNotDelivered = (error: unknown): boolean =>
   error instanceof NodeRefused
     ? error.status < 500 || error.status === BUSY
@@ -25,7 +28,7 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     const { adminUrl: base, adminToken: token } = endpoint
     const options = { signal: new AbortController().signal, timeoutMs: CALL_WITHIN_MS }
     const answer = await callNode({ base, token, method: 'POST', path: `${WALLET_PATH}/${method}`, body }, options)
-    const result = compiled.getOrInsertComputed(method, () => z.compile(schema)).parse(JSON.parse(answer)) as T
+    const result = compiledSchemas.getOrInsertComputed(method, () => z.compile(schema)).parse(JSON.parse(answer)) as T
     if (count !== undefined && Array.isArray(result) && result.length !== count)
       throw new Error(`the wallet gave ${result.length} results for ${count} requests`)
     return result

@@ -11,6 +11,7 @@ import type { FaultStatus } from '../../api/observing/observation.ts'
 import type { RanImage } from '../../api/results/ran-images.ts'
 import type { Wallet } from '../../api/workload/wallet.ts'
 import type { Exec } from '../../foundation/process/exec.ts'
+import { required } from '../../foundation/required.ts'
 import type { Interruption, NodeExit } from '../journal/record.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import type { LeasedItem, MaintenanceOrders, TargetNode } from './node.ts'
@@ -18,14 +19,20 @@ import type { NodeCallOptions, NodeClient } from './node-client.ts'
 
 export interface ChaosTarget {
   readonly testnet: TestnetFacts
-  /** The nodes and the services. */
+  /** The list has both the nodes and the services. */
   readonly nodes: readonly TargetNode[]
-  /** Whether the kernel, the nodes themselves or the user's commands apply link rows. */
+  /** This says what applies the link rules: the kernel, the nodes themselves or the user's commands. */
   readonly fidelity: 'kernel' | 'userspace' | 'commands'
   readonly links: FaultStore<LinkRow>
-  /** The rows of all links to the other testnets that this one uses. Each of those is a peer, with its name as the identity. */
+  /**
+   * Stores the rules for the links to other testnets. In these rules, another testnet is a peer whose identity is its
+   * name.
+   */
   readonly linksToOthers?: Omit<FaultStore<LinkRow>, 'inForce'> | undefined
-  /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
+  /**
+   * Stores the faults of clocks, CPUs and disks. Each node reports which of them it cannot inject
+   * (`NodeClient.machine`).
+   */
   readonly machines: FaultStore<HostFault, HostFaultStatus>
   /** Returns the abilities that a node lacks although its site has them. */
   readonly lacksOf: (node: string) => Lacks
@@ -36,27 +43,33 @@ export interface ChaosTarget {
   readonly exec: (node: string, ...call: Parameters<Exec>) => ReturnType<Exec>
   /** Absent when the target cannot run the user's steps and checks. */
   readonly commands?: Commands | undefined
-  /** The workload of a test with the library, in place of one in the experiment. It needs `commands`. */
+  /** A test that uses the library can supply this workload in place of the experiment's. It needs `commands`. */
   readonly ownWorkload?: WorkloadProgram | undefined
-  /** Returns the orders of a node. Absent when the target cannot run commands in stopped nodes. */
+  /** Returns the maintenance orders of a node. It is absent if the target cannot run commands in stopped nodes. */
   readonly maintenance?: ((node: string) => MaintenanceOrders) | undefined
   /** Returns the wallet through which the workload uses a node; undefined for a node that has none. */
   readonly wallet?: ((node: string) => Wallet | undefined) | undefined
-  /** How long a node may need to start, where the testnet's file allows more than usual. */
+  /** A node may need this long to start. It is set if the testnet's file allows more time than usual. */
   readonly startsWithinMs?: number
-  /** How long a client may take to shut down, where orders for maintenance must outlast that. */
+  /** A client may take this long to shut down. It is set if maintenance orders must outlast the shutdown. */
   readonly stopsWithinMs?: number
-  /** Lists the latest ends of processes, also those that it has listed before. */
+  /** Lists the latest exits of processes, including those that an earlier call has listed. */
   readonly exits: () => readonly NodeExit[]
   /** Lists the images that have run so far. Absent where the nodes have none. */
   readonly images?: (() => readonly RanImage[]) | undefined
-  /** Fetches the ends of these nodes for `exits`, where each has a supervisor of its own. Never rejects. */
+  /** Updates `exits` for these nodes, at a site where each node has its own supervisor. It never rejects. */
   readonly pollExits: (nodes: readonly string[]) => Promise<void>
-  /** Lists what the platform and people have done to nodes, also what it has listed before. */
+  /** Lists what the platform and people have done to nodes, including what an earlier call has listed. */
   readonly interruptions: () => readonly Interruption[]
-  /** Why the testnet no longer exists; undefined while it does. Called when no node answers. */
+  /**
+   * Returns why the testnet no longer exists, or undefined while it exists. The runner calls this when no node answers.
+   */
   readonly gone?: (() => Promise<string | undefined>) | undefined
 }
+
+/** Returns the target's commands. The caller must know that it has them: a run that needs them is refused otherwise. */
+export const requireCommands = ({ commands }: Pick<ChaosTarget, 'commands'>): Commands =>
+  required(commands, "the runner of the user's commands")
 
 /** Acts on the process of the node with this name. */
 export type ActOnNodes = (node: string, action: NodeAction, options?: ActionOptions) => Promise<ProcessAct>
@@ -71,13 +84,15 @@ export interface FaultStore<Item extends LeasedItem, Status = FaultStatus> {
 
 /** Runs the user's commands with the variables of `trellis env`. */
 export interface Commands {
-  /** Keys and passwords in their environment, which must not get into the record. */
+  /** These keys and passwords are in the commands' environment, and must not get into the record. */
   readonly secrets: readonly string[]
-  /** Returns the URLs that commands have of the node. */
+  /** Returns the URLs under which the commands reach the node. */
   urlsOf(node: string): readonly string[]
-  /** Where commands may have another clock: the time within which the fastest of their lines arrive. */
+  /**
+   * The fastest lines of a command's output arrive within this time. It is set where commands may have another clock.
+   */
   readonly outputDelayMs?: number
-  /** What may explain that a command reaches its timeout here. */
+  /** This text tells the user why a command may reach its timeout at this site. */
   readonly timeoutHint?: string
   /** Called before the first fault with the commands that run once. Rejects when one of them cannot run. */
   prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
@@ -88,13 +103,13 @@ export interface Commands {
 }
 
 export interface CommandRequest {
-  /** Unique in the run. */
+  /** The id is unique in the run. */
   readonly id: string
-  /** The node behind TRELLIS_RPC_URL. */
+  /** TRELLIS_RPC_URL points to this node. */
   readonly node: string
-  /** Whether it runs, or is repeated, throughout the run. */
+  /** True if the command runs, or is repeated, throughout the run. */
   readonly isLasting: boolean
-  /** After this time from its start it is killed, as by `signal`. */
+  /** The command is killed this long after its start, in the same way as by `signal`. */
   readonly timeoutMs?: number
   readonly onStart: () => void
   /** Gets all output as it comes. */
@@ -109,10 +124,10 @@ export interface WorkloadProgram extends Pick<UserCommand, 'timeoutMs'> {
 }
 
 export interface CommandEnd {
-  /** The end of its standard output and error. */
+  /** This is the last part of the command's standard output and error. */
   readonly output: string
   readonly exitCode?: number | undefined
-  /** What ended it instead, such as `was ended by SIGSEGV`. */
+  /** This says what ended a command that has no exit code, such as `was ended by SIGSEGV`. */
   readonly problem?: string | undefined
 }
 

@@ -1,4 +1,5 @@
-// The accounts of a sender: which node uses each, its next cursor, and its transactions that wait for a block. Pure.
+// Keeps track of the accounts from which the workload sends: which node uses each, its next cursor, and its
+// transactions that wait for a block. A cursor is what an account's next transaction builds on, such as a nonce. Pure.
 //
 // Cursors are counted here, because a node forgets those of its mempool when it restarts. An account stays with one
 // node while it has pending transactions, so that no node gets a transaction without the one before it.
@@ -6,18 +7,19 @@
 import type { SendResult } from '../../api/workload/operations.ts'
 import type { SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 
-/** The most pending transactions of an account, where its wallet names no limit. */
+/** An account has at most this many pending transactions, even if its wallet names no limit. */
 const MAX_PENDING = 1_000
 /** Executed transactions are remembered too, because a reorg makes them pending again. */
 const MAX_REMEMBERED = { ofOne: 2 * MAX_PENDING, ofAll: 50_000 }
-/** This share of the accounts is kept from nodes that are behind, or have their part already. */
+/** This share of the accounts is withheld from nodes that are behind, or that already have their part. */
 const RESERVE = 0.25
 
 export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
   readonly cursor: string | undefined
   readonly node: string
-  /** When the process that got it had started. */
+  /** The node's process that got the transaction had started at this time. */
   readonly startedAt: number
   readonly sentAt: number
 }
@@ -25,17 +27,20 @@ export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
 export class SendingAccount {
   readonly index: number
   node: string | undefined
-  /** The cursor of its next transaction; undefined while that is unknown. */
+  /** This is the cursor of the next transaction. It is undefined while that is unknown. */
   cursor: string | undefined
   pending = 0
-  /** It is in a call to a wallet. */
+  /** True while a call to a wallet uses the account. */
   isBusy = false
-  /** It sends nothing until its node has executed all its transactions, or they are given up. */
+  /** True if the account sends nothing until its node has executed all its transactions, or they are given up. */
   isHalted = true
-  /** It is halted because a node with the newest blocks showed no funds, or a cursor that was never counted. */
+  /**
+   * True if the account is halted because a node with the newest blocks showed no funds, or a cursor that was never
+   * counted here.
+   */
   isStranded = false
   checkedAt = Number.NEGATIVE_INFINITY
-  /** How long its oldest pending transaction has waited while nothing kept it from a block. */
+  /** The oldest pending transaction has waited this long while nothing kept it from a block. */
   stuckMs = 0
   readonly #remembered: number
   readonly #sent: PendingTransaction[] = []
@@ -57,7 +62,8 @@ export class SendingAccount {
   }
 
   /**
-   * Takes the cursor that a node has read. Only a node with the newest blocks is believed one that was never counted.
+   * Takes the cursor that a node has read. A cursor that was never counted here is believed only if `isCurrent`, which
+   * means that the node has the newest blocks.
    */
   read(cursor: string | null, isCurrent: boolean): void {
     const isRepeated = cursor === this.#lastRead
@@ -67,7 +73,8 @@ export class SendingAccount {
     this.isStranded = false
     if (cursor === this.cursor) this.#resume(cursor, this.#follows)
     else if (position >= 0) this.pending = this.#sent.length - position
-    // Another transaction has moved it: one of an earlier run, one that was given up, or one whose answer was lost.
+    // Another transaction has moved the cursor: one of an earlier run, one that was given up, or one whose answer was
+    // lost.
     else if (cursor !== null && isCurrent && (isRepeated || this.#sent.length === 0)) this.#resume(cursor)
     else {
       this.isHalted = true
@@ -80,10 +87,13 @@ export class SendingAccount {
     const lost = this.#sent.splice(this.#sent.length - this.pending)
     for (const { cursor } of lost) this.#givenUp.add(cursor)
     dropOldest(this.#givenUp, MAX_REMEMBERED.ofOne)
-    this.#resume(lost[0]!.cursor!, this.#sent.at(-1)?.id)
+    this.#resume(required(lost[0], 'the oldest pending transaction').cursor, this.#sent.at(-1)?.id)
   }
 
-  /** Takes the answers to its orders of one call. Returns them with what only the account knows. */
+  /**
+   * Takes the wallet's answers to the account's orders of one call. Returns the sent transactions, with the facts that
+   * only the account knows.
+   */
   sent(
     answers: readonly (SentTransaction | UnsentOrder)[],
     place: Pick<PendingTransaction, 'node' | 'startedAt' | 'sentAt'>,
@@ -108,7 +118,7 @@ export class SendingAccount {
     })
   }
 
-  #resume(cursor: string, follows?: string): void {
+  #resume(cursor: string | undefined, follows?: string): void {
     this.cursor = cursor
     this.#follows = follows
     this.pending = 0
@@ -118,7 +128,7 @@ export class SendingAccount {
 }
 
 export class AccountPool {
-  /** The one that was used longest ago comes first. */
+  /** The account that was used longest ago comes first. */
   readonly all: SendingAccount[]
   readonly maxPending: number
 
@@ -133,8 +143,8 @@ export class AccountPool {
   }
 
   /**
-   * Gives a node further accounts until `wanted` of them can send, and takes back those that it no longer needs. A new
-   * one is halted until the node has read its cursor.
+   * Gives a node further accounts until `wanted` of them can send, and takes back those that it no longer needs. `part`
+   * is the node's fair share of the accounts. A new account is halted until the node has read its cursor.
    */
   supply(node: string, wanted: number, part: number, isCurrent: boolean): void {
     const isIdle = ({ pending, isBusy }: SendingAccount): boolean => pending === 0 && !isBusy
@@ -143,7 +153,8 @@ export class AccountPool {
     if (moving.length >= wanted) return
     const idle = this.all.filter(account => account.node !== node && isIdle(account))
     const isPlenty = idle.length > RESERVE * this.all.length
-    const allowed = (isPlenty ? 2 * part : isCurrent ? part : 0) - this.of(node).length
+    const leastPart = isCurrent ? part : 0
+    const allowed = (isPlenty ? 2 * part : leastPart) - this.of(node).length
     const unused = idle.filter(account => account.node === undefined)
     const offered = unused.length > 0 || moving.length > 0 ? unused : idle.slice(0, 1)
     for (const account of offered.slice(0, Math.max(0, Math.min(allowed, wanted - moving.length)))) {
@@ -155,8 +166,8 @@ export class AccountPool {
   /** Spreads up to `count` transactions over `wanted` accounts of a node. Returns the account of each. */
   choose(node: string, wanted: number, count: number): SendingAccount[] {
     const moving = new Set(this.#movingOf(node).slice(0, wanted))
-    // Behind a lost transaction all others wait too. But in an overloaded chain no account moves, and the rate must
-    // hold.
+    // A stuck account is avoided, because all transactions behind a lost one wait too. But in an overloaded chain every
+    // account is stuck, and the rate must still be kept.
     const usable = this.of(node).filter(account => !account.isBusy && (moving.size === 0 || moving.has(account)))
     const chosen: SendingAccount[] = []
     for (let turn = 0; chosen.length < count; turn++) {

@@ -1,20 +1,23 @@
-// Reads the results of every block of every branch, soon after a node shows it: a client may prune them, or drop a
-// branch.
+// Reads the results of every block of every branch. It does so soon after a node shows the block, because a client may
+// prune the results or drop a branch.
 
 import { hash as digestOf } from 'node:crypto'
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { hashKey } from '../../api/values/hash.ts'
 import type { BlockResults } from '../../api/workload/operations.ts'
+import { required } from '../../foundation/required.ts'
 import { hashAt, heightAtDepth, type NodeChain } from '../model/chain/convergence.ts'
 import type { OperationLog } from './operation-log.ts'
 import type { SendingNode } from './sender.ts'
 
-/** Open requests of one node. Each may start a program beside the client. */
+/** A node has at most this many open requests, because each may start a program beside the client. */
 const MAX_OPEN_READINGS = 2
-/** The wait after a block could not be read. It doubles with each try. */
+/** A block that could not be read is tried again after this time, which doubles with each try. */
 const RETRY_MS = 200
 const MAX_TRIES = 8
-/** Reading begins so many blocks below the lowest head, because the first reads may show their state. */
+/**
+ * Reading begins this many blocks below the lowest head, because the first reads may show the state of those blocks.
+ */
 const EARLIER_BLOCKS = 8
 /** A node that is further behind at the start is still syncing. */
 const MAX_START_LAG = 32
@@ -25,12 +28,12 @@ export interface ReadNode extends SendingNode {
 
 export interface FollowedBlock extends BlockRef {
   parent?: FollowedBlock | undefined
-  /** Both are those of its first reading. */
+  /** `executions` and `digest` come from the block's first reading. */
   executions?: BlockResults['transactions']
   digest?: string
-  /** That of the commitments that were recorded last. */
+  /** This is the digest of the commitments that were recorded last. */
   commitmentsDigest?: string
-  /** The node that showed it first, and then the one that it was read from. */
+  /** This is the node that showed the block first, and later the node from which it was read. */
   source: string
   tries: number
   dueAt: number
@@ -43,7 +46,7 @@ interface BlockReaderParts {
   readonly heightOf: (hash: string) => number | undefined
 }
 
-/** Whether the block is on the node's chain. Below the blocks that the node lists, it is taken to be. */
+/** Returns whether the block is on the node's chain. A block below those that the node lists is assumed to be. */
 export const hasBlock = ({ chain }: ReadNode, { hash, height }: BlockRef): boolean =>
   height <= chain.height && (hashAt(chain, height) ?? hash) === hash
 
@@ -64,7 +67,7 @@ export class BlockReader {
   readonly #open = new Map<string, number>()
   #nodes: readonly ReadNode[] = []
 
-  /** `first`: the chains of the nodes before the first transaction. */
+  /** `first` has the chains of the nodes before the first transaction. */
   constructor(first: readonly NodeChain[], parts: BlockReaderParts) {
     const top = Math.max(...first.map(({ height }) => height))
     const heads = first.filter(({ height }) => height >= top - MAX_START_LAG)
@@ -77,7 +80,7 @@ export class BlockReader {
     return this.#nodes.every(({ name }) => !this.#open.get(name))
   }
 
-  /** Notes that a node has a block. Returns undefined for one from before the workload. */
+  /** Notes that a node has a block. Returns undefined for a block from before the workload. */
   note({ hash, height }: BlockRef, source: string): FollowedBlock | undefined {
     const isOld = height < this.fromHeight && this.#first.every(chain => (hashAt(chain, height) ?? hash) === hash)
     if (isOld || height < 1) return undefined
@@ -130,8 +133,10 @@ export class BlockReader {
 
   /** Notes the new blocks of a chain, and returns its head. */
   #noteChain(chain: NodeChain): FollowedBlock | undefined {
-    const noteAt = (depth: number) =>
-      this.note({ hash: chain.recent[depth]!, height: heightAtDepth(chain, depth) }, chain.name)
+    const noteAt = (depth: number) => {
+      const hash = chain.recent[depth]
+      return hash === undefined ? undefined : this.note({ hash, height: heightAtDepth(chain, depth) }, chain.name)
+    }
     const head = noteAt(0)
     for (let block = head, depth = 1; block && depth < chain.recent.length; block = block.parent, depth++) {
       if (block.parent?.executions) break
@@ -149,7 +154,8 @@ export class BlockReader {
       const { height, source, tries } = block
       const holders = this.#nodes.filter(node => hasBlock(node, block))
       const free = (holders.length > 0 ? holders : this.#nodes.filter(({ name }) => name === source)).filter(isFree)
-      if (free.length > 0) void this.#readFirst(block, free[(height + tries) % free.length]!)
+      const chosen = free[(height + tries) % free.length]
+      if (chosen) void this.#readFirst(block, chosen)
     }
   }
 
@@ -157,7 +163,7 @@ export class BlockReader {
     block.dueAt = Number.POSITIVE_INFINITY
     this.#open.set(node.name, (this.#open.get(node.name) ?? 0) + 1)
     await this.read(block, node)
-    this.#open.set(node.name, this.#open.get(node.name)! - 1)
+    this.#open.set(node.name, required(this.#open.get(node.name), 'the count of open readings of', node.name) - 1)
     block.dueAt = this.#parts.now() + RETRY_MS * 2 ** Math.min(MAX_TRIES, block.tries++)
     if (block.executions || block.tries >= MAX_TRIES) this.#unread.delete(block)
     this.#readDue()

@@ -1,4 +1,5 @@
-// Notes the failures of the two calls that leave no operation in the journal. The workload passes over such a node.
+// Notes the failures of a wallet's `terms` and `cursors`. These two calls leave no operation in the journal, and the
+// workload just skips a node at which they fail.
 
 import type { Wallet } from '../../api/workload/wallet.ts'
 import type { WorkloadFacts } from '../journal/record.ts'
@@ -9,7 +10,7 @@ type Failing = NonNullable<WorkloadFacts['failingWallets']>[number]
 
 export class FailingWallets {
   readonly #now: () => number
-  /** By node and call. A success deletes the entry. */
+  /** The key is the node and the call. A success deletes the entry. */
   readonly #failing = new Map<string, Failing>()
 
   constructor(now: () => number) {

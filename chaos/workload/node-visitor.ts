@@ -1,24 +1,32 @@
-// Asks one node what a wallet would: the transactions of its blocks by their ids, values, and events.
+// Asks one node what a wallet would ask: the transactions of its blocks by their ids, the values of keys, and events. A
+// visit is one round of such queries, and reader.ts decides when it happens.
 
 import { hashKey } from '../../api/values/hash.ts'
 import { type BlockResults, type OperationOf, type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
 import type { WalletQuery } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { type Rng, sample, sampleInOrder, shuffled } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import { heightAtDepth } from '../model/chain/convergence.ts'
 import { reasonOf } from '../target/reason.ts'
 import { type BlockReader, type FollowedBlock, hasBlock, type ReadNode } from './block-reader.ts'
 import type { OperationLog } from './operation-log.ts'
 
-/** The most blocks, and the most calls with new and with repeated lookups, of one visit. Beyond that it samples. */
+/**
+ * One visit handles at most this many blocks, calls with new lookups, and calls with repeated lookups. If more lookups
+ * are due, it takes a sample.
+ */
 const VISIT = { blocks: 64, calls: 512, retries: 64 }
-/** Lookups that were not needed are saved up for so long, for the full blocks after a heal. */
+/** Unused lookups are saved up for this many seconds, for the full blocks after a heal. */
 const SAVED_SECONDS = 20
-/** A crash endangers the newest blocks, so these are checked again as soon as the node is back. */
+/** A crash endangers the newest blocks, so this many are checked again as soon as the node is back. */
 const ENDANGERED_BLOCKS = 8
-/** Each visit asks about so many of the last checked blocks that the node no longer has. */
+/** Each visit asks about `perVisit` blocks that the node no longer has, from `among` the last checked blocks. */
 const LEFT = { perVisit: 2, among: 256 }
-/** So many blocks from before a restart are checked again at the end, and others up to both limits. */
+/**
+ * At the end, this many blocks from before a restart are checked again. Other blocks are checked again until one of the
+ * two limits is reached.
+ */
 const REVIEW = { blocks: 256, executions: 2_000 }
 /** A query that fails, or a lookup that disagrees with the block, is repeated after this time, which doubles with each try. */
 const RETRY_MS = 500
@@ -26,10 +34,10 @@ const MAX_TRIES = 8
 const MAX_MISSES = 1_000
 /** A transaction that waits is looked up at its node after this time, and again whenever its wait has doubled. */
 const WAITING = { ms: 6_000, perVisit: 32, most: 10_000 }
-/** The results of a block are read at more nodes until these have returned about so many executions. */
+/** The results of a block are read at further nodes until they have returned about this many executions. */
 const COMPARED_EXECUTIONS = 200
 const MAX_COMPARING_NODES = 8
-/** Each visit reads so many keys that were just written. */
+/** Each visit reads this many keys that were just written. */
 const WRITTEN_KEYS = 3
 /** The first visits after a restart read more keys, because the next write may repair a wrong value. */
 const AFTER_RESTART = { visits: 3, keys: 48 }
@@ -57,9 +65,9 @@ export interface NodeReaderParts {
   readonly log: OperationLog
   readonly now: () => number
   readonly rng: Rng
-  /** For each node, its last read at a past height, until another node has got it too. */
+  /** Holds the last read of each node at a past height, until another node has been asked the same. */
   readonly pastReads: Map<string, { readonly kind: 'read'; readonly key: string; readonly height: number }>
-  /** The number of nodes that are read. */
+  /** This many nodes are read. */
   readonly nodes: number
   readonly lookupsPerSecond: number
 }
@@ -68,16 +76,19 @@ export class NodeVisitor {
   readonly #parts: NodeReaderParts
   readonly #seen = new Set<FollowedBlock>()
   readonly #due = new Set<FollowedBlock>()
-  /** For each block that was checked, when the process that answered had started. */
+  /** Maps each checked block to the start time of the process that answered. */
   readonly #checked = new Map<FollowedBlock, number>()
-  /** The blocks whose events the node has given. */
+  /** The node has returned the events of these blocks. */
   readonly #withEvents = new Set<FollowedBlock>()
   readonly #misses = new Map<string, Miss>()
-  /** The transactions that the node has accepted and that none of its blocks has, by `hashKey`, the oldest first. */
+  /**
+   * The node has accepted these transactions, and none of its blocks has them yet. The key is `hashKey`, and the oldest
+   * comes first.
+   */
   readonly #waiting = new Map<string, { readonly id: string; readonly since: number; waitMs: number }>()
   readonly #lookups = { due: 0, made: 0 }
   #startedAt: number | undefined
-  /** The time up to which its lookups per second are used. */
+  /** The node's budget of lookups per second is used up until this time. */
   #usedUntil = 0
   #visits = 0
   #restartVisit = Number.NEGATIVE_INFINITY
@@ -86,7 +97,10 @@ export class NodeVisitor {
     this.#parts = parts
   }
 
-  /** Counts the transactions of its blocks, and those that were looked up. Both are 0 for a node without an index. */
+  /**
+   * Counts the transactions in the node's blocks, and those that were looked up. Both are 0 for a node without an
+   * index.
+   */
   countLookups(): { due: number; made: number } {
     const { due, made } = this.#lookups
     const waiting = this.#due.values().filter(block => made > 0 && !this.#checked.has(block))
@@ -99,7 +113,7 @@ export class NodeVisitor {
     dropOldest(this.#waiting, WAITING.most)
   }
 
-  /** Looks up transactions that wait for a block. A later restart cannot excuse one that is gone already. */
+  /** Looks up transactions that wait for a block. If one is already gone, a later restart cannot excuse its loss. */
   async checkWaiting(node: ReadNode): Promise<void> {
     const now = this.#parts.now()
     const all = this.#waiting.values().filter(({ since, waitMs }) => now - since >= waitMs)
@@ -115,7 +129,7 @@ export class NodeVisitor {
     const { log, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0) return
     const left = [...this.#checked.keys()].slice(-LEFT.among).filter(block => !hasBlock(node, block))
-    const executions = sample(left, LEFT.perVisit, rng).flatMap(block => sample(block.executions!, 1, rng))
+    const executions = sample(left, LEFT.perVisit, rng).flatMap(block => sample(executionsOf(block), 1, rng))
     const queries = executions.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
     for await (const answers of this.#answersTo(node, queries))
       for (const answer of answers) if (answer.kind === 'lookup' && answer.found === 'block') log.asked(answer)
@@ -134,7 +148,8 @@ export class NodeVisitor {
   }
 
   /**
-   * Reads some of the keys that were just sent or executed, one of the wallet's keys, one at a past height, and events.
+   * Reads some of the keys that were just sent or executed, one of the wallet's keys, one key at a past height, and
+   * events.
    */
   async readState(node: ReadNode, written: readonly string[]): Promise<void> {
     const { rng, blocks } = this.#parts
@@ -148,14 +163,17 @@ export class NodeVisitor {
     if ((this.#startedAt ?? node.startedAt) !== node.startedAt) this.#restartVisit = this.#visits
     const hasRestarted = this.#visits - this.#restartVisit < AFTER_RESTART.visits
     const others = sample([...own], hasRestarted ? AFTER_RESTART.keys : 1, rng)
-    const keys = [...new Set([...fresh.flatMap(some => sample(some, WRITTEN_KEYS, rng)), ...others])]
+    const keys = [...new Set([...fresh.flatMap(candidates => sample(candidates, WRITTEN_KEYS, rng)), ...others])]
     const queries = keys.map((key): WalletQuery => ({ kind: 'read', key }))
     queries.push(...this.#pastRead(node, keys[0]))
     await this.ask(node, queries)
     if (++this.#visits % EVENTS.everyVisits === 0) await this.readEvents(node)
   }
 
-  /** Returns the read at a past height that another node has just got, so that their whole answers can be compared, or else a new one. */
+  /**
+   * Returns a read at a past height. It repeats one that another node has just answered if it can, so that their whole
+   * answers can be compared.
+   */
   #pastRead({ name, chain }: ReadNode, key: string | undefined): WalletQuery[] {
     const { rng, blocks, pastReads } = this.#parts
     for (const [other, read] of pastReads) {
@@ -177,7 +195,9 @@ export class NodeVisitor {
       .filter((range, position) => position === 0 || range.some(block => !this.#withEvents.has(block)))
       .take(EVENTS.ranges)
     for (const range of ranges.toArray()) {
-      const query = { kind: 'events', fromHeight: range.at(-1)!.height, toHeight: range[0]!.height } as const
+      const fromHeight = required(range.at(-1), 'the lowest block of a range').height
+      const toHeight = required(range[0], 'the highest block of a range').height
+      const query = { kind: 'events', fromHeight, toHeight } as const
       const [answer] = await this.ask(node, [query])
       if (answer?.outcome !== 'ok') return
       for (const block of range) this.#withEvents.add(block)
@@ -190,8 +210,8 @@ export class NodeVisitor {
     const { restarted = [], other = [] } = Object.groupBy(this.#checked.keys(), block =>
       this.#checked.get(block) === startedAt ? 'other' : 'restarted',
     )
-    const [some = []] = groupsOf(shuffled(other, rng), REVIEW)
-    for (const block of [...sample(restarted, REVIEW.blocks, rng), ...some]) this.#due.add(block)
+    const [others = []] = groupsOf(shuffled(other, rng), REVIEW)
+    for (const block of [...sample(restarted, REVIEW.blocks, rng), ...others]) this.#due.add(block)
     this.#withEvents.clear()
   }
 
@@ -200,7 +220,7 @@ export class NodeVisitor {
     const { blocks, nodes, rng } = this.#parts
     const due = this.#findDue(node)
     const isCompared = (block: FollowedBlock): boolean => {
-      const comparing = Math.min(MAX_COMPARING_NODES, COMPARED_EXECUTIONS / block.executions!.length)
+      const comparing = Math.min(MAX_COMPARING_NODES, COMPARED_EXECUTIONS / executionsOf(block).length)
       return this.#checked.has(block) || (block.source !== node.name && rng() * nodes < comparing)
     }
     const compared = due.filter(isCompared)
@@ -208,7 +228,7 @@ export class NodeVisitor {
     for (const block of due) {
       this.#due.delete(block)
       this.#checked.set(block, node.startedAt)
-      if (this.#waiting.size > 0) for (const { id } of block.executions!) this.#waiting.delete(hashKey(id))
+      if (this.#waiting.size > 0) for (const { id } of executionsOf(block)) this.#waiting.delete(hashKey(id))
     }
     for (const block of compared) await blocks.read(block, node)
     return due.length === VISIT.blocks
@@ -222,7 +242,7 @@ export class NodeVisitor {
     const due = [...this.#misses.values()].filter(isDue).slice(0, VISIT.retries * node.terms.batch)
     const queries = due.map(({ query }) => query)
     for (const [position, answer] of (await this.ask(node, queries)).entries()) {
-      const miss = due[position]!
+      const miss = required(due[position], 'the query of answer', position)
       miss.dueAt = now + RETRY_MS * 2 ** ++miss.tries
       const hasFailed = answer.outcome !== 'ok'
       const isSettled = miss.expected ? agrees(answer, miss.expected) : !hasFailed
@@ -252,35 +272,37 @@ export class NodeVisitor {
     return [...this.#due].filter(block => block.executions && hasBlock(node, block)).slice(0, VISIT.blocks)
   }
 
-  /** Returns false when the node gave no answer, so that the blocks stay due. */
+  /**
+   * Looks up the transactions of these blocks. Returns false if the node gave no answer, so that the blocks stay due.
+   */
   async #lookUp(node: ReadNode, blocks: readonly FollowedBlock[]): Promise<boolean> {
     const { log, now, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0 || !node.terms.queries.includes('lookup')) return true
     this.#usedUntil = Math.max(this.#usedUntil, now() - 1_000 * SAVED_SECONDS)
     const allowed = Math.min(VISIT.calls * node.terms.batch, ((now() - this.#usedUntil) * lookupsPerSecond) / 1_000)
-    const share = allowed / blocks.reduce((sum, { executions }) => sum + executions!.length, 0)
+    const share = allowed / blocks.reduce((sum, block) => sum + executionsOf(block).length, 0)
     const lookups = blocks.flatMap(block => {
-      const count = Math.max(1, Math.floor(Math.min(1, share) * block.executions!.length))
-      return sampleInOrder(block.executions!, count, rng).map(execution => ({ block, execution }))
+      const count = Math.max(1, Math.floor(Math.min(1, share) * executionsOf(block).length))
+      return sampleInOrder(executionsOf(block), count, rng).map(execution => ({ block, execution }))
     })
     let position = 0
     for await (const answers of this.#answersTo(node, lookups.map(queryFor))) {
       const agreed = new Map<FollowedBlock, number>()
       for (const answer of answers) {
-        const lookup = lookups[position++]!
+        const lookup = required(lookups[position++], 'the lookup of an answer')
         if (agrees(answer, lookup)) agreed.set(lookup.block, (agreed.get(lookup.block) ?? 0) + 1)
         else {
           log.asked(answer)
           this.#noteMiss(queryFor(lookup), answer, lookup)
         }
       }
-      const { start, end } = answers[0]!
+      const { start, end } = required(answers[0], 'the first answer of a call')
       for (const [{ hash, height }, count] of agreed)
         log.asked({ kind: 'lookups', outcome: 'ok', node: node.name, start, end, block: hash, height, count })
     }
     this.#usedUntil = Math.min(now(), this.#usedUntil + (1_000 * position) / lookupsPerSecond)
     if (position < lookups.length) return false
-    for (const block of blocks) if (!this.#checked.has(block)) this.#lookups.due += block.executions!.length
+    for (const block of blocks) if (!this.#checked.has(block)) this.#lookups.due += executionsOf(block).length
     this.#lookups.made += lookups.filter(({ block }) => !this.#checked.has(block)).length
     return true
   }
@@ -296,8 +318,8 @@ export class NodeVisitor {
   }
 
   /**
-   * Yields the answers of one call after the other. It ends at a call that fails, and records its first query as
-   * unknown.
+   * Yields the answers of one call after the other. It ends at a call that fails, and records that call's first query
+   * as unknown.
    */
   async *#answersTo({ name, wallet, terms }: ReadNode, all: readonly WalletQuery[]): AsyncGenerator<Answer[]> {
     const { now, log } = this.#parts
@@ -310,7 +332,7 @@ export class NodeVisitor {
         yield results.map(result => ({ ...result, node: name, start, end }))
       } catch (error) {
         return log.asked({
-          ...queries[from]!,
+          ...required(queries[from], 'query', from),
           ...unknownAfter(error, reasonOf(error)),
           node: name,
           start,
@@ -334,6 +356,9 @@ function* groupsOf(blocks: Iterable<FollowedBlock>, limits: Record<'blocks' | 'e
   if (group.length > 0) yield group
 }
 
+/** Returns the executions of a block that has been read. Only such blocks are checked. */
+const executionsOf = (block: FollowedBlock) => required(block.executions, 'the reading of block', block.hash)
+
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
 
 /** Returns the queries that repeat a failed read of events or of the newest state. A node may limit a range, but not to less than a block. */
@@ -344,7 +369,7 @@ function repetitionsOf(answer: Answer): WalletQuery[] {
   return [fromHeight, toHeight].map(from => ({ kind: 'events', fromHeight: from, toHeight }))
 }
 
-/** Whether an answer says what the results of the block say, as far as it says anything. */
+/** Returns whether the answer to a lookup agrees with the results of the block, in the fields that it has. */
 function agrees(answer: Answer, { block, execution }: BlockLookup): boolean {
   if (answer.kind !== 'lookup' || answer.outcome !== 'ok' || answer.found !== 'block') return false
   const { height = block.height, block: hash = block.hash, succeeded } = answer

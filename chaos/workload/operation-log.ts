@@ -7,16 +7,25 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import { MAX_CHECKED_TRANSACTIONS } from '../model/load.ts'
 
-/** Operations, events, readings, executions and commitments together. They take about 300 bytes each. */
+/**
+ * The journal takes at most this many operations, events, readings, executions and commitments together. Each takes
+ * about 300 bytes.
+ */
 const MAX_ITEMS = 1_200_000
-/** Those of queries. A quarter is free from the start, and the rest is spread over the run. Its end may exceed them. */
+/**
+ * This many of the items may come from queries. A quarter is available from the start, and the rest is spread over the
+ * run. The end of the run may exceed the limit.
+ */
 const MAX_QUERY_ITEMS = 400_000
 const MAX_UNCHECKED_IDS = 200_000
 
 export class OperationLog {
-  /** Transactions that were sent and not recorded. From the first one on, the state can no longer be replayed. */
+  /**
+   * Counts the transactions that were sent and not recorded. From the first one on, the state can no longer be
+   * replayed.
+   */
   unchecked = 0
-  /** The share of the run's longest time that has passed. */
+  /** This share of the run's longest time has passed. */
   progress = 0
   readonly #append: (entry: JournalEntry) => void
   readonly #uncheckedIds = new Set<string>()
@@ -35,7 +44,7 @@ export class OperationLog {
     return this.#items.queries < this.#allowedQueries
   }
 
-  /** Whether there is room for queries in bulk, which must leave room for the others. */
+  /** True if there is room for queries in bulk, which must leave room for the others. */
   get hasSpareRoom(): boolean {
     return this.#items.queries < this.#allowedQueries / 2
   }
@@ -70,7 +79,7 @@ export class OperationLog {
     if (this.isFull) return
     const size = 1 + (reading.transactions?.length ?? 0) + Object.keys(reading.commitments?.computed ?? {}).length
     this.#items[reading.transactions ? 'results' : 'queries'] += size
-    // A journal can stop anywhere, and the sends explain the block.
+    // The sends are written first, because they explain the block and a journal can stop anywhere.
     if (reading.transactions?.length) this.flush()
     this.#append({ kind: 'block-reading', reading })
   }

@@ -1,4 +1,5 @@
-// Numbers the orders of a workload and hands them to wallets, within the limit on what it may spend.
+// Numbers the orders of a workload and hands them to wallets, within the limit on what the workload may spend. An order
+// asks a wallet for one transaction.
 
 import { unknownAfter } from '../../api/workload/operations.ts'
 import type { SendRequest, SentTransaction, UnsentOrder, WalletPreparation } from '../../api/workload/wallet.ts'
@@ -6,17 +7,20 @@ import type { LoadFacts } from '../model/load.ts'
 import { reasonOf } from '../target/reason.ts'
 import type { SenderParts } from './sender.ts'
 
-/** A call may spend this part of the remaining fees, beyond what its transactions usually cost. */
+/** Besides what its transactions usually cost, a call may spend the remaining fees divided by this. */
 const SPARE_PART = 16n
 
 export class OrderDesk {
-  /** The last reason for which a wallet did not send an order. */
+  /** This is the last reason for which a wallet did not send an order. */
   whyUnsent: string | undefined
   readonly #request: Pick<SendRequest, 'run' | 'payloadBytes'>
   readonly #limit: LoadFacts['limit']
   #serial = 0
   #open = 0
-  /** What is left. An open call holds all that it may spend, and one without an answer keeps it. */
+  /**
+   * These two say what is left of the limits. An open call reserves all that it may spend, and a call without an answer
+   * never gives that back.
+   */
   #transactions: number
   #fees: bigint
   #highestCost: bigint | undefined
@@ -32,7 +36,7 @@ export class OrderDesk {
     return this.#open === 0
   }
 
-  /** Which limit has been reached; undefined while more can be sent. */
+  /** Says which limit has been reached. It is undefined while more can be sent. */
   get whySpent(): string | undefined {
     if (!this.#limit || !this.isIdle) return undefined
     if (this.#transactions === 0) return `spec.load.limit.transactions allows only ${this.#limit.transactions}`
@@ -58,12 +62,18 @@ export class OrderDesk {
     }
   }
 
-  /** How many generated transactions the limit still allows. They leave half of it to the transfers, which must go on after the faults. */
+  /**
+   * Returns how many generated transactions the limit still allows. They leave half of it to the transfers, which must
+   * go on after the faults.
+   */
   get roomForGenerated(): number {
     return Math.max(0, this.#transactions - Math.ceil((this.#limit?.transactions ?? 0) / 2))
   }
 
-  /** Counts generated transactions, or returns why the limit allows none. Their funding has been counted, and pays their fees. */
+  /**
+   * Counts generated transactions against the limit, or returns why it allows none. Their fees are not counted, because
+   * their funding was, and pays them.
+   */
   chargeGenerated(count = 1): string | undefined {
     if (this.roomForGenerated === 0)
       return `the rest of spec.load.limit.transactions (${this.#limit?.transactions}) was kept for the transfers`

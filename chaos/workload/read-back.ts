@@ -1,7 +1,7 @@
 // Chooses the written keys that a node reads back during the run. Pure.
 //
 // The wallet's own keys are read again and again anyway. Any other key is read once its write is so old that the node
-// must show it: by one node in any case, and by the others as far as their share of the reads goes.
+// must show it. One node reads it in any case, and the others as far as their share of the reads allows.
 
 import { hashKey } from '../../api/values/hash.ts'
 import type { SentTransaction } from '../../api/workload/wallet.ts'
@@ -11,36 +11,36 @@ import { CLOCK_MS, POLL_MS } from '../history/constants.ts'
 import { heightAtDepth } from '../model/chain/convergence.ts'
 import type { BlockReader, FollowedBlock, ReadNode } from './block-reader.ts'
 
-/** The judge takes it as certain that a node has a head once it has shown it for so long. */
+/** The judge takes it as certain that a node has a head once the node has shown it for this long. */
 const SHOWN_MS = POLL_MS + CLOCK_MS
 const MAX_TRANSACTIONS = 50_000
-/** One visit looks at so many blocks, and reads so many keys that no other node has read. */
+/** One visit looks at this many blocks, and reads at most this many keys that no other node has read. */
 const VISIT = { blocks: 256, keys: 256 }
-/** In one visit each, all nodes together read so many keys that another node has read, if there are too many to read all. */
+/** If there are too many keys to read all at every node, the nodes together repeat this many in one visit each. */
 const REPEATED_KEYS = 64
 
 export interface ReadBackParts {
   readonly blocks: BlockReader
   readonly now: () => number
   readonly rng: Rng
-  /** The number of nodes that are read. */
+  /** This many nodes are read. */
   readonly nodes: number
-  /** `promises.readLag`. */
+  /** This is `promises.readLag` of the chain. */
   readonly readLag: number
 }
 
 interface NodeProgress {
   readonly done: WeakSet<FollowedBlock>
-  /** The newest block whose state the node had to serve at an earlier visit. */
+  /** This is the newest block whose state the node had to serve at an earlier visit. */
   readonly height: number
   readonly at: number
 }
 
 export class KeyReadBack {
   readonly #parts: ReadBackParts
-  /** The keys that each transaction writes, by the `hashKey` of its id. */
+  /** Holds the keys that each transaction writes, by the `hashKey` of its id. */
   readonly #keys = new Map<string, readonly string[]>()
-  /** The blocks for whose keys some node has answered. */
+  /** Some node has answered for the keys of these blocks. */
   readonly #answered = new WeakSet<FollowedBlock>()
   readonly #progress = new Map<string, NodeProgress>()
 

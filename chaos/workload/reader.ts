@@ -10,16 +10,19 @@ import type { ReadNode } from './block-reader.ts'
 import { type NodeReaderParts, NodeVisitor } from './node-visitor.ts'
 import { KeyReadBack, type ReadBackParts } from './read-back.ts'
 
-/** The opening reads are made at so many nodes, and the closing ones at so many beside those that have restarted. */
+/**
+ * The opening reads, before the first transaction, are made at `OPENING_NODES` nodes. The closing reads are made at
+ * `CLOSING_NODES` nodes, and at all that have restarted.
+ */
 const OPENING_NODES = 2
 const CLOSING_NODES = 16
-/** Written keys that are read at the end, and those of them that count as just written. */
+/** At the end, the latest `MAX_WRITTEN` written keys are read. The latest `JUST_WRITTEN` count as just written. */
 const MAX_WRITTEN = 2_000
 const JUST_WRITTEN = 32
-/** The most calls to one node at the end for keys, and the most for transactions that are in no block. */
+/** At the end, a node gets at most this many calls for keys, and as many for transactions that are in no block. */
 const CLOSING_CALLS = 64
 const MAX_MISSING = 2_000
-/** The most reads in one step that follow an acknowledged write. */
+/** In one step, at most this many reads follow an acknowledged write. */
 const FRESH_READS = 8
 
 /** The first state is read again when it is this old and this deep, so that no fork can explain its values. */
@@ -31,9 +34,9 @@ interface VisitedNode {
   dueAt: number
   visit?: Promise<void> | undefined
   isReadingFresh?: boolean
-  /** When the process that gave the closing reads had started. */
+  /** The process that answered the closing reads had started at this time. */
   closedStart?: number
-  /** Whether no transaction was pending at those reads. */
+  /** True if no transaction was pending at the closing reads. */
   wasDrained?: boolean
 }
 
@@ -48,7 +51,7 @@ export class WorkloadReader {
   #justWritten: string[] = []
   #nodes: readonly ReadNode[] = []
   #freshReads = 0
-  /** When the opening reads were made, until they have been repeated. */
+  /** This says when the opening reads were made. It is undefined once they have been repeated. */
   #opening: { readonly at: number; readonly height: number } | undefined
 
   constructor(parts: NodeReaderParts & ReadBackParts) {
@@ -88,12 +91,13 @@ export class WorkloadReader {
   }
 
   /**
-   * Notes these transactions and their keys. One that is executed already is read immediately, at another node.
+   * Notes these transactions and their keys. If one is already executed, its key is read immediately at another node.
    */
   noteSent(sent: readonly SentTransaction[], source: string): void {
     const holder = this.#parts.log.unchecked === 0 ? this.#visited.get(source)?.reader : undefined
     for (const { id, outcome } of sent) if (outcome === 'ok' && id !== undefined) holder?.noteAccepted(id)
-    const keysOf = (some: readonly SentTransaction[]) => some.flatMap(({ changes = [] }) => changes.map(it => it.key))
+    const keysOf = (transactions: readonly SentTransaction[]) =>
+      transactions.flatMap(({ changes = [] }) => changes.map(it => it.key))
     this.#readBack.noteSent(sent, this.#ownKeys)
     const keys = keysOf(sent)
     for (const key of keys) this.#written.add(key)

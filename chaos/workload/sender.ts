@@ -1,15 +1,22 @@
 // Sends transactions at a rate, to some nodes in turn. What a slow or silent node cannot take goes to the others.
 
 import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import { AccountPool, type SendingAccount } from './accounts.ts'
 
-/** Open requests of one node. */
+/** A node has at most this many open requests. */
 const MAX_OPEN_REQUESTS = 4
-/** Requests are costly, so while the chain works, nodes take turns over so many steps or one block interval. */
+/**
+ * Requests are costly, so while the chain works, the nodes take turns over this many steps, or over one block interval
+ * if that is shorter.
+ */
 const ROUND_STEPS = 4
-/** Transactions that are overdue by this and by two steps are skipped, so that no burst follows a stall. */
+/**
+ * Transactions that are overdue by more than this, and by more than two steps, are skipped, so that no burst follows a
+ * stall.
+ */
 const MAX_BACKLOG_MS = 1_000
-/** The least time between two readings of an account's cursor. It is a quarter of this for one that is needed. */
+/** An account's cursor is read at most this often. A cursor that is urgently needed is read four times as often. */
 const CHECK = { blocks: 2, ms: 2_000 }
 /**
  * A transaction that its node does not have is given up after this wait on a working chain. Some clients take their own
@@ -17,13 +24,15 @@ const CHECK = { blocks: 2, ms: 2_000 }
  */
 const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, ms: 15_000 } }
 /**
- * A node uses this share of its part of the accounts. The others replace those that a crash or a reorg leaves stuck.
+ * A node uses this share of its part of the accounts. The other accounts replace those that a crash or a reorg leaves
+ * stuck.
  */
 const USED_SHARE = { usually: 1 / 2, inFaults: 1 / 8 }
 
 /**
- * An unclear answer ties up an account for the time of PATIENCE. So a node that gives only such answers gets single transactions,
- * with pauses that double within these limits. Otherwise it would soon have no account left, and nothing would show that its errors last.
+ * An unclear answer ties up an account for the time in `PATIENCE`. So a node that gives only such answers gets single
+ * transactions, with pauses that double within these limits. Otherwise it would soon have no account left, and nothing
+ * would show that its errors last.
  */
 const PROBE_MS = { least: 500, most: 4_000 }
 
@@ -32,23 +41,23 @@ export interface SendingNode {
   readonly name: string
   readonly wallet: Wallet
   readonly terms: WalletTerms
-  /** It changes when the node restarts. */
+  /** This is the start time of the node's process, which changes when it restarts. */
   readonly startedAt: number
-  /** Whether it has the newest blocks. */
+  /** True if the node has the newest blocks. */
   readonly isCurrent: boolean
 }
 
 type UnnumberedOrder = Omit<TransactionOrder, 'serial'>
 
 export interface SenderParts {
-  /** Empty where transactions need no account. */
+  /** The list is empty if transactions need no account. */
   readonly accounts: readonly number[]
   readonly maxPending: number | undefined
-  /** The share of its accounts that a node uses while the chain works. */
+  /** A node uses this share of its accounts while the chain works. */
   readonly usedShare?: number
-  /** Whether the chain promises that a mempool outlives a restart. */
+  /** True if the chain promises that a mempool outlives a restart. */
   readonly keepsMempool?: boolean | undefined
-  /** Whether a full mempool excuses a loss. */
+  /** True if a full mempool excuses the loss of a transaction. */
   readonly mayOverflow?: boolean | undefined
   readonly now: () => number
   /** Returns one answer for each order. Never rejects. */
@@ -59,15 +68,15 @@ export interface SenderParts {
 
 /** What a sender needs to know in each step. */
 export interface SenderStep {
-  /** Transactions per second. */
+  /** The rate is in transactions per second. */
   readonly rate: number
   readonly stepMs: number
   readonly blockIntervalMs: number
-  /** The nodes that get the transactions. */
+  /** These nodes get the transactions. */
   readonly targets: readonly SendingNode[]
-  /** All nodes that answer, by name. */
+  /** These are all nodes that answer, by name. */
   readonly nodes: ReadonlyMap<string, SendingNode>
-  /** Whether the chain grows and no cut is in force, so that nothing keeps a transaction from a block. */
+  /** True if the chain grows and no cut is in force, so that nothing keeps a transaction from a block. */
   readonly isWorking: boolean
 }
 
@@ -75,13 +84,16 @@ export class LoadSender {
   readonly #parts: SenderParts
   readonly #pool: AccountPool
   readonly #open = new Map<string, number>()
-  /** Nodes that could not send all that they were given in this step. */
+  /** These nodes could not send all that they were given in this step. */
   readonly #exhausted = new Set<string>()
-  /** When each node last showed a full mempool. */
+  /** Maps each node to the time at which it last showed a full mempool. */
   readonly #fullAt = new Map<string, number>()
-  /** The nodes whose last call was unclear: since when that is so, and when their next transaction is due. */
+  /**
+   * For each node whose last call had an unclear answer, this says since when that is so, and when its next transaction
+   * is due.
+   */
   readonly #unclear = new Map<string, { readonly since: number; readonly dueAt: number }>()
-  #step!: SenderStep
+  #latestStep: SenderStep | undefined
   #steppedAt: number
   /** The first transaction does not wait, however low the rate is. */
   #due = 1
@@ -93,8 +105,13 @@ export class LoadSender {
     this.#steppedAt = parts.now()
   }
 
+  /** Returns the latest step. All sending begins with a step, so there is one. */
+  get #step(): SenderStep {
+    return required(this.#latestStep, 'the step of the sender')
+  }
+
   /**
-   * Takes the cursors of all accounts by their index, so that a node can use one for the first time while it is cut
+   * Takes the cursors of all accounts by their index, so that a node can begin to use an account even while it is cut
    * off.
    */
   begin(cursors: readonly (string | null)[]): void {
@@ -105,10 +122,10 @@ export class LoadSender {
   step(step: SenderStep): void {
     const { rate, stepMs, nodes } = step
     const now = this.#parts.now()
-    const isSlower = rate < this.#step?.rate
+    const isSlower = this.#latestStep !== undefined && rate < this.#latestStep.rate
     this.#due = (isSlower ? 0 : this.#due) + (Math.max(0, now - this.#steppedAt) * rate) / 1_000
     this.#steppedAt = now
-    this.#step = step
+    this.#latestStep = step
     if (rate === 0) return
     const skipped = Math.floor(this.#due - 1 - (rate * Math.max(MAX_BACKLOG_MS, 2 * stepMs)) / 1_000)
     if (skipped > 0) this.#parts.onSkipped(skipped)
@@ -119,15 +136,15 @@ export class LoadSender {
     // Another node can tell that the transactions of a silent one were executed, which frees their accounts.
     const other = nodes.values().find(({ isCurrent }) => isCurrent)
     const waiting = this.#pool.all.filter(account => account.pending > 0 && this.#needsCheck(account))
-    for (const [node, accounts] of Map.groupBy(waiting, ({ node }) => nodes.get(node!) ?? other))
-      if (node) void this.#check(node, accounts)
+    const checkerOf = ({ node }: SendingAccount) => (node === undefined ? undefined : nodes.get(node)) ?? other
+    for (const [node, accounts] of Map.groupBy(waiting, checkerOf)) if (node) void this.#check(node, accounts)
   }
 
   get strandedAccounts(): number {
     return this.#pool.all.filter(({ isStranded }) => isStranded).length
   }
 
-  /** Whether a mempool has been full, and no account has got a transaction from after this time executed. */
+  /** Returns whether a mempool has been full, and no transaction that was sent after this time has been executed. */
   isJammedSince(time: number): boolean {
     const { all } = this.#pool
     return this.#fullAt.size > 0 && all.length > 0 && all.every(it => (it.lastExecuted?.sentAt ?? 0) < time)
@@ -145,7 +162,7 @@ export class LoadSender {
     const steps = isWorking ? Math.min(ROUND_STEPS, Math.ceil(blockIntervalMs / stepMs)) : 1
     const part = Math.ceil(Math.floor(this.#due) / Math.ceil(targets.filter(isFree).length / steps))
     while (this.#due >= 1 && targets.some(isFree)) {
-      const node = targets[this.#turn++ % targets.length]!
+      const node = required(targets[this.#turn++ % targets.length], 'the next target')
       const most = this.#unclear.has(node.name) ? 1 : node.terms.batch
       if (isFree(node)) void this.#request(node, Math.min(part, most, Math.floor(this.#due)))
     }
@@ -156,14 +173,14 @@ export class LoadSender {
     this.#due -= count
     this.#open.set(name, (this.#open.get(name) ?? 0) + 1)
     const sent = await this.#send(node, count)
-    this.#open.set(name, this.#open.get(name)! - 1)
+    this.#open.set(name, required(this.#open.get(name), 'the count of open requests of', name) - 1)
     this.#due += count - sent
     if (sent < count) this.#exhausted.add(name)
     else this.#exhausted.delete(name)
     this.#sendDue()
   }
 
-  /** Returns how many of the transactions it has sent. */
+  /** Sends up to `count` transactions to the node, and returns how many it has sent. */
   async #send(node: SendingNode, count: number): Promise<number> {
     const { send, onSent, now, usedShare = USED_SHARE.usually } = this.#parts
     const hasAccounts = this.#pool.all.length > 0
@@ -228,7 +245,7 @@ export class LoadSender {
   }
 
   async #giveUpIfLost(account: SendingAccount): Promise<void> {
-    const { id, outcome, node, sentAt } = account.oldest!
+    const { id, outcome, node, sentAt } = required(account.oldest, 'the oldest pending transaction')
     const holder = this.#step.nodes.get(node)
     const hadNoRoom = this.#parts.mayOverflow && (this.#fullAt.get(node) ?? -Infinity) >= sentAt
     const isDoubtful = outcome !== 'ok' || hadNoRoom || (this.#hasRestarted(account) && !this.#parts.keepsMempool)
@@ -240,7 +257,7 @@ export class LoadSender {
     else account.giveUp()
   }
 
-  /** Whether the node that got the account's oldest pending transaction has restarted since. */
+  /** Returns whether the node that got the account's oldest pending transaction has restarted since. */
   #hasRestarted({ oldest }: SendingAccount): boolean {
     const node = oldest && this.#step.nodes.get(oldest.node)
     return node !== undefined && node.startedAt !== oldest?.startedAt

@@ -1,5 +1,5 @@
-// Sends a node's share of `spec.load` between runs, and counts what becomes of it. A run sends the load itself, and
-// holds this one back with a lease, so it goes on when the runner dies.
+// Sends a node's share of `spec.load` between runs, and counts what becomes of the transactions. A run sends the load
+// itself, and suspends this sender with a lease, so that it resumes if the runner dies.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { hashKey } from '../../api/values/hash.ts'
@@ -11,24 +11,30 @@ import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { OrderDesk } from './orders.ts'
 import { LoadSender } from './sender.ts'
 
-/** A step lasts until a whole batch is due, within these limits: a request costs both ends more than a transaction. */
+/**
+ * A step lasts until a whole batch is due, within these limits, because a request costs both ends more than a
+ * transaction does.
+ */
 const STEP_MS = { least: 50, most: 500 }
 const READ_BLOCKS_EVERY_MS = 1_000
-/** Transactions that wait for a block, about 10 MB. Older ones are forgotten. */
+/**
+ * At most this many transactions are remembered while they wait for a block, which takes about 10 MB. Older ones are
+ * forgotten.
+ */
 const MAX_AWAITED = 100_000
 const WARN_EVERY_MS = 30_000
 
 export interface StandingLoadParts {
   /** Returns the wallet with the accounts of this node's share. */
   readonly wallet: () => Wallet
-  /** Tells this node from the others that send, where transactions need no account. */
+  /** This number tells the node from the other senders, if transactions need no account. */
   readonly index?: number
   readonly rate: number
   readonly payloadBytes: number
   readonly blockIntervalMs: number
-  /** Whether the node can take transactions now. */
+  /** Returns whether the node can take transactions now. */
   readonly isReady: () => boolean
-  /** The newest blocks of the main chain. */
+  /** Returns the newest blocks of the main chain. */
   readonly recent: () => readonly BlockRef[]
   readonly metrics: Pick<Metrics, 'get' | 'onScrape'>
   readonly log: Pick<Log, 'warn'>
@@ -44,7 +50,7 @@ export class StandingLoad {
     this.#parts = parts
   }
 
-  /** Sends nothing for this time from now. 0 ends the lease. */
+  /** Suspends the sending for this time from now. With 0 it resumes. */
   yieldFor(ms: number): void {
     this.#yieldsUntil = performance.now() + ms
   }

@@ -1,21 +1,25 @@
-// All that a run sends: its streams of transactions, and conflicting ones to the sides of each cut.
+// Sends all transfers of a run: its streams of transactions, and conflicting transactions to the two sides of each cut.
 
 import type { SentTransaction, WalletTerms } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import type { FaultWindow } from '../journal/record.ts'
 import type { LoadStream } from '../model/load.ts'
 import { LoadSender, readCursors, type SenderParts, type SenderStep, type SendingNode } from './sender.ts'
 
-/** The share of the accounts that is kept for conflicts, and that of the modest stream beside a bulk one. */
+/**
+ * `CONFLICT_SHARE` of the accounts is kept for conflicts. If there is a bulk stream, the modest stream beside it gets
+ * `MODEST_SHARE` of the rest.
+ */
 const CONFLICT_SHARE = 1 / 8
 const MODEST_SHARE = 1 / 3
 const CONFLICTS_PER_CUT = 2
-/** Transactions per second to the nodes that have yet to accept one after the heal. */
+/** This many transactions per second go to the nodes that have yet to accept one after the heal. */
 const PROBING_RATE = 4
 
 interface TrafficParts extends Pick<SenderParts, 'now' | 'send' | 'keepsMempool' | 'mayOverflow'> {
   readonly streams: readonly LoadStream[]
   readonly terms: WalletTerms
-  /** Those of all accounts, by index. */
+  /** These are the cursors of all accounts, by index. */
   readonly cursors: readonly (string | null)[]
   readonly onSent: (sent: readonly SentTransaction[], node: string, start: number, isBulk: boolean) => void
 }
@@ -28,14 +32,14 @@ export interface LastSends {
 
 export class WorkloadTraffic {
   skipped = 0
-  /** Undefined while the whole rate is sent. */
+  /** This is undefined while the whole rate is sent. */
   last: LastSends | undefined
   readonly #parts: TrafficParts
   readonly #streams: readonly (LoadStream & { readonly sender: LoadSender })[]
-  /** The accounts for conflicts in the order of their next use, with the cursors that they have used. */
+  /** These are the accounts for conflicts in the order of their next use, with the cursors that they have used. */
   readonly #rivals: { readonly account: number; readonly used: Set<string> }[]
   readonly #cuts = new Set<string>()
-  /** For each node, when its last request began, and when its last accepted one did. */
+  /** These two say for each node when its last request began, and when its last accepted request did. */
   readonly #triedAt = new Map<string, number>()
   readonly #acceptedAt = new Map<string, number>()
 
@@ -70,8 +74,8 @@ export class WorkloadTraffic {
   }
 
   /**
-   * Begins the requests that are due, and does not wait for them. `cuts`: the partitions in force. `factor` multiplies
-   * every rate, and with 0 the conflicts wait too.
+   * Begins the requests that are due, and does not wait for them. `cuts` has the partitions in force. `factor`
+   * multiplies every rate, and with 0 the conflicts wait too.
    */
   step(step: Omit<SenderStep, 'rate' | 'targets'>, cuts: readonly FaultWindow[], factor = 1): void {
     const all = [...step.nodes.values()]
@@ -88,7 +92,8 @@ export class WorkloadTraffic {
     }
     if (factor === 0) return
     for (const { fault, sides } of cuts.filter(({ fault }) => !this.#cuts.has(fault))) {
-      const [one, other] = [sides[0]!, sides.at(-1)!].map(side => new Set(side)) as [Set<string>, Set<string>]
+      const one = new Set(required(sides[0], 'the first side of fault', fault))
+      const other = new Set(required(sides.at(-1), 'the last side of fault', fault))
       // A bridge is on both sides.
       const ends = [one.difference(other), other.difference(one)].map(side => all.filter(({ name }) => side.has(name)))
       if (ends.some(side => side.length === 0)) continue
@@ -98,7 +103,7 @@ export class WorkloadTraffic {
   }
 
   #owesAcceptance(node: string): boolean {
-    const { since, nodes } = this.last!
+    const { since, nodes } = required(this.last, 'the plan of the last sends')
     const triedAt = this.#triedAt.get(node) ?? 0
     const acceptedAt = this.#acceptedAt.get(node) ?? 0
     return triedAt > acceptedAt || (acceptedAt < since && nodes.includes(node))
@@ -115,9 +120,10 @@ export class WorkloadTraffic {
     const { send, onSent, now } = this.#parts
     let pairs = 0
     for (let tries = 0; tries < this.#rivals.length && pairs < CONFLICTS_PER_CUT; tries++) {
-      const { account, used } = this.#rivals[0]!
-      this.#rivals.push(this.#rivals.shift()!)
-      const nodes = sides.map(side => side[tries % side.length]!)
+      const rival = required(this.#rivals.shift(), 'an account for conflicts')
+      this.#rivals.push(rival)
+      const { account, used } = rival
+      const nodes = sides.map(side => required(side[tries % side.length], 'a node of a side'))
       const [cursor, other] = (await Promise.all(nodes.map(node => readCursors(node, [account])))).flat()
       if (typeof cursor !== 'string' || cursor !== other || used.has(cursor)) continue
       used.add(cursor)

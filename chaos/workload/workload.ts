@@ -1,4 +1,8 @@
-// The workload of a run. It sends, reads and records, and decides no verdict (ADR 109).
+// The workload of a run sends transactions, reads their results and the state, and records all of that as operations.
+// It decides no verdict (ADR 109).
+//
+// It begins with an opening, in which it funds its accounts and reads the first state. It then works in short steps,
+// each of which starts the requests that are due. At the end it winds down and makes the closing reads.
 
 import { MAX_FUNDING_SENDS, type Operation } from '../../api/workload/operations.ts'
 import type { Wallet, WalletPreparation, WalletTerms } from '../../api/workload/wallet.ts'
@@ -7,6 +11,7 @@ import { MAX_PAYERS } from '../../api/workload/wallet-calls.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
 import { fastRng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { JournalEntry } from '../journal/entries.ts'
 import type { RecordedEvent, RunRecord, WorkloadFacts } from '../journal/record.ts'
@@ -27,21 +32,28 @@ import { type LastSends, WorkloadTraffic } from './traffic.ts'
 
 /** A step lasts half a block interval within these limits. */
 const STEP_MS = { least: 50, most: 250 }
-/** A node is visited once in a block interval, but not more often than this. */
+/**
+ * A node is visited once in a block interval, but at most every `least`, and every `perNode` for each node that is
+ * read.
+ */
 const VISIT_MS = { least: 1_000, perNode: 50 }
-/** At all nodes together. Beyond it, each node is asked about a sample of each block. */
+/**
+ * All nodes together get at most this many lookups. If more are due, each node is asked about a sample of each block.
+ */
 const LOOKUPS_PER_SECOND = 1_000
-/** How often the counts are recorded, and a wallet that could not send is asked again. */
+/** The counts are recorded this often, and a wallet that could not send is asked again this often. */
 const REFRESH_MS = 2_000
-/** The end of a run waits so long for open requests, and for the results of the newest blocks. */
+/** The end of a run waits this long for open requests, and for the results of the newest blocks. */
 const SETTLE_MS = 2_000
-/** It waits so long for the closing queries. Those of a slow node go on while the run does. */
+/** The end of a run waits this long for the closing queries. Those of a slow node go on while the run does. */
 const CLOSING_MS = 10_000
-/** The wait before each step of the opening. The judge needs a sample of a node from well before its first read. */
+/**
+ * Each step of the opening waits this long, because the judge needs a sample of a node from well before its first read.
+ */
 const OPENING_MS = 300
-/** Sending begins after so many tries of the opening reads, even if some keys have no value. */
+/** Sending begins after this many tries of the opening reads, even if some keys have no value. */
 const OPENING_TRIES = 8
-/** A chain without a new block for so many intervals stands still. */
+/** A chain without a new block for this many intervals counts as standing still. */
 const STILL_BLOCKS = 5
 
 export interface WorkloadParts {
@@ -49,13 +61,13 @@ export interface WorkloadParts {
   readonly append: (entry: JournalEntry) => void
   readonly setFacts: (facts: WorkloadFacts) => void
   readonly now: () => number
-  /** The longest time that the run can take. */
+  /** The run takes at most this long. */
   readonly lengthMs: number
   readonly wallet: (node: string) => Wallet | undefined
   /** Present if a fault needs a generator of transactions. */
   readonly generatorPlan?: GeneratorPlan | undefined
   readonly lastRound: () => RunRound | undefined
-  /** Whether a node is known not to answer now, even if it did in the last round. */
+  /** Returns whether a node is known not to answer now, even if it did in the last round. */
   readonly isStopped: (node: string) => boolean
   readonly heightOf: (hash: string) => number | undefined
 }
@@ -68,7 +80,7 @@ export class Workload {
   readonly #failing: FailingWallets
   readonly #ended = new AbortController()
   readonly #wallets = new Map<string, { readonly wallet: Wallet; terms?: WalletTerms; dueAt: number }>()
-  /** These are only asked: they have no mempool, and no results of blocks. */
+  /** Light nodes only get queries, because they have no mempool and no results of blocks. */
   readonly #light = new Set<string>()
   readonly #shapes = new Set<ShapeInForce>()
   #reading: { readonly blocks: BlockReader; readonly reader: WorkloadReader } | undefined
@@ -76,9 +88,9 @@ export class Workload {
   /** Present until the generator that the run needs is ready. */
   #opening: GeneratorOpening | undefined
   #generated: GeneratedLoad | undefined
-  /** The user's accounts from which it has spent. */
+  /** The workload has spent from these accounts of the user. */
   #payers: string[] = []
-  /** Why sending has not begun, by node. */
+  /** This says for each node why sending has not begun there. */
   readonly #obstacles = new Map<string, Pick<WorkloadFacts, 'whyNoSending' | 'whyUnsent'>>()
   #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']
@@ -129,19 +141,22 @@ export class Workload {
     this.#record()
   }
 
-  /** Whether it is on its way to the first transaction, for which the faults should wait. */
+  /** True while the workload is on its way to the first transaction, for which the faults should wait. */
   get isOpening(): boolean {
     return this.#streams.length > 0 && this.#wallets.size > 0 && !this.#traffic && !this.#obstacle?.whyNoSending
   }
 
-  /** What the generator that the run needs is waiting for; undefined once it is ready, or can never be. */
+  /**
+   * Says what the generator that the run needs is waiting for. It is undefined once the generator is ready, or can
+   * never be.
+   */
   get awaitedGenerator(): string | undefined {
     return this.#opening && this.whyNoGenerator === undefined
       ? (this.#opening.reason ?? this.#obstacle?.whyUnsent ?? 'no node takes transactions')
       : undefined
   }
 
-  /** Why the run cannot have the generator that it needs. */
+  /** Says why the run cannot have the generator that it needs. */
   get whyNoGenerator(): string | undefined {
     if (!this.#opening) return undefined
     return this.#obstacle?.whyNoSending ?? (this.#opening.isHopeless ? this.#opening.reason : undefined)
@@ -165,7 +180,7 @@ export class Workload {
     if (event.kind === 'head' && this.#isActive) this.#reading?.blocks.note(event, node)
   }
 
-  /** Records operations of the team's own workload, as far as the journal has room. */
+  /** Records operations of the user's own workload, as far as the journal has room. */
   readonly report = (operations: readonly Operation[]): void => {
     for (const printed of operations) {
       const operation = { ...printed, isReported: true as const }
@@ -175,7 +190,8 @@ export class Workload {
   }
 
   /**
-   * Sends only these last transactions from now on, so that the mempools drain; with undefined, the whole rate again.
+   * From now on, sends only these last transactions, so that the mempools drain. With undefined, it sends the whole
+   * rate again.
    */
   windDown(last: LastSends | undefined): void {
     if (this.#traffic) this.#traffic.last = last
@@ -200,7 +216,10 @@ export class Workload {
     this.#record()
   }
 
-  /** Only what wallets say themselves excuses a run without transactions. One failure leaves a promise untested. */
+  /**
+   * Returns why sending has not begun. A failure takes precedence over what wallets say themselves: only the latter
+   * excuses a run without transactions, while a single failure leaves a promise untested.
+   */
   get #obstacle() {
     const all = [...this.#obstacles.values()]
     return all.find(({ whyUnsent }) => whyUnsent) ?? all[0]
@@ -215,7 +234,7 @@ export class Workload {
     return Math.max(STEP_MS.least, Math.min(STEP_MS.most, halfMs))
   }
 
-  /** Whether there is anything to check. The user's own workload needs the blocks too. */
+  /** True if there is anything to check. The user's own workload needs the blocks too. */
   get #isActive(): boolean {
     return this.#traffic !== undefined || this.#parts.record.operations !== undefined
   }
@@ -249,7 +268,7 @@ export class Workload {
     this.#traffic?.step({ nodes: sending, stepMs, blockIntervalMs, isWorking }, cuts, this.#rateFactor)
     this.#reading.blocks.step(nodes.filter(({ name }) => !this.#light.has(name)))
     const leastMs = Math.max(VISIT_MS.least, VISIT_MS.perNode * nodes.length)
-    this.#log.progress = (now() - record.phases[0]!.at) / lengthMs
+    this.#log.progress = (now() - required(record.phases[0], 'the first phase').at) / lengthMs
     this.#reading.reader.step(nodes, Math.max(blockIntervalMs, leastMs))
     return nodes
   }
@@ -278,13 +297,13 @@ export class Workload {
       if (!known || this.#parts.isStopped(name)) return []
       const { wallet, terms, dueAt } = known
       if (dueAt <= this.#parts.now()) void this.#readTerms(name)
-      const { startedAt } = round!.digests.get(name)!
+      const { startedAt } = required(round?.digests.get(name), 'the status of', name)
       return terms ? { name, wallet, terms, chain, startedAt, isCurrent: height >= top - MAX_LAG_BLOCKS } : []
     })
   }
 
   async #readTerms(node: string): Promise<void> {
-    const known = this.#wallets.get(node)!
+    const known = required(this.#wallets.get(node), 'the wallet of', node)
     known.dueAt = Number.POSITIVE_INFINITY
     try {
       known.terms = await known.wallet.terms()

@@ -10,9 +10,9 @@ import {
 } from '../../../api/observing/coverage.ts'
 import { type Candidate, stagesIn, type WrittenFault, withEnd } from '../candidate.ts'
 
-/** When there are more, the run that promises least is dropped. */
+/** If the corpus has more runs than this, the least promising one is dropped. */
 const MAX_CORPUS_RUNS = 12
-/** A search tries only a few hundred functions in an hour. */
+/** A list keeps at most this many functions, which is ample because a search tries only a few hundred in an hour. */
 const MAX_FUNCTIONS_OF_LIST = 2_048
 
 /** A function that ran only under faults. `afterMs` counts from the first fault of its stage. */
@@ -22,30 +22,30 @@ export interface StageFunction extends Pick<FunctionCoverage, 'name' | 'during'>
 
 export interface CorpusStage {
   readonly faults: readonly WrittenFault[]
-  /** The lines that no run had reached before this stage. */
+  /** The stage reached this many lines that no run had reached before. */
   readonly newLines: number
-  /** The functions that the run first called in this stage, and that no run has called before its faults. */
+  /** The run first called these functions in this stage, and no run has called them before its faults. */
   readonly functions: readonly StageFunction[]
 }
 
 export interface CorpusRun {
   readonly testnet: Candidate['testnet']
   readonly values: Readonly<Record<string, VariedValue>>
-  /** Those of its stages, and those that its settings reached before any fault. */
+  /** This counts the new lines of the run's stages, and those that its settings reached before any fault. */
   readonly newLines: number
-  /** The functions that the nodes of this testnet call every few blocks. */
+  /** The nodes of this testnet call these functions every few blocks. */
   readonly regular: readonly string[]
   readonly stages: readonly CorpusStage[]
-  /** The runs that were drawn from it. */
+  /** This many runs were drawn from this one. */
   uses: number
 }
 
 export interface CoveredRun extends Pick<CorpusRun, 'values'> {
   readonly candidate: Candidate
   readonly coverage: Coverage
-  /** When each stage had its first fault, by the number of the stage, on the clock of the coverage. */
+  /** Maps the number of each stage to the time of its first fault, on the clock of the coverage. */
   readonly stageStarts: ReadonlyMap<number, number>
-  /** Its last stage would only fail again. */
+  /** If the run has failed, its last stage is left out, because it would only fail again. */
   readonly hasFailed: boolean
 }
 
@@ -97,11 +97,14 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
   return mostPromisingFirst([...corpus, added]).slice(0, MAX_CORPUS_RUNS)
 }
 
-/** The first run reaches thousands of new lines whatever it does, so only their order of magnitude counts. */
-const promiseOf = ({ newLines, uses }: CorpusRun): number => Math.log1p(newLines) / (1 + uses)
+/**
+ * Rates how promising a run is. The first run reaches thousands of new lines whatever it does, so only their order of
+ * magnitude counts.
+ */
+const potentialOf = ({ newLines, uses }: CorpusRun): number => Math.log1p(newLines) / (1 + uses)
 
 export const mostPromisingFirst = (corpus: readonly CorpusRun[]): CorpusRun[] =>
-  corpus.toSorted((a, b) => promiseOf(b) - promiseOf(a))
+  corpus.toSorted((a, b) => potentialOf(b) - potentialOf(a))
 
 /** Returns whether a failpoint could wait at any function of the run. */
 export const hasFunctions = ({ regular, stages }: CorpusRun): boolean =>

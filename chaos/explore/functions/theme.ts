@@ -16,10 +16,13 @@ import type { CorpusRun, CorpusStage, StageFunction } from './corpus.ts'
 
 export const HOLD: SearchKind = 'hold'
 
-/** The other threads get so far ahead before a crash. It outlasts the usual time between two flushes of a store. */
+/** The other threads get this much time before the crash. It outlasts the usual time between two flushes of a store. */
 const HEAD_START = '0.3s'
 
-/** What follows when a thread has reached its function. A hold is too short for a watchdog, so a crash in it fails the run. */
+/**
+ * A strike is what follows when a thread has reached its function. A hold is too short for a watchdog, so a crash
+ * during it fails the run.
+ */
 const strikes: Readonly<Record<SearchKind, Partial<WrittenFault>>> = {
   kill: { when: { delay: HEAD_START }, duration: BRIEFLY_DOWN, kill: {} },
   hold: { duration: '0.6s', hold: {} },
@@ -30,17 +33,20 @@ const strikes: Readonly<Record<SearchKind, Partial<WrittenFault>>> = {
 export const strikesAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
   Object.keys(strikes).filter(kind => kinds.includes(kind))
 
-/** A run has so many stages with regular functions, and as many from the corpus. Together they fit into one experiment. */
+/**
+ * A run has this many stages with regular functions, and as many from the corpus. Together they fit into one
+ * experiment.
+ */
 const STAGES_OF_EACH = 5
 const REGULAR_IN_STAGE = 7
 const ADDED_TO_STAGE = 3
-/** A stage may take so many times as long to reach a function as it did before. */
+/** A stage may take this many times as long to reach a function as it did before. */
 const LATER_FACTOR = 1.5
 
 interface FunctionTerms {
-  /** The kinds of faults that the run may have. */
+  /** The run may have these kinds of faults. */
   readonly kinds: readonly SearchKind[]
-  /** How often each function was drawn before. */
+  /** This counts how often each function was drawn before. */
   readonly drawn: Readonly<Record<string, number>>
   readonly chance: Chance
 }
@@ -56,8 +62,8 @@ function faultAt(kind: SearchKind, number: number, when: WrittenFault['when']): 
 }
 
 /**
- * All nodes wait for a function, but one that joins later cannot crash before that. Where the chain need not survive a crash of each of
- * them, only one waits.
+ * Returns the nodes that wait for a function. Usually all do, except those that join later and cannot crash before
+ * that. After several refused attempts only one waits, because the chain may not have to survive a crash of each.
  */
 function watchedAt(attempt: number, kind: SearchKind, choose: FaultChoices) {
   if (attempt >= STRONG_ATTEMPTS / 2) return { nodes: { names: choose.nodes('one') } }
@@ -65,7 +71,10 @@ function watchedAt(attempt: number, kind: SearchKind, choose: FaultChoices) {
   return mayBeAny ? {} : { nodes: { names: choose.nodes('all') } }
 }
 
-/** Each function is awaited at a node that has had a new block since its start, so no crash cures a node unseen. */
+/**
+ * Returns a stage with faults at regular functions. Each is awaited at a node that has had a new block since its start,
+ * so that no crash cures a node unseen.
+ */
 const regularStage =
   (names: readonly string[], kind: SearchKind): StageDraw =>
   (choose, attempt) => {
@@ -82,15 +91,15 @@ const regularStage =
     )
   }
 
-/** Its failpoints are armed before the first of these faults. */
+/** Delays these faults, so that the failpoints are armed before the first of them. */
 const afterLead = (faults: readonly WrittenFault[]): WrittenFault[] =>
   faults.map(fault =>
     fault.when ? fault : { ...fault, at: tenthsText(milliseconds(fault.at ?? '0s') + FAILPOINT_LEAD_MS) },
   )
 
 /**
- * Returns the stage with failpoints at some of the functions that it has reached. Every second attempt arms them only after its first
- * fault, which may have to stand alone. A stage that allows none is repeated as it was.
+ * Returns the stage with failpoints at some of the functions that it has reached. Every second attempt arms them only
+ * after the stage's first fault, which may have to stand alone. A stage that allows no failpoint is repeated as it was.
  */
 const repeatedStage =
   ({ faults }: CorpusStage, functions: readonly StageFunction[], kinds: readonly SearchKind[]): StageDraw =>
@@ -115,7 +124,7 @@ const repeatedStage =
     return [...afterLead(faults), ...added]
   }
 
-/** Returns a run on the testnet of this run of the corpus. It takes the functions first that were drawn least often. */
+/** Returns a run on the testnet of this run of the corpus. It prefers the functions that were drawn least often. */
 export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: FunctionTerms): Theme {
   const possible = strikesAmong(kinds)
   const leastDrawn = <T>(items: readonly T[], nameOf: (item: T) => string): T[] =>

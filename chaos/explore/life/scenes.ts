@@ -7,8 +7,11 @@ import { entryMs, nearForks, nearPeriods } from '../../model/calendar/near-entri
 import { nameOfKind, type WrittenFault } from '../candidate.ts'
 
 /**
- * When a fault comes, relative to the first event of its scene. `across`: it begins first, and is still in force then. `pending`: soon
- * after the event was asked for. `moment`: when the event changes the chain. `after`: when the event is over.
+ * These say when a fault comes, relative to the first event of its scene:
+ * - `across`: the fault begins first, and is still in force at the event.
+ * - `pending`: soon after the event was asked for.
+ * - `moment`: when the event changes the chain.
+ * - `after`: when the event is over.
  */
 export const meetings = ['across', 'pending', 'moment', 'after'] as const
 
@@ -16,29 +19,38 @@ export interface Disturbance {
   readonly form: Variant
   /** Default: `moment`. Without events, the fault begins with the scene. */
   readonly meets?: (typeof meetings)[number]
-  /** For a form that hits one node: a node of the event, or one that the quorum can do without. Default: the one that the form draws. */
+  /**
+   * If the form hits one node, that is a node of the event (`subject`), or one that the quorum can do without
+   * (`spare`). By default it is the node that the form draws.
+   */
   readonly hits?: 'subject' | 'spare' | undefined
-  /** Its length in block intervals. Default: that of its form. */
+  /** The fault lasts this many block intervals. By default it lasts as long as its form. */
   readonly blocks?: number
-  /** The share of a period that it lasts besides. */
+  /** The fault lasts this share of a period in addition. */
   readonly periods?: number
 }
 
 export interface Scene {
-  /** They are asked for at the same moment, so that changes of the set can land in one block. */
+  /** The events are asked for at the same moment, so that changes of the set can land in one block. */
   readonly events?: readonly LifeEvent[]
   readonly disturbance?: Disturbance
-  /** It follows the disturbance immediately, before a boundary can clear what that has left in the state. */
+  /** This fault follows the disturbance immediately, before a boundary can clear what that has left in the state. */
   readonly sequel?: Disturbance
-  /** The scene begins so many blocks after a boundary. On a chain without a near one, it begins at once. */
+  /** The scene begins this many blocks after a boundary. On a chain without a near boundary, it begins immediately. */
   readonly aim?: number
-  /** What it aims at, if it is left out without a near one. Default: a period, if there is one. */
+  /**
+   * The scene aims at this kind of boundary, and is left out if the chain has no near one. By default it aims at a
+   * period, if there is one.
+   */
   readonly needs?: 'period' | 'fork'
 }
 
-/** The head start of a fault that lasts across an event, and the most by which one that meets it pending follows it, in block intervals. */
+/**
+ * A fault that lasts `across` an event begins this many block intervals before it. A `pending` fault follows it by at
+ * most as many.
+ */
 const LEAD_BLOCKS = 2
-/** A wait for a boundary ends after two periods and so many block intervals, so that a halt is judged soon. */
+/** A wait for a boundary ends after two periods and this many block intervals, so that a halt is judged soon. */
 const LATE_BLOCKS = 30
 
 /** Returns the faults of the scene; none if the testnet cannot have all of its events now. */

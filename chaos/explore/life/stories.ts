@@ -35,11 +35,14 @@ const disturbances: readonly Disturbance[] = [
   { form: silences.cutOne, ...WHOLE_PERIOD },
 ]
 
-/** So many blocks into a period, the nodes have shown what they make of the boundary before. */
+/** This many blocks into a period, the nodes have shown how they handled the boundary before it. */
 const EARLY = 3
 const AIMS = [-2, -1, -1, 0, 0, 1, EARLY]
 
-/** Only a node that starts again, and one that syncs from the genesis, show whether what has happened was stored and can be replayed. */
+/**
+ * Every story ends with these scenes. Only a node that starts again, and one that syncs from the genesis, show whether
+ * what has happened was stored and can be replayed.
+ */
 const ENDING: readonly Scene[] = [
   { disturbance: wipe },
   { aim: EARLY, disturbance: crash },
@@ -99,7 +102,10 @@ const ownEvents: Readonly<Record<LifeThemeName, readonly LifeEvent[]>> = {
   time: Object.values(timeEvents),
 }
 
-/** Every kind of event once, in an order in which each makes the next possible. It shows which kinds a testnet can have. */
+/**
+ * This story has every kind of event once, in an order in which each makes the next possible. It shows which kinds a
+ * testnet can have.
+ */
 export const storyOfAllEvents: Theme = {
   name: 'validators',
   stages: [upgrade, upgradeRest, downgradeRest, join, leave, rejoin, weight, jail, byDays].map(
@@ -109,7 +115,7 @@ export const storyOfAllEvents: Theme = {
   isStory: true,
 }
 
-/** Those that find the most come first. */
+/** The themes that find the most bugs come first. */
 export const lifeThemeNames: readonly LifeThemeName[] = ['validators', 'epochs', 'releases', 'time']
 
 /** Returns the themes that a chain with these kinds of faults can have. */
@@ -121,11 +127,17 @@ export function lifeThemesOf(kinds: readonly SearchKind[], hasNearBoundary: bool
   return lifeThemeNames.filter(has)
 }
 
-/** The scenes of a later run, and the shares of them that have an event of another theme, a second event, a fault, a restart after it, and an aim. */
+/**
+ * A later run has `DRAWN_SCENES` scenes. `SHARES` says how many of them have an event of another theme, a second event,
+ * a fault, a restart after that fault, and an aim.
+ */
 const DRAWN_SCENES = 7
 const SHARES = { otherEvent: 0.35, secondEvent: 0.3, disturbance: 0.7, sequel: 0.25, aim: 0.4 }
 
-/** Returns a run of the theme. `turn`: the number of its earlier runs. `kinds`: the kinds of faults that it may have. */
+/**
+ * Returns a run of the theme. `turn` counts the theme's earlier runs, and `kinds` are the kinds of faults that the run
+ * may have.
+ */
 export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly SearchKind[], chance: Chance): Theme {
   const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => kinds.includes(kind)
   const stageOf = ({ disturbance, sequel, ...scene }: Scene): StageDraw[] => {

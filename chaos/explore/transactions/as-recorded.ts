@@ -25,33 +25,46 @@ import {
   writtenMs,
 } from './lists.ts'
 
-/** A halt is dated by the last block, and its cause may have been sent only for the next one. */
+/**
+ * Drafts are kept until this long after the failure. A halt is dated by the last block, and its cause may have been
+ * sent only for the next one.
+ */
 const AFTER_FAILURE = { blocks: 3, ms: 2_000 }
-/** A list lasts so many block intervals after its last draft is due, because that draft may wait for the earlier ones. */
+/**
+ * A list lasts this many block intervals after its last draft is due, because that draft may wait for the earlier ones.
+ */
 const LAST_DRAFT_BLOCKS = IN_ORDER_BLOCKS + 1
-/** With its indentation, the file of a find must stay below the limit on an input. */
+/**
+ * A list has at most this many characters, so that the file of a find stays below the limit on an input even with its
+ * indentation.
+ */
 const MAX_WRITTEN_CHARS = 300_000
-/** Where a file has no room for all drafts, it reaches so many times as far back for those that have changed the state. */
+/**
+ * If a file has no room for all drafts, it reaches this many times as far back for those that have changed the state.
+ */
 const REACH_OF_SUCCESSES = 4
 
 /** What a failed run has shown about its drafts, by their labels. Shrinking first tries what this suggests. */
 export interface DraftClues {
-  /** Those that the verdict suspects. */
+  /** The verdict suspects these drafts. */
   readonly suspects: readonly number[]
-  /** Those that have succeeded. Queries and simulations count only if the node that has served them disagrees with the others. */
+  /**
+   * These drafts have succeeded. Queries and simulations count only if the node that served them disagrees with the
+   * others.
+   */
   readonly succeeded: readonly number[]
-  /** Those that have failed in their blocks. They change no state, but can leave a trace in a node's memory. */
+  /** These drafts have failed in their blocks. They change no state, but can leave a trace in a node's memory. */
   readonly failed: readonly number[]
-  /** The nodes that have failed. */
+  /** These nodes have failed. */
   readonly nodes: readonly string[]
-  /** The nodes have executed a block in different ways. */
+  /** True if the nodes have executed a block in different ways. */
   readonly isDisputed: boolean
 }
 
 export const suspectsOf = (verdict: Verdict): readonly number[] =>
   failedFindings(verdict).find(finding => finding.drafts)?.drafts ?? []
 
-/** Returns undefined for a run whose experiment lists no drafts. */
+/** Returns the clues of a failed run, or undefined if its experiment lists no drafts. */
 export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | undefined {
   if (draftsIn(candidate).length === 0) return undefined
   const [{ nodes = [], disputedBlock } = {}] = failedFindings(verdict)
@@ -75,7 +88,8 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
   const { candidate, record, verdict } = run
   const [failure] = failedFindings(verdict)
   if (!record || !failure) return run
-  // A limit that was passed, or a lost transaction, is dated by the beginning of a long wait, and the cause may lie anywhere in it.
+  // Only a proof or a halt has a useful time. An exceeded limit or a lost transaction is dated by the beginning of a
+  // long wait, and the cause may lie anywhere in that wait.
   const failedAt = failure.cause === 'proof' || failure.id === 'halt' ? (failure.at ?? Infinity) : Infinity
   const compiled = checkedOf(executor, candidate).faults
   const faults = candidate.experiment.spec.faults.flatMap((written): WrittenFault | [] => {
@@ -96,7 +110,7 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     const recorded = withScaledDrafts({ ...shorter, ...fields }, scale)
     const marginMs = scale * LAST_DRAFT_BLOCKS * blockIntervalMs
     if (!isList(written)) return lastingForAll(recorded, marginMs)
-    // A list has failed with its written times, and other ones have never run.
+    // A written list keeps its times, because it has failed with those, and other times have never run.
     const sent = new Set(draftsOf(recorded).map(({ label }) => label))
     const list = withList(
       shorter,
@@ -119,7 +133,10 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
   return typeof checked === 'string' ? run : { ...run, candidate: checked.candidate }
 }
 
-/** A draft is due shortly before its block, which may have come after the end of the fault. */
+/**
+ * Lengthens the fault so that it outlasts its last draft. A draft is due shortly before its block, which may have come
+ * after the end of the fault.
+ */
 function lastingForAll(list: WrittenFault, marginMs: number): WrittenFault {
   const endMs = lastDraftMs(draftsOf(list)) + marginMs
   return list.duration && endMs > writtenMs(list.duration) ? { ...list, duration: tenthsText(endMs) } : list

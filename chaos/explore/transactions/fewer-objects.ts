@@ -6,9 +6,9 @@ import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { References } from '../../faults/transactions/references.ts'
 import { usedNames, withoutName } from './same-names.ts'
 
-/** Longer lists are cut down in other ways first. */
+/** Only lists of at most this many drafts are changed here. Longer ones are cut down in other ways first. */
 const MOST_DRAFTS = 48
-/** The lists of placeholders that have an address for each account. */
+/** These lists of placeholders have an address for each account. */
 const ACCOUNT_LISTS = ['account', 'operator']
 
 export interface ChangedList {
@@ -58,7 +58,10 @@ function withFewerEntries(drafts: readonly WrittenDraft[], draft: WrittenDraft):
   })
 }
 
-/** An optional field may name what a draft of another type has made, such as a discount code. Without the field, that draft can go. */
+/**
+ * Returns the lists in which the draft lacks one name. An optional field may name what a draft of another type has
+ * made, such as a discount code. Without the field, that other draft can go.
+ */
 function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
   const references = new References(drafts)
   const needed = references.withNeeded([draft.label])
@@ -68,7 +71,9 @@ function withFewerNames(drafts: readonly WrittenDraft[], draft: WrittenDraft): C
     const content = withoutName(draft.content, name) as WrittenDraft['content']
     return {
       step: `draft ${draft.label} without the ${name}`,
-      drafts: drafts.flatMap(each => (gone.has(each.label) ? [] : each === draft ? { ...draft, content } : each)),
+      drafts: drafts
+        .filter(({ label }) => !gone.has(label))
+        .map(each => (each === draft ? { ...draft, content } : each)),
     }
   })
 }
@@ -85,7 +90,10 @@ function otherAccountsIn({ content, from }: WrittenDraft): Set<number> {
 
 /** Returns the draft in which each of two accounts has taken the place of the other. */
 function withSwappedAccounts(draft: WrittenDraft, one: number, other: number): WrittenDraft {
-  const swapped = (index: number): number => (index === one ? other : index === other ? one : index)
+  const swapped = (index: number): number => {
+    if (index === one) return other
+    return index === other ? one : index
+  }
   const content = replacePlaceholders(draft.content, (placeholder, text) =>
     placeholder.kind === 'item' && ACCOUNT_LISTS.includes(placeholder.list)
       ? `{${placeholder.list}.${swapped(placeholder.index)}}`
@@ -113,7 +121,10 @@ function withoutHandover(drafts: readonly WrittenDraft[], handover: WrittenDraft
   }))
 }
 
-/** Returns the list in which all that referred to the draft refer to an earlier one of the same type and sender; undefined if it is none. */
+/**
+ * Returns the list in which all references to the draft go to an earlier draft instead. Returns undefined unless
+ * something refers to the draft, and both have the same type, sender and action.
+ */
 function withStandIn(
   drafts: readonly WrittenDraft[],
   draft: WrittenDraft,

@@ -6,16 +6,17 @@ import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { draftsIn, draftsOf, isList, lastDraftMs, withList, withTime, writtenMs } from './lists.ts'
 import { referencesWithNames } from './same-names.ts'
 
-/** One node takes so many drafts a second without falling behind. */
+/** One node takes this many drafts a second without falling behind. */
 const DRAFTS_PER_SECOND = 50
-/** What a draft has scheduled has less time to come about, so the list lasts so many pauses longer. */
+/** What a draft has scheduled has less time to come about in a hurry, so the list lasts this many pauses longer. */
 const TAIL_PAUSES = 15
-/** The jump is longer than auctions, escrows and unbondings usually take. The list ends so many pauses after it. */
+/** The jump is longer than auctions, escrows and unbondings usually take. The list ends `pauses` pauses after it. */
 const JUMP = { by: '30d', pauses: 5 }
 
 /**
- * Returns the candidate, which has one stage and one list, with each draft as early as it can be: a pause after those that it refers to
- * or whose names it uses, and not before an earlier one that refers to the same. No draft passes another fault.
+ * Returns the candidate with each draft as early as it can be. The candidate must have one stage and one list. A draft
+ * comes a pause after those that it refers to or whose names it uses, and not before an earlier draft that refers to
+ * the same. No draft passes another fault.
  */
 export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const { faults } = candidate.experiment.spec
@@ -25,7 +26,7 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const references = referencesWithNames(draftsOf(list))
   const others: WrittenFault[] = []
   const drafts: WrittenDraft[] = []
-  /** For each label, the earliest time of the next draft that refers to it. */
+  /** Maps each label to the earliest time of the next draft that refers to it. */
   const readyAt = new Map<number, number>()
   let earliestMs = 0
   let lastMs = 0

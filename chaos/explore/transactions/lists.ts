@@ -1,4 +1,5 @@
-// The written lists of transactions in an experiment, taken as one: a draft may refer to one of an earlier stage.
+// Reads and edits the written lists of transactions in an experiment. All lists are treated as one, because a draft may
+// refer to a draft of an earlier stage.
 
 import { milliseconds } from '../../../api/values/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
@@ -7,7 +8,7 @@ import type { Labels } from '../../faults/transactions/references.ts'
 import type { LoadShape } from '../../model/shapes.ts'
 import { type Candidate, stagesIn, type WrittenFault, withFaults, withStages } from '../candidate.ts'
 
-/** A person can read a list of so many drafts. */
+/** A person can read a list of this many drafts. */
 const SHORT_LIST = 8
 
 export const draftsOf = ({ transactions }: WrittenFault): readonly WrittenDraft[] =>
@@ -37,12 +38,16 @@ function withoutDrafts(fault: WrittenFault): WrittenFault[] {
   return shape ? [{ ...fault, transactions: { ...shape, rate: 0 } }] : []
 }
 
-/** Returns the candidate with only these drafts. A list that has none of them goes unless it has a shape, and so does a stage that has nothing else. */
+/**
+ * Returns the candidate with only these drafts. A list that has none of them is removed unless it has a shape, and so
+ * is a stage that has nothing else.
+ */
 export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
   const stages = stagesIn(candidate).map(stage =>
     stage.flatMap(fault => {
+      if (!isList(fault)) return fault
       const drafts = draftsOf(fault).filter(({ label }) => kept.has(label))
-      return !isList(fault) ? fault : drafts.length > 0 ? withList(fault, drafts) : withoutDrafts(fault)
+      return drafts.length > 0 ? withList(fault, drafts) : withoutDrafts(fault)
     }),
   )
   return withStages(

@@ -1,4 +1,5 @@
-// An object that its creator names, such as an account name or a code, needs no placeholder. Its drafts only share that text.
+// Finds drafts that belong together because they use the same name. An object that its creator names, such as an
+// account name or a code, needs no placeholder, so its drafts share only that text.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/workload/generator.ts'
@@ -6,11 +7,11 @@ import type { WrittenDraft } from '../../faults/transactions/action.ts'
 import { type Labels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'
 
-/** A name in a larger share of the drafts does not tell those of one object from the others. */
+/** A name that is in a larger share of the drafts than this does not tell one object from the others. */
 const RARE_SHARE = 0.25
-/** The last word of a field that has the name of an object. */
+/** Matches a field that holds the name of an object, by the field's last word. */
 const NAME_FIELD = /(?:^|_)(name|code|key|symbol|handle|slug)s?$/
-/** An object may be made again, and its first making may have failed. */
+/** A name counts up to this many makers, because an object may be made again after its first making has failed. */
 const MOST_MAKERS = 2
 
 /**
@@ -48,12 +49,12 @@ export function withSameNames(drafts: readonly WrittenDraft[], labels: Labels): 
   const shared = [...holders.values()]
     .filter(({ size }) => size > 1 && size <= RARE_SHARE * drafts.length)
     .sort((a, b) => a.size - b.size)
-  return new Set([...labels].flatMap(label => [label, ...(shared.find(some => some.has(label)) ?? [])]))
+  return new Set([...labels].flatMap(label => [label, ...(shared.find(holding => holding.has(label)) ?? [])]))
 }
 
 interface UsedName {
   readonly name: string
-  /** The labels of the last drafts that have made it before this use. */
+  /** These are the labels of the last drafts that made the name before this use. */
   readonly makers: readonly number[]
 }
 

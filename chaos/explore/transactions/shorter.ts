@@ -26,13 +26,15 @@ import {
 import { referencesWithNames, withSameNames } from './same-names.ts'
 import { withSkewedClocks } from './skewed-clocks.ts'
 
-/** The cause of a failure is often among the successful transactions of the last few blocks, which are about so many. */
+/**
+ * The cause of a failure is often among the successful transactions of the last few blocks, which are about this many.
+ */
 const LAST_SUCCESSES = 32
-/** A draft that refers to another is in a block so many block intervals later. */
+/** A draft that refers to another is in a block this many block intervals later. */
 const PAUSE_BLOCKS = 2
-/** Drafts that are so many block intervals apart are in different blocks. */
+/** Drafts that are this many block intervals apart are in different blocks. */
 const APART_BLOCKS = 1.3
-/** More suspects would take longer in turn than a bisection does. */
+/** At most this many suspects get a block each. More would take longer in turn than a bisection does. */
 const MOST_APART = 24
 const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
@@ -41,11 +43,11 @@ const GUESSED_SHARE = 0.75
 const HURRIED_SHARE = 0.6
 /** A part of a list has at most this share of its drafts, unless one object has more. */
 const PART_SHARE = 0.3
-/** A bug needs about so many drafts of which none refers to another. */
+/** A bug usually needs this many drafts of which none refers to another. */
 const USUALLY_NEEDED = 2
-/** A shorter list is only bisected. */
+/** A list with fewer drafts than this is not divided into parts, but only bisected. */
 const LEAST_DIVIDED = 32
-/** A bug such as the order of a map shows only in some runs, and the safest guess must not be lost to chance. */
+/** The safest guess gets this many tries, because a bug such as the order of a map shows only in some runs. */
 const RELATED_TRIES = 2
 
 /** Returns the block interval in the unit of the experiment's times. */
@@ -66,8 +68,8 @@ export function* withoutLists({ candidate }: CheckedCandidate): Generator<Simpli
 }
 
 /**
- * Yields the forms that the clues of the last failure suggest, the most promising first. None is yielded for an experiment without a list.
- * `onOneNode`: they have a single node, and no fault of its process.
+ * Yields the forms that the clues of the last failure suggest, the most promising first. It yields none for an
+ * experiment without a list. With `onOneNode`, the forms have a single node and no fault of its process.
  */
 export function* guessedLists(
   checked: CheckedCandidate,
@@ -158,7 +160,7 @@ function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): s
   return [...ofTime, ...last].map(({ fault }) => writtenName(fault))
 }
 
-/** A run waits for each node that joins late. Those that have failed stay. */
+/** Removes the nodes that join late, because a run has to wait for each. Those that have failed stay. */
 function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly string[]): Candidate {
   const groups = testnet.spec.groups.filter(
     ({ name, joins }) => !joins || failed.some(node => node.startsWith(`${name}-`)),
@@ -232,7 +234,7 @@ export function* listsWithPauses(checked: CheckedCandidate): Generator<Simplific
   }
 }
 
-/** Many such runs fit on a machine. */
+/** Reduces the testnet to one validator, so that many runs fit on a machine. */
 function withOneNode({ testnet, experiment }: Candidate): Candidate {
   const first = testnet.spec.groups.filter(isProducer).slice(0, 1)
   const groups = first.map(({ overrides: _, ...group }) => ({ ...group, count: 1 }))
@@ -240,8 +242,9 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
 }
 
 /**
- * Divides the list into small parts with whole objects, and returns each, the largest first. Most bugs need one object, and the parts run side by side, while
- * the steps of a bisection follow each other. A part that has passed is not divided any further.
+ * Divides the list into small parts with whole objects, and returns them with the largest first. Most bugs need only
+ * one object, and the parts can run side by side, whereas the steps of a bisection follow each other. A part that has
+ * passed is not divided any further.
  */
 function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly string[], failed: Labels): ShorterList[] {
   const references = new References(drafts)
@@ -290,7 +293,7 @@ interface ShorterList {
 
 interface LabelRange {
   readonly from: number
-  /** The first label behind it. */
+  /** This is the first label after the range. */
   readonly to: number
   readonly labels: readonly number[]
 }

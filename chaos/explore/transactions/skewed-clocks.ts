@@ -5,13 +5,15 @@ import { canSpare } from '../../model/chain/quorum.ts'
 import { type Candidate, type CheckedCandidate, type WrittenFault, withFaults } from '../candidate.ts'
 import { isList } from './lists.ts'
 
-/** Far more than the time between two nodes' executions of a block, and little enough for a chain to go on. */
+/**
+ * This skew is far more than the time between two nodes' executions of a block, and little enough for a chain to go on.
+ */
 const SKEW = '10s'
 
 /**
- * Returns the candidate, which must have one stage, with one clock ahead and another behind for as long as its list lasts.
- * The nodes that are no validators get them first, and the first node, which has the generator, never. Where the chain can spare only one
- * node, only that one is ahead.
+ * Returns the candidate with one clock ahead and another behind for as long as its list lasts. The candidate must have
+ * one stage. Nodes that are no validators are chosen first, and the first node, which has the generator, never is. If
+ * the chain can spare only one node, only the clock that is ahead is added.
  */
 export function withSkewedClocks({ testnet }: CheckedCandidate, candidate: Candidate): Candidate {
   const nodes = testnet.nodes

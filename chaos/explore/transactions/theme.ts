@@ -16,12 +16,14 @@ export const TRANSACTIONS: SearchKind = 'transactions'
 /** A fault that comes while the transactions go on. */
 interface Interruption {
   readonly kind: SearchKind
-  /** Its length in block intervals. */
+  /** The fault lasts this many block intervals. */
   readonly blocks?: number
   draw(choose: FaultChoices): { readonly action: WrittenAction; readonly nodes?: readonly string[] }
 }
 
-/** The first node has the generator. A node that is no validator is missed least. */
+/**
+ * Chooses a node to interrupt. It avoids the first node, which has the generator, and prefers one that is no validator.
+ */
 function spareNode(choose: FaultChoices): string[] {
   const [first, ...others] = choose.present
   const spare = others.filter(({ weight, role }) => weight === 0 && role !== 'bootstrap' && role !== 'light')
@@ -36,7 +38,7 @@ const onSpareNode = (kind: SearchKind, action: WrittenAction, blocks: number): I
 })
 
 const interruptions = {
-  /** It empties what the node keeps in memory. */
+  /** A restart empties what the node keeps in memory. */
   restart: onSpareNode('restart', { restart: {} }, 1),
   /** The node executes all blocks again, at another time and without the queries that others have served. */
   wipe: onSpareNode('wipe', { kill: { wipe: true } }, 1),
@@ -60,7 +62,7 @@ const { restart, wipe, absence, crash, cut, jump } = interruptions
 const LONG_BLOCKS = 36
 const SHORT_BLOCKS = 20
 
-/** The stages of the first run, those that find the most first. */
+/** These are the stages of the first run. Those that find the most bugs come first. */
 const FIRST_EPISODES: readonly Episode[] = [
   { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, restart] },
   { shape: 'bursts', blocks: LONG_BLOCKS, during: [wipe] },
@@ -70,7 +72,7 @@ const FIRST_EPISODES: readonly Episode[] = [
   { shape: 'silence', blocks: SHORT_BLOCKS, during: [cut] },
 ]
 
-/** In every second stage of a later run the state grows, and the others have any shape. */
+/** Draws the stages of a later run. In every second stage the state grows, and the others have any shape. */
 function drawEpisodes(chance: Chance): Episode[] {
   return FIRST_EPISODES.map((_, index) => {
     // A node that is in its state sync during a jump need not trust its header any more.
@@ -81,7 +83,7 @@ function drawEpisodes(chance: Chance): Episode[] {
   })
 }
 
-/** Transactions per second in this theme, and beside the faults of another. */
+/** These are the transactions per second in this theme, and beside the faults of another theme. */
 const RATES = { own: 20, beside: 5 }
 
 const generating = (durationMs: number, fields: object, number: number): WrittenFault => ({
@@ -106,15 +108,18 @@ function faultOf(
   }
 }
 
-/** The spare node may be the only one that keeps all blocks. Then any other is wiped. */
+/**
+ * Wipes a node, so that it executes the chain again. The spare node may be the only one that keeps all blocks, so later
+ * attempts take any node.
+ */
 const replay: StageDraw = (choose, attempt) => {
   const fault = faultOf(wipe, 1, 0, choose)
   return [attempt < STRONG_ATTEMPTS ? fault : { ...fault, select: { names: choose.nodes('one') } }]
 }
 
 /**
- * Returns a run of the theme. It ends with a node that executes the chain from its genesis. `turn`: the number of its earlier runs.
- * `kinds`: the kinds of faults that it may have.
+ * Returns a run of the theme, which ends with a node that executes the chain from its genesis. `turn` counts the
+ * theme's earlier runs, and `kinds` are the kinds of faults that the run may have.
  */
 export function transactionsTheme(turn: number, kinds: readonly SearchKind[], chance: Chance): Theme {
   const isAllowed = ({ kind }: Interruption): boolean => kinds.includes(kind)
@@ -137,7 +142,7 @@ export function transactionsTheme(turn: number, kinds: readonly SearchKind[], ch
   }
 }
 
-/** The transactions outlast the faults of a stage by so many block intervals, so that a block can execute them. */
+/** The transactions outlast the faults of a stage by this many block intervals, so that a block can execute them. */
 const AFTER_FAULTS_BLOCKS = 5
 
 /** Returns the theme with generated transactions in each stage, as far as the chain can have them there. */

@@ -1,4 +1,5 @@
-// `clock` skews the wall clocks of nodes, which hold the offset under a lease.
+// `clock` skews the wall clocks of nodes. Each node keeps the offset under a lease, so the skew ends if the runner
+// dies.
 
 import { z } from 'zod'
 import type { HostFault } from '../../../api/control/host-faults.ts'
@@ -75,7 +76,7 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
         }),
       ),
       {
-        // A wrong time zone, or a clock that starts from an old value.
+        // This imitates a wrong time zone, or a clock that starts from an old value.
         kind: 'clock',
         draw: faultOn(['one', 'one', 'spare'], [5, 20], ({ chance }) => ({
           clock: { [chance.pick(['ahead', 'behind'])]: `${Math.round(chance.logarithmic(2, 720))}m` },
@@ -95,11 +96,16 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
   },
 }
 
-/** Whether a clock is off by more than a run can wait for: over a minute, and 30 block intervals. */
+/**
+ * Returns whether a clock is off by more than a run can wait for, which is over a minute and over 30 block intervals.
+ */
 const isFarOff = (offsetMs: number, { blockIntervalMs }: TestnetFacts): boolean =>
   Math.abs(offsetMs) > Math.max(MINUTE_MS, 30 * blockIntervalMs)
 
-/** Whether the other fault may start a node with a wrong clock. The plan is not exact, so the whole stage counts. */
+/**
+ * Returns whether the other fault may start a node while its clock is wrong. The plan is not exact, so any time in the
+ * stage counts.
+ */
 const mayStartIn = (other: CompiledFault, skewed: CompiledFault): boolean =>
   (endsProcess(other.traits) || other.twinNodes !== undefined) &&
   (other.isTentative || !other.selected.isDisjointFrom(skewed.selected))

@@ -1,5 +1,6 @@
-// A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset. The
-// status of a client counts the client's own timestamps instead, and has the tracer's report for a client that gives none.
+// Judges whether a clock fault took effect. For a built-in node, the clock in its status must differ from the runner's
+// by the fault's offset. For a client, the status counts how many of the client's own timestamps were skewed. If the
+// client reports no timestamps, the tracer's report decides.
 
 import type { TimestampCounts } from '../../../api/observing/observation.ts'
 import { median } from '../../../foundation/math/statistics.ts'
@@ -10,7 +11,10 @@ import type { RunRound } from '../../history/rounds.ts'
 import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 
-/** Allowed difference from the fault's offset: answers take time, and the clocks of machines drift. */
+/**
+ * The measured offset may differ from the fault's by the larger of these two, because answers take time and the clocks
+ * of machines drift.
+ */
 const TOLERANCE_MS = 50
 const TOLERANCE_SHARE = 0.1
 
@@ -24,45 +28,49 @@ export function clockEffect(history: RunHistory, window: Window<ClockAction>): F
   const inside = history.rounds.filter(({ at }) => at > window.from && at < window.to)
   const tolerance = Math.max(TOLERANCE_MS, Math.abs(wanted) * TOLERANCE_SHARE)
   const lines: string[] = []
-  let right: boolean | null = true
-  let worst = 0
+  let holds: boolean | null = true
+  let worstErrorMs = 0
   const clients: ReturnType<typeof byTimestamps>[] = []
-  const timeless: string[] = []
+  const withoutTimestamps: string[] = []
   for (const node of window.compiled.targets) {
     const counts = timestampsOf(inside, node)
     if (counts) {
       const client = byTimestamps(node, counts)
       clients.push(client)
-      if (counts.skewed + counts.unskewed === 0) timeless.push(node)
+      if (counts.skewed + counts.unskewed === 0) withoutTimestamps.push(node)
       lines.push(client.text)
-      right = both(right, client.holds)
+      holds = both(holds, client.holds)
       continue
     }
     const before = offset(history, history.before, node)
     const during = offset(history, inside, node, window)
     if (before === undefined || during === undefined) {
       lines.push(`${node}: no sample shows its clock`)
-      right = both(right, null)
+      holds = both(holds, null)
       continue
     }
     const seen = during - before
-    worst = Math.max(worst, Math.abs(seen - wanted))
+    worstErrorMs = Math.max(worstErrorMs, Math.abs(seen - wanted))
     lines.push(`${node}: its clock was ${signed(seen)}, expected ${signed(wanted)}`)
-    right = both(right, Math.abs(seen - wanted) <= tolerance)
+    holds = both(holds, Math.abs(seen - wanted) <= tolerance)
   }
   const names = listed(window.compiled.targets)
-  const caveat = timeless.length > 0 ? `; ${listed(timeless)} reported no time, so only the tracer shows that` : ''
-  const why =
-    right === null
-      ? 'the samples do not show the clocks'
-      : right
-        ? `clocks of ${names} were ${signed(wanted)}${caveat}`
-        : `not all clocks of ${names} were ${signed(wanted)}`
-  const doubt = clients.find(({ holds }) => holds !== true && holds === right)
-  return { holds: right, text: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
+  const caveat =
+    withoutTimestamps.length > 0 ? `; ${listed(withoutTimestamps)} reported no time, so only the tracer shows that` : ''
+  const describeClocks = (): string => {
+    if (holds === null) return 'the samples do not show the clocks'
+    return holds
+      ? `clocks of ${names} were ${signed(wanted)}${caveat}`
+      : `not all clocks of ${names} were ${signed(wanted)}`
+  }
+  const doubt = clients.find(client => client.holds !== true && client.holds === holds)
+  return { holds, text: doubt?.text ?? describeClocks(), lines, figures: { clockErrorMs: Math.round(worstErrorMs) } }
 }
 
-/** The highest counts of a client in these rounds, and the latest of equal ones; undefined for a node without a client. */
+/**
+ * Returns the highest counts that a client reported in these rounds, or the latest of equal ones. Returns undefined for
+ * a built-in node.
+ */
 const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCounts | undefined =>
   rounds
     .flatMap(({ digests }) => digests.get(node)?.timestamps ?? [])
@@ -70,8 +78,9 @@ const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCount
     .at(-1)
 
 /**
- * The client's own timestamps come first, because they also show a client that the tracer does not reach. Their majority
- * decides, because the time of a block need not be from its clock.
+ * Judges the clock of one client. Its own timestamps take precedence over the tracer's report, because they also reveal
+ * a client that the tracer does not reach. The majority decides, because the time of a block need not come from this
+ * client's clock.
  */
 function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCounts) {
   if (skewed + unskewed === 0)
@@ -92,8 +101,8 @@ function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCoun
 const EDGE_MS = 500
 
 /**
- * The node's clock minus the runner's, without the offsets of other faults. It is the median, because answers can be late
- * and a node that restarts has the right clock for a moment.
+ * Returns the node's clock minus the runner's, without the offsets of other faults. It takes the median, because
+ * answers can be late and a node that restarts has the right clock for a moment.
  */
 function offset(
   { windows }: RunHistory,

@@ -1,4 +1,5 @@
-// What the faults share that give nodes another build.
+// Shared code of `replace` and `upgrade`, the faults that give nodes another build: another program, image, arguments
+// or release.
 
 import { z } from 'zod'
 import type { Ability } from '../../../api/abilities.ts'
@@ -31,7 +32,10 @@ export const buildFields = {
 
 export const namesBuild = ({ command, image, args }: OtherBuild): boolean => Boolean(command ?? image ?? args)
 
-/** Returns what the fields of a build need. One that names both a program and an image suits processes and containers. */
+/**
+ * Returns the abilities that a build needs. A build that names both a program and an image suits both processes and
+ * containers.
+ */
 export function needsOfBuild({ command, image, args }: OtherBuild): Ability[] {
   const needs: Ability[] = []
   if (command && !image) needs.push('replaceProgram')
@@ -46,7 +50,10 @@ export const withBuildPrograms = <Fields extends OtherBuild>(fields: Fields, fin
   ...find.build(fields),
 })
 
-/** Gives the node a build that it keeps. One that another fault has killed gets it when it is back. Rejects if it stays down. */
+/**
+ * Gives the node a build that it keeps. If another fault has killed the node, this waits until it is back, and rejects
+ * if it stays down.
+ */
 export async function giveBuildForGood(run: FaultRun, node: string, until: number, build: OtherBuild) {
   const { net, processes, signal } = run
   for (;;) {
@@ -66,10 +73,14 @@ export const buildImagesOf = (
   faults: readonly { replace?: OtherBuild | undefined; upgrade?: OtherBuild | undefined }[],
 ) => new Set(faults.flatMap(({ replace, upgrade }) => (replace ?? upgrade)?.image ?? []))
 
-/** Says which targets had halted and where, and what they ran afterwards; undefined when none had, and none was expected to. */
+/**
+ * Describes which targets halted at which height, and what they ran afterwards. Returns undefined if none halted and
+ * none was expected to.
+ */
 export function haltStory(history: RunHistory, { compiled, record, from }: Window<OtherBuild>): string | undefined {
   const halts = history.halts.filter(({ fault }) => fault === record.fault)
-  if (halts.length === 0) {
+  const [firstHalt] = halts
+  if (!firstHalt) {
     if (haltHeightOf(compiled, history.record) === undefined) return undefined
     return `${history.halts.some(halt => halt.from <= from) ? 'none of them' : 'no node'} had halted`
   }
@@ -78,7 +89,7 @@ export function haltStory(history: RunHistory, { compiled, record, from }: Windo
     return { node, ms: (next?.at ?? Infinity) - from }
   })
   const stuck = waits.flatMap(({ node, ms }) => (ms === Infinity ? node : []))
-  const how = halts[0]!.restartsItself ? 'without a swap' : `with ${buildText(compiled.fault.action)}`
+  const how = firstHalt.restartsItself ? 'without a swap' : `with ${buildText(compiled.fault.action)}`
   const then =
     stuck.length > 0
       ? `${listed(stuck)} did not go on ${how}`

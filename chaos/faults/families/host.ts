@@ -1,6 +1,8 @@
-// What the faults of a CPU and of a running node's disk share. Each node holds them under a lease, and counts what they do.
+// Shared code of the host faults that slow down a CPU or disturb the disk of a running node. Each node keeps such a
+// fault under a lease, and counts what the fault does.
 
 import type { HostAction, HostCounters, HostFault } from '../../../api/control/host-faults.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { Window } from '../../history/history.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
@@ -9,12 +11,15 @@ import type { FaultEffect } from '../effect.ts'
 import { both } from '../effect.ts'
 import type { FaultRun, LeaseTerms } from '../fault-run.ts'
 
-/** Each renewal brings the counters, which are lost when another fault ends the process. So the first ones come soon. */
+/**
+ * The first renewals come soon, because each one fetches the counters, which are lost if another fault ends the
+ * process.
+ */
 const FIRST_RENEWAL_MS = 150
 
 type Counter = keyof HostCounters
 
-/** Runs the fault, and keeps its counters in the window. */
+/** Runs the fault, and reports its counters as evidence. */
 export function holdCounted(
   { targets }: CompiledFault,
   { target, id, window, report, now, hold, leased }: FaultRun,
@@ -39,7 +44,10 @@ export function holdCounted(
   )
 }
 
-/** Ignores counters of 0 until the fault ends: only the last ones can show that it has done nothing, and a node may never report them. */
+/**
+ * Wraps the store so that it ignores counters of 0 until the fault ends. Only the final counters can show that the
+ * fault did nothing, and a node may never report them.
+ */
 const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machines'], 'inForce'> => ({
   put: async (...args) => {
     const status = await store.put(...args)
@@ -48,7 +56,11 @@ const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machi
   end: (...args) => store.end(...args),
 })
 
-/** Judges the effect by the counters, which become figures. The last of them must be above 0 for each target. */
+/**
+ * Judges the effect by the counters, which also become figures. The last of `counters` must be above 0 for each target.
+ * `part` names the hardware, `text` describes the counters, and `fix` tells the user what to do if the fault had no
+ * effect.
+ */
 export function byCounters(
   { compiled: { targets }, record: { machines = [] } }: Window,
   part: string,
@@ -58,10 +70,11 @@ export function byCounters(
 ): FaultEffect {
   const sumOf = (entries: typeof machines) => (counter: Counter) =>
     Math.round(entries.reduce((sum, entry) => sum + entry[counter], 0))
+  const decisive = required(counters.at(-1), 'the counter that decides')
   const results = targets.map(node => {
     const own = machines.filter(entry => entry.node === node)
     if (own.length === 0) return { node, holds: null, line: `${node}: it reported no counters` }
-    return { node, holds: sumOf(own)(counters.at(-1)!) > 0, line: `${node}: ${text(sumOf(own))}` }
+    return { node, holds: sumOf(own)(decisive) > 0, line: `${node}: ${text(sumOf(own))}` }
   })
   const holds = results.reduce<boolean | null>((all, result) => both(all, result.holds), true)
   const lacking = results.filter(result => result.holds === holds).map(({ line }) => line)

@@ -1,7 +1,8 @@
-// What faults of links share. They give each node a row of link rules under a lease, and they took effect when the nodes or the kernel
-// counted bytes that the row acted on.
+// Shared code of the faults on links. Such a fault gives each node a link rule (`LinkRow`) under a lease. It took
+// effect if the nodes or the kernel counted bytes on which the rule acted.
 
 import type { FaultStatus } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import { byteText } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { Window } from '../../history/history.ts'
@@ -12,18 +13,18 @@ import { rowsOf } from '../../model/network/link-rules.ts'
 import type { FaultEffect } from '../effect.ts'
 import type { FaultActuator, FaultRun } from '../fault-run.ts'
 
-/** Payload of an Ethernet packet: what one loss takes away. */
+/** One lost packet takes this many bytes away, which is the payload of an Ethernet frame. */
 const PACKET_BYTES = 1_500
 /** With this many expected losses, the probability of none is below 5 %. */
 const SURE_LOSSES = 3
 
-/** Returns the actuator that gives the nodes their rows of the fault. */
+/** Returns the actuator that gives each node its link rule for the fault. */
 export function linkActuator(compiled: CompiledFault, { target, id, report, leased }: FaultRun): FaultActuator {
   const rows = rowsOf(compiled, target.testnet.nodes, id, 0)
   return leased({
     targets: [...rows.keys()],
     store: target.links,
-    item: (node, endsAt) => ({ ...rows.get(node)!, endsAt }),
+    item: (node, endsAt) => ({ ...required(rows.get(node), 'the link rule of', node), endsAt }),
     counted: (node, status) => {
       report(linkEvidence(node, status))
       if (status.failure !== undefined) report({ failures: [{ node, message: status.failure }] })
@@ -45,11 +46,12 @@ export function linkEvidence(node: string, status: FaultStatus): FaultEvidence {
 interface ByteCounts {
   readonly delayed: number
   readonly held: number
-  /** Most bytes that one link carried. */
+  /** This is the most bytes that a single link carried. */
   readonly busiest: number
   readonly line: string
 }
 
+/** Sums the link counters of a fault. Returns undefined if no node reported any. */
 export function countBytes({ record }: Window): ByteCounts | undefined {
   const links = record.counters.flatMap(({ links }) => links)
   if (record.counters.length === 0) return undefined
@@ -73,7 +75,10 @@ export const notCounted: FaultEffect = {
   figures: {},
 }
 
-/** Judges packets that are hit at random and not counted. The fault took effect when it met so many bytes that some must have been hit. */
+/**
+ * Judges a fault that hits packets at random without counting them. It took effect if it acted on so many bytes that
+ * some packets must have been hit.
+ */
 export function byExpectedHits(
   bytes: number,
   share: number,

@@ -1,8 +1,10 @@
-// Kill, pause and restart took effect when the supervisor ended or stopped a process of each target. Where the record does not name
-// the process, the samples decide: no answers while it was down, another process afterwards.
+// Judges whether a kill, a pause, a restart or a replacement took effect, which it did if the supervisor ended or
+// stopped a process of each target. If the record does not name the process, the samples decide: the node must be
+// silent while it is down, and run another process afterwards. A hit is the record of what the fault did to one target.
 
 import { crashesOf } from '../../../api/observing/node-exit.ts'
 import { type BlockRef, UNKNOWN_PID } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -20,7 +22,7 @@ type Hit = NonNullable<Window['record']['hits']>[number]
 
 export function processEffect(history: RunHistory, window: Window): FaultEffect {
   const { compiled, record, from, gone } = window
-  const kind = compiled.traits.process!
+  const kind = required(compiled.traits.process, 'the trait `process` of fault', record.fault)
   const lines: string[] = []
   const without: string[] = []
   const crashes = crashesIn(history)
@@ -30,9 +32,9 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
   let alreadyDown = 0
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
-    // The supervisor reports whether there was a process to act on; without its report the other faults show it.
+    // The supervisor reports whether there was a process to act on. Without that report, the other faults show it.
     const other = hit.pid === undefined || hit.pid === null ? downBy(history, window, hit) : undefined
-    // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
+    // Another build, or a wiped node, also starts if the process has ended by itself. restarts.ts judges that exit.
     const startsAnyway = isFreshStart && crashesOf(history.record).some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
     const noProcess = hit.pid === null && !startsAnyway
@@ -48,16 +50,16 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
   }
   const turns = staggerOf(compiled) > 0 ? turnsText(record.hits ?? []) : ''
   const done = isWipe ? wipeText(history, window) : `${kind} of ${listed(compiled.targets)}`
-  const text =
-    holds === null ? 'the samples do not show it' : holds ? `${done}${turns}` : without.slice(0, 3).join('; ')
+  let text = holds ? `${done}${turns}` : without.slice(0, 3).join('; ')
+  if (holds === null) text = 'the samples do not show it'
   const isIdle = alreadyDown > 0 && alreadyDown === without.length
   return { holds, isIdle, text, lines, figures: { [`${kind}s`]: compiled.targets.length } }
 }
 
-/** Gives the measured times between the turns, which a slow shutdown makes longer than the stagger. */
+/** Describes the measured times from one target to the next. A slow shutdown makes them longer than `stagger`. */
 function turnsText(hits: readonly Hit[]): string {
   const times = hits.map(({ at }) => at).sort((a, b) => a - b)
-  const gaps = times.slice(1).map((at, before) => at - times[before]!)
+  const gaps = times.slice(1).map((at, before) => at - required(times[before], 'the time of hit', before))
   if (gaps.length === 0) return ''
   const range = new Set([span(Math.min(...gaps)), span(Math.max(...gaps))])
   return `, one after the other, ${[...range].join(' to ')} apart`
@@ -71,25 +73,30 @@ function headAfterWipe(history: RunHistory, { node, at }: Hit): BlockRef | undef
   const next = timelineOf(history, node).processes.find(({ startedAt }) => startedAt > at)
   // The event may be that of a process that ended before its first answer.
   const wasHeld = start?.data === 'wiped' && !start.ranOut && next && next.startedAt <= start.at
-  return wasHeld ? next.answers[0]!.status.startedWith?.head : undefined
+  return wasHeld ? required(next.answers[0], 'the first answer of', node).status.startedWith?.head : undefined
 }
 
-/** Says so if the node still had a block of this run. An older one may be among the files that a wipe restores. */
+/**
+ * Returns a message if the node still had a block of this run after its wipe. An older block may be among the files
+ * that a wipe restores.
+ */
 function whyNotWiped(history: RunHistory, hit: Hit): string | undefined {
   const head = headAfterWipe(history, hit)
   const madeAt = head && history.blocks.known.get(head.hash)?.madeAt
-  if (!madeAt || madeAt > hit.at || head.height <= timelineOf(history, hit.node).answers[0]!.status.head.height) return
+  if (!madeAt || madeAt > hit.at) return undefined
+  const firstAnswer = required(timelineOf(history, hit.node).answers[0], 'the first answer of', hit.node)
+  if (head.height <= firstAnswer.status.head.height) return undefined
   return `still had block ${head.height} after its wipe; let it keep its chain in \`{home}\`, or in a container name that folder in \`client.dataPaths\``
 }
 
-/** Also says if the targets did not have to sync from the beginning. */
+/** Describes the wipe, and mentions it if the targets did not have to sync from the beginning. */
 function wipeText(history: RunHistory, { record, compiled }: Window): string {
   const height = Math.max(0, ...(record.hits ?? []).map(hit => headAfterWipe(history, hit)?.height ?? 0))
   return `kill and wipe of ${listed(compiled.targets)}${height > 1 ? `, which began again at height ${height}` : ''}`
 }
 
-/** Other faults that had killed or paused the node at the time. */
-const holding = ({ record, compiled }: RunHistory, window: Window, node: string, time: number) =>
+/** Returns the other faults that had killed or paused the node at this time. */
+const faultsHolding = ({ record, compiled }: RunHistory, window: Window, node: string, time: number) =>
   record.windows.flatMap(({ fault, hits = [] }) => {
     const traits = compiled.get(fault)?.traits ?? {}
     if (fault === window.record.fault || !stopsNodes(traits)) return []
@@ -97,18 +104,25 @@ const holding = ({ record, compiled }: RunHistory, window: Window, node: string,
     return isHeld ? [{ fault, traits }] : []
   })
 
-/** Name of the fault that had already stopped the node; undefined when none had. */
+/** Returns the name of the fault that had already stopped the node, or undefined if none had. */
 const downBy = (history: RunHistory, window: Window, { node, at }: Hit): string | undefined =>
   // A pause does not keep a kill from ending the process.
-  holding(history, window, node, at).find(
+  faultsHolding(history, window, node, at).find(
     ({ traits }) => traits.process === 'kill' || window.compiled.traits.process === 'pause',
   )?.fault
 
-/** Time in which an answer sent before the hit may still arrive, and by which a node may run before the end of the hit is confirmed. */
+/**
+ * An answer that was sent before the hit may arrive this much later. A node may also run this long before the end of
+ * the hit is confirmed.
+ */
 const IN_FLIGHT_MS = 1_000
-/** A process that has just started may need so long for its first answer. */
+/** A process that has just started may need this long for its first answer. */
 const FIRST_ANSWER_MS = 2_000
 
+/**
+ * Returns whether the fault took effect at one target, or null if that is unknown, with a line that describes the
+ * evidence.
+ */
 function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit: Hit): [boolean | null, string] {
   const { rounds, record: run } = history
   const { from, to, gone, record } = window
@@ -140,10 +154,11 @@ function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit
     if (kind === 'restart') return [replaced !== false, `${line}, ${successor}`]
     if (kind === 'replace' && inside.length === 0)
       return [null, `${line}, no sample is from the time of the other build`]
-    // The supervisor's report counts for a node that other faults kept from answering, from its start on.
-    const isHeld = (at: number): boolean => holding(history, window, node, at).length > 0
+    // If other faults kept the new build from answering from its start on, the supervisor's report is enough.
+    const isHeld = (at: number): boolean => faultsHolding(history, window, node, at).length > 0
     const hadNoChance = (): boolean =>
-      isHeld(inside.at(-1)!.at) && inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))
+      isHeld(required(inside.at(-1), 'the last round of the fault').at) &&
+      inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))
     if (kind === 'replace' && replaced !== true && hadNoChance())
       return [true, `${line}, the other build was stopped by another fault`]
     if (kind === 'replace') {
@@ -169,14 +184,16 @@ function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit
   }
 }
 
-/** Decides for a target whose other build never answered, and says why. */
+/** Returns whether the fault took effect at a target whose other build never answered, and why. */
 function withoutAnswer(history: RunHistory, window: Window, node: string, at: number): [boolean, string] {
   const { rounds, stopped, record } = history
   const until = window.record.hits?.find(hit => hit.node === node)?.until ?? window.to
   if (crashesOf(record).some(exit => exit.node === node && exit.at > at && exit.at <= until))
     return [true, 'the other build was started and ended']
-  // It had all of `heal.within`, and the node is judged at the end. A fault with a duration may just have been too short.
-  const isJudged = isLasting(window.compiled) && !stopped.has(node) && rounds.at(-1)!.silent.includes(node)
+  // A permanent build had all of `heal.within` to answer, and the node is judged at the end. A fault with a duration
+  // may just have been too short.
+  const isJudged =
+    isLasting(window.compiled) && !stopped.has(node) && required(rounds.at(-1), 'the last round').silent.includes(node)
   const why = whySilent(history, node, at)
   return [isJudged, `and the other build never answered${why ? `: ${why}` : ''}`]
 }

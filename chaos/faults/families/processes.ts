@@ -1,4 +1,5 @@
-// What faults that end or stop processes share. They have no lease, so the record names each hit before it is made.
+// Shared code of the faults that end or stop processes. They have no lease, so the record names each target before the
+// fault hits it.
 
 import type { ActionOptions } from '../../../api/control/node-action.ts'
 import { duration, milliseconds } from '../../../api/values/units.ts'
@@ -14,7 +15,7 @@ import { describeMissingSyncs } from '../host/missing-syncs.ts'
 import { processEffect } from './process-effect.ts'
 
 export interface Stagger {
-  /** From one target to the next, milliseconds; absent when all are hit at once. */
+  /** This is the time from one target to the next. It is absent if all targets are hit together. */
   readonly staggerMs?: number | undefined
 }
 
@@ -28,7 +29,7 @@ export const staggered = (fields: { readonly stagger: string }): Stagger => {
   return staggerMs > 0 ? { staggerMs } : {}
 }
 
-/** Runs a fault on processes. It refuses nodes that have not joined yet, because they have none. */
+/** Runs a fault on processes. It refuses nodes that have not joined yet, because they have no process. */
 export function holdProcesses(
   { targets }: CompiledFault,
   run: FaultRun,
@@ -51,7 +52,10 @@ export function holdProcesses(
 
 const REFRESH_WITHIN_MS = 500
 
-/** Records what the nodes call final right before a crash. A sync that is one block late shows only in that block. */
+/**
+ * Records which blocks the nodes call final right before a crash. If a client syncs to disk one block late, only the
+ * newest block shows that.
+ */
 const refreshNodes = ({ net }: FaultRun, nodes: readonly string[]) =>
   Promise.allSettled(nodes.map(node => net.refresh(node, REFRESH_WITHIN_MS)))
 
@@ -63,7 +67,7 @@ export function holdDown(
 ): Promise<void> {
   const { processes } = run
   const kills = compiled.traits.process === 'kill'
-  /** The end tells this fault from others on the same node. */
+  /** This is the end that each node was given, by which `Processes` tells this fault from others on the same node. */
   const ends = new Map<string, number>()
   const prolong = (node: string, until: number): Promise<void> => {
     const old = ends.get(node) ?? 0

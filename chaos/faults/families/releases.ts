@@ -1,4 +1,5 @@
-// Which release each node runs as the faults go by, and which changes the testnet's file does not promise (ADR 157). Pure.
+// Works out which release each node runs from fault to fault, and refuses the changes of release that the Testnet does
+// not promise to survive (ADR 157). Pure.
 
 import type { OtherBuild } from '../../../api/control/node-action.ts'
 import type { ReleaseName } from '../../../api/testnet/releases.ts'
@@ -8,14 +9,16 @@ import { matchingNodes, type SelectableNode } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { FaultRule, FaultSetting } from '../fault-type.ts'
 
-/** Whether the fault begins only when the earlier one is over, or has reached all its targets. */
+/** Returns whether `later` begins only after `earlier` is over or has reached all its targets. */
 export function comesAfter(later: CompiledFault, earlier: CompiledFault, all: readonly CompiledFault[]): boolean {
   if ((later.fault.stage?.number ?? 1) > (earlier.fault.stage?.number ?? 1)) return true
   const awaited = all.find(({ fault }) => fault.name === later.fault.when?.after?.fault)
   return awaited !== undefined && (awaited === earlier || comesAfter(awaited, earlier, all))
 }
 
-/** Whether its targets stay on the release that it gives them. A wipe gives them one when it ends. */
+/**
+ * Returns whether the fault's targets stay on the release that it gives them. A wipe gives them a release when it ends.
+ */
 const keepsRelease = (compiled: CompiledFault): boolean =>
   compiled.traits.release !== undefined && (isLasting(compiled) || compiled.traits.loses === 'chain')
 
@@ -34,7 +37,10 @@ export function targetsOn(
   })
 }
 
-/** A change to the next release leaves out the nodes that start with it. */
+/**
+ * Returns whether the build can apply to the node. A change to the next release leaves out the nodes that start with
+ * it.
+ */
 export const canGetRelease = (node: SelectableNode, { release }: OtherBuild): boolean =>
   release !== 'next' || node.release !== 'next'
 
@@ -76,7 +82,10 @@ export function whyNotWithReleases(
   return undefined
 }
 
-/** A wipe that Trellis follows with the upgrade of its targets never gets here (testnet/experiments/implied-upgrades.ts). */
+/**
+ * Returns why a wipe cannot be combined with an upgrade of the same nodes. This is not asked for a wipe after which
+ * Trellis upgrades the targets by itself (testnet/experiments/implied-upgrades.ts).
+ */
 function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], { releases }: TestnetFacts): string | undefined {
   const upgrade = all.find(
     other =>

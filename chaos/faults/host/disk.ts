@@ -16,7 +16,7 @@ import { byCounters, holdCounted } from '../families/host.ts'
 import { holdDown, lostDataEffect, plainKill } from '../families/processes.ts'
 import type { FaultType } from '../fault-type.ts'
 
-/** A relative path with `*` and `?`, no part of which begins with two dots: it cannot leave its folder. */
+/** Matches a relative path with `*` and `?`. No part of it may begin with two dots, so it cannot leave its folder. */
 const GLOB_PATTERN = /^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$/
 
 const schema = z.strictObject({
@@ -56,7 +56,10 @@ export const drawDamage = ({ chance, space }: FaultChoices): WrittenAction => ({
   },
 })
 
-/** Returns a kill of the same nodes. One that ignored the errors has to read what it wrote, and one that gave up gets its restart. */
+/**
+ * Returns a kill of the same nodes. A node that ignored the errors then has to read what it wrote, and one that gave up
+ * gets its restart.
+ */
 export const restartAfterFailedWrites: NonNullable<Variant['afterwards']> = (_, first) => ({
   ...first,
   action: { kill: {} },
@@ -128,7 +131,8 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
   act: (compiled, run) => {
     const { action } = compiled.fault
     if ('damage' in action) return holdDown(compiled, run, { loss: { kind: 'damage', ...action.damage } })
-    // A node that cannot write may crash at each start, until its driver gives up. The user asks whether it works once it can.
+    // A node that cannot write may crash at each start until its driver gives up. It is started again afterwards,
+    // because the question is whether it works once it can write.
     const revive = (node: string) => run.processes.reviveCrashed(node)
     return holdCounted(compiled, run, action, compiled.traits.loses ? { endsWithLease: true, revive } : {})
   },

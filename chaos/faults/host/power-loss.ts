@@ -1,3 +1,5 @@
+// `powerLoss` kills nodes, and drops what they have written to their files without a sync.
+
 import { z } from 'zod'
 import { type FileLoss, folderModelSchema } from '../../../api/control/host-faults.ts'
 import { restartPromises } from '../../model/traits.ts'
@@ -67,10 +69,10 @@ export const powerLossFault: FaultType<typeof schema, Stagger & PowerLoss> = {
   act: (compiled, run) => holdDown(compiled, run, { loss: lossOf(compiled.fault.action) }),
   effect: (history, window) => {
     const effect = lostDataEffect(history, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' })
-    const blind = window.record.hits?.map(whyNothingDropped).find(Boolean)
-    // It has then been a kill, which is enough for a user who accepts that durability is not tested.
-    return blind && effect.holds !== false && !history.record.testnet.acceptGaps?.includes('durability')
-      ? { ...effect, holds: null, text: `the power loss could take nothing: ${blind}` }
+    const whyBlind = window.record.hits?.map(whyNothingDropped).find(Boolean)
+    // Such a power loss was only a kill, which is enough if the Testnet accepts that durability is not tested.
+    return whyBlind && effect.holds !== false && !history.record.testnet.acceptGaps?.includes('durability')
+      ? { ...effect, holds: null, text: `the power loss could take nothing: ${whyBlind}` }
       : effect
   },
   search: {

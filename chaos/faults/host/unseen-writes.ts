@@ -1,6 +1,8 @@
-// Says where a power loss kept writes that a kernel might have dropped, because the tracer had not seen them.
+// Finds the power losses that kept writes which a real one might have dropped, because the tracer had not seen those
+// writes.
 
 import type { Gap } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 
@@ -12,7 +14,9 @@ export function whyNothingDropped({ node, lost }: PowerLossHit): string | undefi
   return lost.blind === undefined ? undefined : `${node} ${lost.blind}`
 }
 
-/** Returns a gap for each power loss, of any node or `only` of one, that could not take all that its model allows. */
+/**
+ * Returns a gap for each power loss that could not take all that its model allows. `only` restricts this to one node.
+ */
 export function unseenWrites(history: RunHistory, only?: string): Gap[] {
   return history.windows
     .filter(({ compiled }) => compiled.traits.loses === 'unsynced-writes')
@@ -32,7 +36,7 @@ function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
       reason: elsewhere,
       fix: 'let the client keep its files in `{home}`, or in a container name their folder in `client.dataPaths`',
     }
-  const { watchedSince = 0, ranUnwatched, hasOverflowed } = lost!
+  const { watchedSince = 0, ranUnwatched, hasOverflowed } = required(lost, 'the lost data of', node)
   if (ranUnwatched) {
     const time = span(Math.max(0, at - watchedSince))
     const reason = `the writes of ${node} were watched only for the last ${time} before its power loss`
@@ -42,6 +46,7 @@ function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
   return hasOverflowed && { reason, fix: 'let the power loss come earlier' }
 }
 
+/** Returns a sign that the node keeps its data where a power loss does not reach, or undefined if there is none. */
 function whyElsewhere({ rounds, full }: RunHistory, { node, at, lost }: PowerLossHit): string | undefined {
   const outside = lost?.wroteOutside
   if (outside) return `${node} wrote to ${outside}, which a power loss does not cover`

@@ -19,7 +19,7 @@ const schema = z.strictObject({ rate: rate({ min: '8bit/s' }).describe(RATE_MEAN
 
 type BandwidthAction = {
   readonly kind: 'bandwidth'
-  /** Bytes per second. */
+  /** The rate is in bytes per second. */
   readonly rate: number
 }
 
@@ -65,12 +65,21 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
   },
 }
 
-/** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */
+/**
+ * An empty block, its votes and its gossip use this many bytes on a link. Source: the measurement of the stacks in
+ * docs/benchmarks.md.
+ */
 const EMPTY_BLOCK_BYTES = 1_000
-/** The same where nobody votes. Source: Litecoin Core 0.21.2 used 720 on its busiest link. */
+/**
+ * An empty block uses this many bytes on a chain without votes. Source: Litecoin Core 0.21.2 used 720 on its busiest
+ * link.
+ */
 const EMPTY_BLOCK_BYTES_WITHOUT_VOTES = 700
 
-/** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */
+/**
+ * Returns the share of the transactions that are in blocks too small for compact relay. Block sizes are exponentially
+ * distributed, like the times between blocks.
+ */
 function shareInSmallBlocks(meanBlockBytes: number): number {
   const limit = MIN_COMPACT_BLOCK_BYTES / Math.max(1, meanBlockBytes)
   return 1 - (1 + limit) * Math.exp(-limit)
@@ -89,16 +98,11 @@ function bandwidthEffect(_history: RunHistory, window: Window<BandwidthAction>):
   return { holds: false, isIdle: true, text, lines: [bytes.line, line], figures }
 }
 
-/** Returns bytes per second as the field `rate` takes them: `24kbit/s`. */
+/** Formats bytes per second as the field `rate` takes them, such as `24kbit/s`. */
 function rateText(bytesPerSecond: number, digits = 2): string {
   const bits = Math.max(8, Number((bytesPerSecond * 8).toPrecision(digits)))
-  const [size, unit] =
-    bits < 1e3
-      ? [bits, 'bit']
-      : bits < 1e6
-        ? [bits / 1e3, 'kbit']
-        : bits < 1e9
-          ? [bits / 1e6, 'Mbit']
-          : [bits / 1e9, 'Gbit']
-  return `${size}${unit}/s`
+  if (bits < 1e3) return `${bits}bit/s`
+  if (bits < 1e6) return `${bits / 1e3}kbit/s`
+  if (bits < 1e9) return `${bits / 1e6}Mbit/s`
+  return `${bits / 1e9}Gbit/s`
 }

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { linkWith } from '../../../api/control/link.ts'
 import { duration, milliseconds, percent, percentage } from '../../../api/values/units.ts'
 import { quantile } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import { linkUnder } from '../../model/network/link-rules.ts'
@@ -36,7 +37,7 @@ type LatencyAction = {
   readonly delayMs: number
   readonly jitterMs: number
   readonly correlation: number
-  /** 0..1; absent when none. */
+  /** This is a share from 0 to 1. It is absent if no packets are reordered. */
   readonly reordering?: number
 }
 
@@ -99,16 +100,19 @@ function latencyEffect(history: RunHistory, window: Window<LatencyAction>): Faul
   const line = `the fastest blocks over these links took ${span(slow)}, ${span(calm)} before`
   const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }
   const { action } = window.compiled.fault
-  const surely = action.delayMs - 2 * action.jitterMs
-  const slowed = during.filter(delay => delay - calm >= surely * VISIBLE_SHARE)
+  const leastDelayMs = action.delayMs - 2 * action.jitterMs
+  const slowed = during.filter(delay => delay - calm >= leastDelayMs * VISIBLE_SHARE)
   // Reordered packets skip the delay.
   const expected = during.length * (1 - (window.compiled.link.reordering ?? 0))
-  if (surely >= VISIBLE_MS && slowed.length < expected / 2)
-    return { holds: false, text: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
+  if (leastDelayMs >= VISIBLE_MS && slowed.length < expected / 2)
+    return { holds: false, text: `${line}: no delay of ${span(leastDelayMs)}`, lines: [bytes.line, line], figures: all }
   return { holds: true, text: line, lines: [bytes.line, line], figures: all }
 }
 
-/** Delays of blocks over links of the fault, by the true clock, because a producer's clock may be wrong. */
+/**
+ * Returns the times that blocks took over the links of the fault. They are measured by the true clock, because a
+ * producer's clock may be wrong.
+ */
 function delays(
   { blocks, events, full, nodeOf }: RunHistory,
   { compiled }: Window,
@@ -119,7 +123,7 @@ function delays(
     const sender = nodeOf(event.from)
     const affected =
       sender && event.at >= from && event.at < to && linkUnder(compiled, sender.name, node).delayMs !== undefined
-    const { madeAt, notBefore } = blocks.known.get(event.hash)!
+    const { madeAt, notBefore } = required(blocks.known.get(event.hash), 'block', event.hash)
     // Light nodes fetch headers, and blocks made earlier were already in flight.
     return affected && notBefore === madeAt && madeAt >= from && full.includes(node)
       ? [(event.receivedAt ?? event.at) - madeAt]

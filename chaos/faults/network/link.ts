@@ -1,8 +1,10 @@
 // `link` cuts or delays all connections from one testnet to another.
 
 import { z } from 'zod'
-import type { Link } from '../../../api/control/link.ts'
+import type { Link, LinkRow } from '../../../api/control/link.ts'
+import type { FaultStatus } from '../../../api/observing/observation.ts'
 import { duration, milliseconds } from '../../../api/values/units.ts'
+import { required } from '../../../foundation/required.ts'
 import { byteText } from '../../../foundation/text/format.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { consensusPromises } from '../../model/traits.ts'
@@ -23,7 +25,7 @@ const schema = z.strictObject({
 
 type LinkAction = { readonly kind: 'link'; readonly to: string; readonly delayMs?: number }
 
-/** Returns what a fault does to the link to another testnet; undefined for any other fault. Such a fault has no targets. */
+/** Returns the action of a `link` fault, or undefined for any other fault. A `link` fault has no targets. */
 export const testnetLinkOf = (compiled: CompiledFault | undefined): LinkAction | undefined =>
   compiled?.fault.action.kind === 'link' ? (compiled.fault.action as LinkAction) : undefined
 
@@ -67,10 +69,11 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
     const link: Link = action.delayMs ? { drop: false, delayMs: action.delayMs } : { drop: true }
     const peers = [{ name: action.to, peerId: action.to, host: '' }]
     const classes = (['out', 'in'] as const).map(direction => ({ direction, link, peers }))
+    const links = () => required(target.linksToOthers, 'the store of the links to other testnets')
     return hold(
-      leased({
+      leased<LinkRow, FaultStatus>({
         targets: [target.testnet.name],
-        store: target.linksToOthers!,
+        store: { put: (...args) => links().put(...args), end: (...args) => links().end(...args) },
         item: (_, endsAt) => ({ id, endsAt, classes }),
         counted: (testnet, status) => {
           report(linkEvidence(testnet, status))

@@ -17,7 +17,7 @@ const schema = z.strictObject({
 
 type LossAction = {
   readonly kind: 'loss'
-  /** 0..1 */
+  /** This is a share from 0 to 1. */
   readonly loss: number
 }
 
@@ -52,18 +52,18 @@ function lossEffect(_history: RunHistory, window: Window<LossAction>): FaultEffe
   const { action } = window.compiled.fault
   const bytes = countBytes(window)
   if (!bytes) return notCounted
-  const met = bytes.delayed + bytes.held
+  const exposedBytes = bytes.delayed + bytes.held
   const figures = { delayedBytes: bytes.delayed, heldBytes: bytes.held }
-  if (met === 0)
+  if (exposedBytes === 0)
     return { holds: false, isIdle: true, text: 'its links carried no traffic', lines: [bytes.line], figures }
   if (action.loss >= 1) {
-    const why = `${byteText(met)} lost, nothing got through`
+    const why = `${byteText(exposedBytes)} lost, nothing got through`
     return { holds: true, text: why, lines: [why], figures }
   }
   const packets = window.record.counters.flatMap(({ links }) => links).flatMap(({ lostPackets }) => lostPackets ?? [])
   if (packets.length > 0) {
     const lost = packets.reduce((sum, count) => sum + count, 0)
-    const line = `${byteText(met)} exposed to loss, ${plural(lost, 'packet')} lost`
+    const line = `${byteText(exposedBytes)} exposed to loss, ${plural(lost, 'packet')} lost`
     return {
       holds: lost > 0,
       isIdle: lost === 0,
@@ -72,5 +72,5 @@ function lossEffect(_history: RunHistory, window: Window<LossAction>): FaultEffe
       figures: { ...figures, lostPackets: lost },
     }
   }
-  return byExpectedHits(met, action.loss, ['loss', 'lost'], figures)
+  return byExpectedHits(exposedBytes, action.loss, ['loss', 'lost'], figures)
 }

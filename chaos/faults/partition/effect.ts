@@ -1,6 +1,8 @@
-// A partition took effect when its drops held bytes, nothing passed it, and its sides could not hear each other.
+// Judges whether a partition took effect. It did if it blocked traffic, nothing passed it, and its sides could not hear
+// each other through other nodes.
 
 import { can } from '../../../api/abilities.ts'
+import { required } from '../../../foundation/required.ts'
 import { byteText, plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { type BlockFacts, proposedAfter } from '../../history/chain/blocks.ts'
@@ -8,7 +10,7 @@ import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 
-/** Nodes named as the connection between two sides. */
+/** A message names at most this many nodes of a side, or of those that connect two sides. */
 const MAX_NAMED = 3
 
 export function partitionEffect(history: RunHistory, window: Window): FaultEffect {
@@ -17,8 +19,8 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   const held = links.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
   const leaked = links.reduce((sum, { leakedBytes }) => sum + leakedBytes, 0)
   const crossed = crossings(history, window)
-  const met = meeting(history, window)
-  // The kernel drops what relays hold.
+  const connection = findLastingConnection(history, window)
+  // The kernel drops the traffic, whereas relays hold it back.
   const isDropped = history.record.injector === 'kernel'
   const stopped = `${byteText(held)} of traffic ${isDropped ? 'dropped' : 'held back'}`
   const lines = [
@@ -28,11 +30,11 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
       ({ node, block }) =>
         `block ${block.height} of ${block.maker || 'an unknown producer'} reached ${node} across the cut`,
     ),
-    ...(met ? [met] : []),
+    ...(connection ? [connection] : []),
   ]
   const figures = { heldBytes: held, leakedBytes: leaked, blocksAcross: crossed.length }
   const result = (holds: boolean | null, text: string): FaultEffect => ({ holds, text, lines, figures })
-  if (met) return result(false, met)
+  if (connection) return result(false, connection)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
   if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
   const fix = can(history.record.testnet, 'members') ? '' : '; the Testnet must name every node that relays blocks'
@@ -45,7 +47,7 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
   return result(true, `${stopped}, and nothing crossed the cut`)
 }
 
-/** Blocks made while the partition was in force that reached a node without a path from their makers. */
+/** Returns the blocks that were made during the partition and reached a node to which their makers had no path. */
 function crossings(history: RunHistory, window: Window): { node: string; block: BlockFacts }[] {
   const { blocks, rounds, full, record } = history
   const { from, to } = window
@@ -62,8 +64,9 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
   )
   return made.flatMap(block =>
     full.flatMap(node => {
-      const listed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
-      const at = Math.min(block.arrivals.get(node) ?? to, listed ? last!.answeredAt.get(node)! : to)
+      const isListed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
+      const listedAt = isListed ? required(last?.answeredAt.get(node), 'the time of the answer of', node) : to
+      const at = Math.min(block.arrivals.get(node) ?? to, listedAt)
       const hasPath = () =>
         networks.some(it => {
           const sourcesOf = (name: string) => it.reaching(name, Math.min(block.notBefore, at), at)
@@ -77,19 +80,25 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
   )
 }
 
-/** The nodes over which the fault's sides could hear each other for most of its time, as a sentence; undefined when they could not. */
-function meeting({ connectivity }: RunHistory, { compiled, from, to }: Window): string | undefined {
+/**
+ * Describes the nodes through which the sides could hear each other for most of the fault's time. Returns undefined if
+ * they could not.
+ */
+function findLastingConnection({ connectivity }: RunHistory, { compiled, from, to }: Window): string | undefined {
   const { sides } = compiled
   if (!sides) return undefined
   const meet = connectivity
     .between({ from, to })
-    .map(span => ({ way: meetingOf(sides, node => span.network.heardBy(node)), ms: span.to - span.from }))
+    .map(span => ({ way: describeConnection(sides, node => span.network.heardBy(node)), ms: span.to - span.from }))
   const apartMs = meet.reduce((sum, { way, ms }) => sum + (way === undefined ? ms : 0), 0)
   return apartMs * 2 < to - from ? meet.find(({ way }) => way !== undefined)?.way : undefined
 }
 
-/** The first two sides that can still reach each other over nodes of neither, as a sentence; undefined when all are apart. */
-export function meetingOf(
+/**
+ * Describes the first two sides that can still reach each other through nodes that are on no side. Returns undefined if
+ * all sides are apart.
+ */
+export function describeConnection(
   sides: readonly (readonly string[])[],
   heardBy: (node: string) => ReadonlySet<string>,
 ): string | undefined {
@@ -97,8 +106,8 @@ export function meetingOf(
     for (const other of sides.slice(index + 1)) {
       const a = side.find(name => other.some(across => heardBy(name).has(across) && heardBy(across).has(name)))
       if (a === undefined) continue
-      const either = new Set(sides.flat())
-      const over = [...heardBy(a)].filter(name => !either.has(name) && heardBy(name).has(a))
+      const onSides = new Set(sides.flat())
+      const over = [...heardBy(a)].filter(name => !onSides.has(name) && heardBy(name).has(a))
       const way = over.length > 0 ? ` through ${listed(over, MAX_NAMED)}` : ''
       return `${listed(side, MAX_NAMED)} and ${listed(other, MAX_NAMED)} can still reach each other${way}`
     }

@@ -1,5 +1,5 @@
-// No counter shows what the user's commands have cut. Such a partition took effect when no new block reached two of its
-// sides, although the chain had the time for that.
+// Judges a partition that the user's own commands make, for which there are no link counters. It took effect if no new
+// block reached two of its sides, although there was enough time for that.
 import { span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { SPELL_MS } from '../../history/constants.ts'
@@ -8,7 +8,7 @@ import type { FaultEffect } from '../effect.ts'
 
 /** On an open network, a block reaches every node and its observer within this time. */
 const SPREAD_MS = 3_000
-/** A chain that needs votes stands still when it makes no block for so many intervals. */
+/** A chain that needs votes counts as standing still when it makes no block for this many intervals. */
 const STILL_INTERVALS = 4
 
 export function observedPartitionEffect(history: RunHistory, window: Window): FaultEffect {

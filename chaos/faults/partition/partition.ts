@@ -16,11 +16,14 @@ import type { PartitionAction, Shape } from './shapes/index.ts'
 import { cutOf, fewestNodes, namedNodes, shapes, togetherness } from './shapes/index.ts'
 
 const MAX_GROUP_LISTS = 16
-/** Shapes without two sides, for which a direction has no meaning. */
+/** These shapes do not have two sides, so a direction has no meaning for them. */
 const UNDIRECTED: readonly Shape[] = ['bridge', 'majorities-ring']
-/** An API server compares only these names of each side, because all would cost it too much. The operator compares all. */
+/**
+ * The Kubernetes API server compares only the names at these positions of each side, because comparing all would exceed
+ * its cost limit. The operator compares all.
+ */
 const COMPARED_NAMES = '[0, 1]'
-/** Shrinking tries to isolate so many nodes of a shape without sides. */
+/** For a shape without sides, shrinking tries to isolate at most this many of the nodes, one at a time. */
 const MAX_ISOLATED = 3
 
 const schema = z.strictObject({
@@ -170,7 +173,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
   testnetRules: ({ fault, selected: { size }, isOnServices }, { nodes }) => {
     const { shape, groups = [] } = fault.action
     return [
-      // Such a node is named once by itself and once by its group.
+      // This finds a node that is named once by itself and once by its group.
       ...repeatedIn(groups.map(names => namedNodes(names, nodes))).map(
         ({ name, side, first }): FaultRule => [
           true,
@@ -225,7 +228,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
   },
 }
 
-/** Returns each place of a name that has come before, with the side on which it came first. */
+/** Returns each repeated name with its place, and the side on which it came first. */
 function repeatedIn(sides: readonly (readonly string[])[]) {
   const sideOf = new Map<string, number>()
   return sides.flatMap((names, side) =>

@@ -23,9 +23,9 @@ const schema = z.strictObject({
 
 type KillAction = Stagger & {
   readonly kind: 'kill'
-  /** Absent when the process is killed and the pod stays. */
+  /** This is absent if the process is killed and the pod stays. */
   readonly how?: 'pod' | undefined
-  /** Absent when the node keeps its chain. */
+  /** This is absent if the node keeps its chain. */
   readonly wipe?: true | undefined
   /** Present when the wiped node must begin again with this release (testnet/experiments/implied-upgrades.ts). */
   readonly release?: 'previous'

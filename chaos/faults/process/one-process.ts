@@ -1,8 +1,10 @@
-// A fault on one process of each node, such as `validator-3/app`. It replaces parts of the module of its kind. The sidecar holds it
-// under a lease, and for a cut the kernel drops the packets at the ports of the process.
+// Implements a fault that is aimed at one process of each node, such as `validator-3/app`. `faultTypeOf` lays
+// `oneProcessFault` over the module of the fault's kind. The sidecar keeps the fault under a lease, and for a partition
+// the kernel drops the packets at the ports of the process.
 
 import { MAIN_PROCESS } from '../../../api/client/exec.ts'
 import type { ProcessFault } from '../../../api/control/host-faults.ts'
+import { required } from '../../../foundation/required.ts'
 import { byteText } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
@@ -18,7 +20,7 @@ import type { FaultActuator, FaultRun } from '../fault-run.ts'
 import type { FaultRule, FaultType, SharedFields } from '../fault-type.ts'
 import type { PartitionAction } from '../partition/shapes/index.ts'
 
-type Aimed = ActionValues & { readonly process: ProcessAim }
+type AimedAction = ActionValues & { readonly process: ProcessAim }
 
 /** The fields of a fault that can name a process. */
 export interface ProcessNaming {
@@ -28,7 +30,7 @@ export interface ProcessNaming {
 
 const sidesIn = ({ partition }: ProcessNaming) => (partition as PartitionAction | undefined)?.groups ?? []
 
-/** Returns the process at which a written fault is aimed; undefined when it is aimed at whole nodes. */
+/** Returns the process at which a written fault is aimed, or undefined if it is aimed at whole nodes. */
 export function processAimOf(fault: ProcessNaming, does: ProcessFault['does']): ProcessAim | undefined {
   const sides = sidesIn(fault)
   const { process, names = [] } = fault.select ?? {}
@@ -37,7 +39,10 @@ export function processAimOf(fault: ProcessNaming, does: ProcessFault['does']): 
   return { does, name, ...(other && { other }), ...(sides[0] && { nodes: sides[0].map(nodeIn) }) }
 }
 
-/** Returns the rules of a fault that names a process. `does`: what its kind does to one; undefined when it cannot. */
+/**
+ * Returns the rules for a fault that names a process. `does` is what its kind does to a single process, and is
+ * undefined if the kind cannot hit one.
+ */
 export function processRules(
   fault: SharedFields & Record<string, unknown>,
   kind: string,
@@ -89,11 +94,12 @@ export function processRules(
 const isNamed = (names: readonly string[] | undefined, { name, group }: SelectableNode): boolean =>
   names?.includes(name) === true || names?.includes(group) === true
 
-const lacking = ({ processes = [] }: SelectableNode, { name, other = name }: ProcessAim): string | undefined =>
+/** Returns the name of a process that the fault is aimed at and that the node does not have. */
+const missingProcess = ({ processes = [] }: SelectableNode, { name, other = name }: ProcessAim): string | undefined =>
   [name, other].find(wanted => !processes.some(process => process.name === wanted))
 
 export const oneProcessFault: Pick<
-  FaultType<never, Aimed>,
+  FaultType<never, AimedAction>,
   'traits' | 'canSelect' | 'cut' | 'nodeNames' | 'testnetRules' | 'act' | 'effect'
 > = {
   traits: ({ process, staggerMs }) => ({
@@ -104,20 +110,21 @@ export const oneProcessFault: Pick<
     ...(process.does === 'restart' && { ends: 'by-itself' }),
     staggerMs,
   }),
-  canSelect: (node, { process }) => !lacking(node, process) && (!process.nodes || isNamed(process.nodes, node)),
+  canSelect: (node, { process }) => !missingProcess(node, process) && (!process.nodes || isNamed(process.nodes, node)),
   cut: undefined,
   nodeNames: ({ process: { nodes = [] } }) => nodes.map((name, position) => [`partition.groups.0.${position}`, name]),
   testnetRules: ({ fault: { action, select }, selected }, { nodes }) => {
     const { process, kind } = action
     const named = nodes.filter(node => isNamed(process.nodes ?? select.names ?? select.groups, node))
-    const mayMeet = named.length > 0 ? named : selected.size === 0 ? nodes : []
-    const without = mayMeet.find(node => lacking(node, process))
+    let candidates = named
+    if (named.length === 0 && selected.size === 0) candidates = [...nodes]
+    const without = candidates.find(node => missingProcess(node, process))
     const unlinked = nodes.find(node => selected.has(node.name) && peersAcross(node, process).length === 0)
     return [
       [
         without,
         process.nodes ? 'partition.groups' : 'select',
-        `${without?.name} has no process \`${without && lacking(without, process)}\``,
+        `${without?.name} has no process \`${without && missingProcess(without, process)}\``,
         without?.processes
           ? `it has ${without.processes.map(({ name }) => name).join(', ')}`
           : "Trellis' own node is one process: name the node",
@@ -147,7 +154,7 @@ export const oneProcessFault: Pick<
   },
 }
 
-function processActuator(compiled: CompiledFault<Aimed>, run: FaultRun): FaultActuator {
+function processActuator(compiled: CompiledFault<AimedAction>, run: FaultRun): FaultActuator {
   const { does, name } = compiled.fault.action.process
   const { targets } = compiled
   const lease = run.leased({
@@ -156,19 +163,20 @@ function processActuator(compiled: CompiledFault<Aimed>, run: FaultRun): FaultAc
     item: (_, endsAt) => ({ kind: 'process' as const, id: run.id, endsAt, name, does }),
   })
   if (does !== 'cut') return lease
-  // The sidecar must know of the cut for all of its time, because a process may end by it.
+  // The sidecar must know of the cut for as long as it lasts, because the cut may make a process exit.
   const rows = linkActuator(compiled, run)
   return {
     targets,
     inject: async (node, until) => (await lease.inject(node, until)) ?? (await rows.inject(node, until)),
-    renew: async (node, until) => void (await Promise.all([lease, rows].map(each => each.renew!(node, until)))),
+    renew: async (node, until) =>
+      void (await Promise.all([lease, rows].map(each => required(each.renew, 'the renewal of a lease')(node, until)))),
     lift: node => rows.lift(node).finally(() => lease.lift(node)),
   }
 }
 
 const proofs = { kill: 'killed', pause: 'paused', restart: 'stopped' } as const
 
-function effectAt(history: RunHistory, window: Window<Aimed>, node: string): Pick<FaultEffect, 'holds' | 'text'> {
+function effectAt(history: RunHistory, window: Window<AimedAction>, node: string): Pick<FaultEffect, 'holds' | 'text'> {
   const { compiled, record, gone } = window
   const { does, name } = compiled.fault.action.process
   if (does === 'cut') {

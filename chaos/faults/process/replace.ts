@@ -1,5 +1,5 @@
-// `replace` restarts nodes with another build. It took effect when that build was started. Whether the build works is for other
-// findings: a release that does not start fails them.
+// `replace` restarts nodes with another build. It took effect if that build was started. Other findings judge whether
+// the build works, and a release that does not start fails them.
 
 import { z } from 'zod'
 import type { OtherBuild } from '../../../api/control/node-action.ts'

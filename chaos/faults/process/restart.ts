@@ -1,4 +1,5 @@
-// `restart` shuts processes down in order and starts new ones. In between it can change the files of a node and run commands in it.
+// `restart` shuts processes down gracefully and starts new ones. In between it can change the files of a node and run
+// commands in it.
 
 import { z } from 'zod'
 import { placeholdersIn } from '../../../api/client/placeholders.ts'
@@ -37,7 +38,8 @@ type RestartAction = Stagger & {
   readonly loses?: z.infer<typeof schema>['loses']
 }
 
-const isKnown = (name: string): boolean => name.startsWith('port.') || maintenancePlaceholders.some(own => own === name)
+const isKnownPlaceholder = (name: string): boolean =>
+  name.startsWith('port.') || maintenancePlaceholders.some(own => own === name)
 
 export const restartFault: FaultType<typeof schema, RestartAction> = {
   meaning:
@@ -73,7 +75,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
     ...(loses && { loses: typeof loses.blocks === 'number' ? loses.blocks : Infinity }),
   }),
   rules: ({ run, files = {}, timeout, loses }) => {
-    const unknown = placeholdersIn([run, files]).find(name => !isKnown(name))
+    const unknown = placeholdersIn([run, files]).find(name => !isKnownPlaceholder(name))
     const [unreadable] =
       Object.entries(files).find(([path, change]) => typeof change === 'object' && !/\.(toml|json|conf)$/.test(path)) ??
       []

@@ -1,8 +1,9 @@
-// Makes a reorg of a given depth. The producers stop on one block; behind a partition each side builds its branch to a given height;
-// then the partition ends.
+// Makes a reorg of a given depth, in three steps. First all producers stop on one block. Then, behind a partition, each
+// side builds its branch to a given height. Finally the partition ends.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { heightAt } from '../../history/rounds.ts'
 import { inFlightMs } from '../../history/spans.ts'
 import type { NodeChain } from '../../model/chain/convergence.ts'
@@ -28,7 +29,7 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
   const cut = (ended: AbortSignal): Promise<void> => run.hold(linkActuator(compiled, run), { signal: ended })
   const roles = rolesIn(compiled, net.testnet)
   const producers = new Producers(run, rowId(net.experiment.name, repetition?.of ?? name))
-  const deadline = window.plannedStart + compiled.fault.durationMs!
+  const deadline = window.plannedStart + required(compiled.fault.durationMs, 'the time limit of fault', name)
   const fork = await stopOnOneBlock(net, producers, deadline, signal)
   if (fork) {
     run.report({ reorg: { fork } })
@@ -38,7 +39,8 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
     await Promise.all(steps.map(step => step.finally(() => ended.abort())))
     run.report({ plannedEnd: Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd) })
   } else {
-    // As for an event that never came: the run fails if earlier faults have split the network for good.
+    // This is treated like an event that never came, so the run fails if earlier faults have split the network for
+    // good.
     run.giveUp('the nodes did not agree on a block from which to fork')
   }
   // Until they have the other branch, the losers must not lengthen their own.
@@ -46,7 +48,10 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
   await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 }, run.onLasting)
 }
 
-/** Returns the block on which all running nodes have come to rest. While they differ, one more height is allowed. */
+/**
+ * Stops the producers, and returns the block on which all running nodes have come to rest. While their heads differ, it
+ * allows one more height at a time.
+ */
 async function stopOnOneBlock(
   net: LiveTestnet,
   producers: Producers,
@@ -60,7 +65,7 @@ async function stopOnOneBlock(
     await producers.allow(names, { to })
     const since = now()
     const atRest = () => {
-      // Two rounds, because a client may have been producing when its limit came.
+      // Two rounds of samples must agree, because a client may have been producing a block when its limit came.
       const [first, last] = sampler.rounds.slice(-2).map(({ at, views }) => at >= since && headOf(net, names, views))
       return first && last && first.hash === last.hash && last.height >= to ? last : undefined
     }
@@ -82,7 +87,7 @@ async function buildBranches(
   signal: AbortSignal,
 ): Promise<void> {
   const { sampler } = net
-  const reorg = window.reorg!
+  const reorg = required(window.reorg, 'the fork of the reorg')
   const until = <T>(find: (views: readonly NodeChain[]) => T | undefined) =>
     sampler.until(rounds => find(rounds.at(-1)?.views ?? []), deadline, signal)
   const workOf = async (node: string): Promise<bigint> => {
@@ -94,7 +99,7 @@ async function buildBranches(
   }
   await producers.allow([...losers, ...winners], { to: reorg.fork.height })
   if (!(await until(() => window.injectedAt ?? undefined))) return
-  await producers.allow([maker!], { to: reorg.fork.height + depth })
+  await producers.allow(maker === undefined ? [] : [maker], { to: reorg.fork.height + depth })
   // Where the difficulty adapts, the longer branch may have less work.
   for (let to = reorg.fork.height + newBlocks; ; to++) {
     await producers.allow(winners, { to })
@@ -105,16 +110,27 @@ async function buildBranches(
     })
     if (!tips) return
     const { lost, winner } = tips
-    const [lostWork, work] = await Promise.all([workOf(maker!), workOf(winner.name)])
+    const [lostWork, work] = await Promise.all([
+      workOf(required(maker, 'the producer of the losing branch')),
+      workOf(winner.name),
+    ])
     if (lostWork > 0 && work <= lostWork) continue
-    report({ reorg: { ...reorg, lost, won: { hash: winner.recent[0]!, height: winner.height } } })
+    report({
+      reorg: {
+        ...reorg,
+        lost,
+        won: { hash: required(winner.recent[0], 'the head of', winner.name), height: winner.height },
+      },
+    })
     const isUsed = net.testnet.nodes.some(({ name, services }) => losers.includes(name) && services?.length)
     if (isUsed) await sampler.until(() => undefined, Math.min(deadline, net.now() + SERVICES_READ_MS), signal)
     return
   }
 }
 
-/** Returns the head that these nodes share, apart from those that a fault has stopped; undefined when there is none. */
+/**
+ * Returns the head that these nodes share, or undefined if they differ. Nodes that a fault has stopped do not count.
+ */
 function headOf(net: LiveTestnet, nodes: readonly string[], views: readonly NodeChain[]): BlockRef | undefined {
   const byName = new Map(views.map(view => [view.name, view]))
   const [first, ...others] = nodes.filter(node => !net.isStopped(node)).map(node => byName.get(node))
@@ -122,14 +138,17 @@ function headOf(net: LiveTestnet, nodes: readonly string[], views: readonly Node
   return hash && others.every(view => view?.recent[0] === hash) ? { hash, height: first.height } : undefined
 }
 
-/** Holds the limits of the producers under leases. A node that misses one gets it with the next renewal. */
+/**
+ * Limits the heights at which each producer may make blocks, under leases. A node that misses a limit gets it with the
+ * next renewal.
+ */
 class Producers {
   readonly #net: LiveTestnet
   readonly #machines: FaultRun['target']['machines']
   readonly #id: string
   readonly #limits = new Map<string, Heights>()
   readonly #released = new AbortController()
-  /** One request at a time for each node, so that an old limit cannot overtake a new one. */
+  /** Each node gets one request at a time, so that an old limit cannot overtake a new one. */
   readonly #requests = new Map<string, Promise<unknown>>()
 
   constructor({ net, target }: FaultRun, id: string) {
@@ -139,14 +158,14 @@ class Producers {
     void this.#renew()
   }
 
-  /** Of these nodes, those that produce blocks may do so only at these heights. */
+  /** Allows the producers among these nodes to make blocks only at these heights. */
   async allow(nodes: readonly string[], heights: Heights): Promise<void> {
     const names = producersAmong(this.#net.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
     for (const name of names) this.#limits.set(name, heights)
     await Promise.all(names.map(name => this.#put(name, LEASE_MS)))
   }
 
-  /** Ends all limits, except that `kept` have one until the heal is over. */
+  /** Ends all limits. Only the nodes in `kept` get `heights` as a new limit, which lasts until the heal is over. */
   async release(kept: readonly string[], heights: Heights, onLasting: FaultRun['onLasting']): Promise<void> {
     const { experiment } = this.#net
     this.#released.abort()

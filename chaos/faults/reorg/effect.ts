@@ -1,4 +1,4 @@
-// Whether the selected nodes were given exactly the reorg that the experiment asks for.
+// Judges whether the selected nodes were given exactly the reorg that the experiment asks for.
 
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -8,7 +8,10 @@ import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
 import type { ReorgAction } from './roles.ts'
 
-/** A node that stays on its branch had the fault: that it does not follow the better chain is for the heal to judge. */
+/**
+ * Returns the effect of a reorg. The fault also took effect at a node that stays on its branch, and the rules of the
+ * heal judge that it does not follow the better chain.
+ */
 export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): FaultEffect {
   const { depth } = window.compiled.fault.action
   const cut = partitionEffect(history, window)
@@ -27,12 +30,12 @@ export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): F
   const reorgs = history.events('reorg').filter(({ event }) => event.at >= window.from)
   const stayed: string[] = []
   for (const node of window.compiled.selected) {
-    // The first that took the tip of its branch from it.
+    // This is the node's first reorg that reverted the tip of its branch.
     const own = reorgs.find(({ node: at, event }) => at === node && event.from.height >= lost.height)?.event
     if (own && own.depth !== depth) return result(false, `${node} gave up ${plural(own.depth, 'block')}, not ${depth}`)
     if (own) continue
     const view = history.rounds.findLast(({ digests }) => digests.has(node))?.views.find(({ name }) => name === node)
-    // Its producer lengthens that branch when it is no longer held.
+    // The head may be above the lost tip, because the producer lengthens that branch once its limit ends.
     if (!view || !chainContains(history, view, lost))
       return result(null, `${node} reported no reorg, and is no longer on its branch`)
     stayed.push(node)

@@ -1,4 +1,5 @@
-// Who does what in a `reorg`: a partition in which Trellis decides how many blocks each side produces.
+// Assigns the roles in a `reorg`, which is a partition in which Trellis decides how many blocks each side produces. The
+// losers give up their branch for that of the winners.
 
 import { plural, span } from '../../../foundation/text/format.ts'
 import { intervalWith, votingPower } from '../../model/chain/quorum.ts'
@@ -8,7 +9,10 @@ import type { SelectableNode } from '../../model/select.ts'
 import { heaviestNodes } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
-/** A lottery takes more than twice the mean time for six blocks in 2 % of the runs. */
+/**
+ * The fault's duration must be this many times the mean time of its blocks. For six blocks, a lottery takes longer than
+ * that in 2 % of the runs.
+ */
 const TIME_RESERVE = 2
 
 export const producersAmong = <N extends SelectableNode>(nodes: readonly N[]): N[] =>
@@ -24,9 +28,9 @@ export function losingSide<N extends SelectableNode>(selected: readonly N[], all
 
 export interface ReorgRoles {
   readonly losers: readonly string[]
-  /** The one loser that produces blocks: two would fork their branch. Undefined when there is none. */
+  /** Only this loser produces blocks, because two would fork their branch. It is undefined if no loser can. */
   readonly maker: string | undefined
-  /** The other nodes. */
+  /** These are all other nodes. */
   readonly winners: readonly string[]
 }
 
@@ -64,9 +68,9 @@ export function whyNoReorg(compiled: CompiledFault<ReorgAction>, testnet: Testne
 
 export interface ReorgAction {
   readonly kind: 'reorg'
-  /** Blocks that the selected nodes give up. */
+  /** The selected nodes give up this many blocks. */
   readonly depth: number
-  /** Blocks of the other branch, at least. */
+  /** The winning branch has at least this many blocks. */
   readonly newBlocks: number
 }
 

@@ -10,7 +10,7 @@ import type { FaultEffect } from '../effect.ts'
 /** A block may have the time of an earlier one, or like Bitcoin's median that of the sixth before it. */
 const STALE_BLOCKS = 8
 
-const said = (holds: boolean | null, text: string): FaultEffect => ({
+const effectOf = (holds: boolean | null, text: string): FaultEffect => ({
   holds,
   text,
   lines: [],
@@ -19,7 +19,7 @@ const said = (holds: boolean | null, text: string): FaultEffect => ({
 
 export function jumpEffect({ record, rounds }: RunHistory, { record: window, from, to }: Window<unknown>): FaultEffect {
   const jump = record.timeJumps?.findLast(({ at }) => at >= window.plannedStart && at <= from)
-  if (!jump) return said(null, 'the record has no jump of the clocks')
+  if (!jump) return effectOf(null, 'the record has no jump of the clocks')
   const aheadMs = aheadMsAt(record.timeJumps, jump.at)
   const later = rounds.filter(({ at }) => at > jump.at)
   // Another fault may stop a node before it can confirm the jump.
@@ -28,23 +28,23 @@ export function jumpEffect({ record, rounds }: RunHistory, { record: window, fro
     later.some(({ digests }) => (digests.get(node)?.jumped?.aheadMs ?? 0) >= aheadMs)
   const behind = [...answering].filter(node => !isAhead(node))
   const moved = `jumped ${age(jump.byMs)} ahead`
-  if (answering.size === 0) return said(null, `no node has answered since the clocks ${moved}`)
-  if (behind.length > 0) return said(null, `${listed(behind)} did not confirm that all clocks ${moved}`)
+  if (answering.size === 0) return effectOf(null, `no node has answered since the clocks ${moved}`)
+  if (behind.length > 0) return effectOf(null, `${listed(behind)} did not confirm that all clocks ${moved}`)
 
   const heads = headsWithTime(later)
   const shown = heads.find(({ time }) => time > halfwayThrough(jump, aheadMs))
   if (shown) {
     const date = new Date(shown.time).toISOString().replace(/\.\d+/, '')
-    return said(true, `all clocks ${moved}, and block ${shown.height} has the time ${date}`)
+    return effectOf(true, `all clocks ${moved}, and block ${shown.height} has the time ${date}`)
   }
   const staleUpTo = heightAt(rounds, jump.at) + STALE_BLOCKS
   const stale = heads.findLast(({ height }) => height > staleUpTo)
-  if (stale) return said(false, `all clocks ${moved}, but block ${stale.height} still has the old time`)
+  if (stale) return effectOf(false, `all clocks ${moved}, but block ${stale.height} still has the old time`)
   const why = heads.length > 0 ? 'no block has the new time yet' : 'the blocks do not say when they were made'
-  return said(true, `all clocks ${moved}; ${why}, so only Trellis shows that`)
+  return effectOf(true, `all clocks ${moved}; ${why}, so only Trellis shows that`)
 }
 
-/** Returns the chain's time in the middle of those that the jump has skipped. */
+/** Returns the chain time that lies in the middle of the period that the jump has skipped. */
 const halfwayThrough = ({ at, byMs }: TimeJump, aheadMs: number): number => at + aheadMs - byMs / 2
 
 /** Returns the heads in these rounds that state when they were made, in the chain's time. */

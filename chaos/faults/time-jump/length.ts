@@ -1,4 +1,4 @@
-// How far a jump goes. Pure.
+// Computes how far a jump of the time goes. Pure.
 
 import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { nextBoundary } from '../../model/calendar/calendar.ts'
@@ -12,7 +12,7 @@ type Chain = Pick<TestnetFacts, 'calendar' | 'blockIntervalMs'>
 const SECOND_MS = 1_000
 /** A jump to a boundary leaves this much time before it, in which the fault ends and the next one aims at the boundary. */
 const LEAD = { blocks: 6, plusMs: 2_000 }
-/** The time of a block may be that of the one before it, so a wait is over only after so many more intervals. */
+/** A block may have the time of the one before it, so a jump past a wait goes this many block intervals further. */
 const MARGIN_BLOCKS = 2
 
 const countsTime = ({ unit }: CalendarEntry): boolean => unit === 'ms'

@@ -12,7 +12,7 @@ import type { FaultType } from '../fault-type.ts'
 import { jumpEffect } from './effect.ts'
 import { jumpLengthMs, type TimeJumpAction, whyNoDestination } from './length.ts'
 
-/** The nodes get a jump so long before its moment. */
+/** The nodes are told of a jump this long before it happens. */
 const NOTICE_MS = 1_500
 /** The fault counts as in force for this time after the jump. */
 const LENGTH = '1s'

@@ -1,4 +1,6 @@
-// The fields and values of `transactions`, and what other code may ask about it.
+// The fields and values of the fault `transactions`, and the questions that other code may ask about it. A draft is one
+// transaction or query that a generator has proposed or that the file lists. Its label is a number by which later
+// drafts refer to it.
 
 import { z } from 'zod'
 import { longDuration, milliseconds } from '../../../api/values/units.ts'
@@ -11,7 +13,10 @@ import type { SelectableNode } from '../../model/select.ts'
 import { type LoadShape, loadShapes } from '../../model/shapes.ts'
 import { actsOnProcesses } from '../../model/traits.ts'
 
-/** A chain with forty types gets each of them a few times in ten seconds, and a small machine still keeps up. */
+/**
+ * At this many transactions a second, a chain with forty types gets each a few times in ten seconds, and a small
+ * machine still keeps up.
+ */
 const USUAL_RATE = 10
 const MAX_RATE = 200
 export const MAX_WRITTEN_DRAFTS = 2_000
@@ -84,10 +89,16 @@ export const writtenDrafts = (drafts: readonly TimedDraft[]): WrittenDraft[] =>
     content,
   }))
 
-/** Whether the fault only sends transactions, as users do. It then disturbs no node, and so excuses nothing. */
+/**
+ * Returns whether the fault only sends transactions, as users do. Such a fault disturbs no node, and so excuses no
+ * failure.
+ */
 export const onlySends = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => fault.action.kind === 'transactions'
 
-/** Returns the drafts that the fault lists; none for one that generates, or for any other fault. */
+/**
+ * Returns the drafts that the fault lists. The list is empty for a fault that generates its drafts, and for any other
+ * kind.
+ */
 export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly TimedDraft[] {
   const action = compiled.fault.action as TransactionsAction
   return onlySends(compiled) && 'drafts' in action ? action.drafts : []
@@ -96,7 +107,10 @@ export function listedDrafts(compiled: Pick<CompiledFault, 'fault'>): readonly T
 export const shapeOf = (compiled: Pick<CompiledFault, 'fault'>): LoadShape =>
   (onlySends(compiled) && (compiled.fault.action as TransactionsAction).shape) || 'steady'
 
-/** Whether the fault makes no sense without a generator. The others shape the transfers, which every chain has. */
+/**
+ * Returns whether the fault makes no sense without a generator. Bursts and silence also shape the ordinary transfers,
+ * which need none.
+ */
 export const needsGenerator = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
   onlySends(compiled) && (listedDrafts(compiled).length > 0 || !['bursts', 'silence'].includes(shapeOf(compiled)))
 

@@ -1,4 +1,4 @@
-// What the record shows of the transactions that a fault has sent.
+// Judges the effect of the fault `transactions`, from what the record shows of its drafts and of its shape.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import { plural } from '../../../foundation/text/format.ts'
@@ -29,7 +29,10 @@ const setbackTexts: Readonly<Record<string, string>> = {
   waiting: 'never had a turn',
 }
 
-/** A shape must have happened. It may keep generated transactions from the chain, so beside it only written ones are owed. */
+/**
+ * Returns the effect of the fault. If it has a shape, the record must show that shape. A shape may keep generated
+ * transactions from the chain, so only written drafts must then have had an effect as well.
+ */
 export function transactionsEffect(history: RunHistory, window: Window<TransactionsAction>): FaultEffect {
   const { compiled } = window
   const shape = shapeOf(compiled)
@@ -48,8 +51,9 @@ export function transactionsEffect(history: RunHistory, window: Window<Transacti
 }
 
 /**
- * Generated transactions took effect if a block has executed one. Written ones did once the chain has executed each, or has
- * turned down it or one that it needs, as a fixed chain may. Any other case is unknown, and so excuses nothing.
+ * Returns the effect of the drafts. Generated drafts took effect if a block has executed one of them. Written drafts
+ * took effect if the chain has executed or rejected each, or has rejected a draft that it depends on. A chain whose bug
+ * is fixed may well reject one. In any other case the effect is unknown.
  */
 function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsAction>): FaultEffect {
   const all = followDrafts(record)
@@ -60,7 +64,7 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
   const unsent = Math.max(written, own.length) - own.filter(({ result }) => result !== undefined).length
   const missed = written > 0 ? findMissedDraft(all, compiled.fault.name) : undefined
   const holds = written > 0 ? unsent === 0 && !missed : transactions.some(wasExecuted)
-  const asked = own.length - transactions.length
+  const queryCount = own.length - transactions.length
   const parts = [
     `${countOf('succeeded')} of ${plural(transactions.length, `${written > 0 ? 'written' : 'generated'} transaction`)} succeeded`,
     ...Object.entries(resultTexts).flatMap(([result, text]) =>
@@ -68,8 +72,10 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
     ),
     ...(unsent > 0 ? [`${plural(unsent, 'draft')} never had a turn`] : []),
   ]
-  const alsoAsked =
-    asked > 0 ? `, also for ${asked} ${asked === 1 ? 'query or simulation' : 'queries and simulations'}` : ''
+  const queriesText =
+    queryCount > 0
+      ? `, also for ${queryCount} ${queryCount === 1 ? 'query or simulation' : 'queries and simulations'}`
+      : ''
   const { node, obstacle } = record.generator ?? {}
   const whyMissed = missed && `draft ${missed.draft.label}: ${missed.reason ?? 'no block has executed it'}`
   const why = holds ? undefined : (whyMissed ?? obstacle ?? own.findLast(({ reason }) => reason)?.reason)
@@ -77,7 +83,7 @@ function draftsEffect({ record }: RunHistory, { compiled }: Window<TransactionsA
     holds: holds || null,
     text: `${parts.join(', ')}${why ? ` (${why})` : ''}`,
     lines: [
-      ...(node ? [`the generator of ${node} was used${alsoAsked}`] : []),
+      ...(node ? [`the generator of ${node} was used${queriesText}`] : []),
       ...(obstacle ? [`the last thing that held it up: ${obstacle}`] : []),
       ...(written > 0 ? setbackLines(own) : []),
     ],
@@ -96,7 +102,10 @@ function setbackLines(drafts: readonly FollowedDraft[]): string[] {
   return [...lines.slice(0, MAX_NAMED_DRAFTS), `${plural(unnamed, 'more draft')} did not succeed; see the journal`]
 }
 
-/** Returns the fault's first draft that the chain has not judged, although it has turned down none that this one needs. */
+/**
+ * Returns the fault's first draft that the chain has neither executed nor rejected, unless the chain has rejected a
+ * draft that it depends on.
+ */
 function findMissedDraft(all: readonly FollowedDraft[], name: string): FollowedDraft | undefined {
   const turnedDown = new Set<number>()
   for (const each of all) {

@@ -7,15 +7,18 @@ import type { WrittenAction } from '../choices.ts'
 import { writtenDrafts } from './action.ts'
 import { References } from './references.ts'
 
-/** A transaction that is sent so many block intervals before a block is seen is in that block. */
+/** A transaction is assumed to get into a block if it is sent this many block intervals before the block is seen. */
 const LEAD_BLOCKS = 1.5
-/** So many drafts come within about a block. */
+/** About this many drafts are sent within one block. */
 const NEAR_DRAFTS = 32
 
 /**
- * Returns the fault that sends again what this one has sent until a time. Its list may be empty, or too long for a file.
- * The drafts of one block are due together, shortly before it. So they share a block again, and keep their place among the other faults.
- * A draft that is in no block, such as a query, goes with the first block that the drafts right after it are in. One that a partition has held up keeps its own time.
+ * Returns the fields of a fault that sends again what the named fault sent up to the time `until`. Its list may be
+ * empty, or too long for a file.
+ *
+ * The drafts of one block are all due shortly before that block. So they share a block again, and keep their place
+ * among the other faults. A draft that is in no block, such as a query, goes with the first block of the drafts right
+ * after it. A draft that a partition has delayed keeps its own time.
  */
 export function recordedAsFault(record: RunRecord, name: string, until: number): WrittenAction {
   const startedAt = record.windows.find(({ fault }) => fault === name)?.injectedAt ?? 0

@@ -5,7 +5,7 @@ import type { WrittenDraft } from './action.ts'
 
 export type Labels = ReadonlySet<number>
 
-/** Which drafts refer to which. */
+/** The graph of the references between drafts, by their labels. */
 export class References {
   readonly labels: Labels
   readonly #needs: ReadonlyMap<number, readonly number[]>
@@ -33,7 +33,7 @@ export class References {
     return follow(labels, this.#neededBy)
   }
 
-  /** Returns the labels of the drafts that lack none to which they refer. */
+  /** Returns the labels of the drafts whose references, direct or indirect, are all in the list. */
   get complete(): Labels {
     return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
   }

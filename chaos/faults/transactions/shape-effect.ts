@@ -1,4 +1,5 @@
-// What the record shows of each shape of load. One that did not happen is unknown, and so excuses nothing.
+// Judges whether the record shows each shape of load. A shape that it does not show counts as unknown, and not as
+// false.
 
 import { plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -42,7 +43,10 @@ function burstsEffect({ record }: RunHistory, { from, to }: Window): ShapeEffect
   return { holds: sizes.length > 0 || null, text, figures: { bursts: sizes.length } }
 }
 
-/** Nothing was sent, and the chain ran out of transactions: it made an empty block, or none in the second half. */
+/**
+ * A silence counts if nothing was sent and the chain ran out of transactions, so that it made an empty block, or no
+ * block in the second half.
+ */
 function silenceEffect(history: RunHistory, { from, to }: Window): ShapeEffect {
   const { drafts = [], fillings = [] } = history.record
   const times = [

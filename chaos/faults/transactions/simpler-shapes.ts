@@ -1,4 +1,5 @@
-// What shrinking does with a shape. A shape depends on no chance, so it stays beside the drafts until a run does without it.
+// Simplifies the shape of a load for shrinking. A shape involves no chance, so it is kept together with the drafts
+// until a run also fails without it.
 
 import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { LoadShape } from '../../model/shapes.ts'

@@ -1,4 +1,4 @@
-// `transactions` sends transactions that use the whole chain: generated ones, or a written list of them again (ADR 161).
+// `transactions` sends transactions of all types that the chain has, either generated or from a written list (ADR 161).
 // It can also give the load a shape (ADR 165).
 
 import { labelsNeededBy, misspelledPlaceholders } from '../../../api/workload/draft-placeholders.ts'

@@ -2,6 +2,7 @@
 // Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/dormant.ts).
 
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
@@ -11,12 +12,18 @@ import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 
 const POLL_EVERY_MS = 250
 const ANSWER_WITHIN_MS = 2_000
-/** A client that has synced needs a moment more until it signs, so it must follow the chain for so many new blocks. */
+/**
+ * A client that has synced needs a moment more until it signs, so a twin must first follow the chain for this many new
+ * blocks.
+ */
 const FOLLOWED_BLOCKS = 3
-/** The longest that a node takes to shut down. */
+/** A node takes at most this long to shut down. */
 const STOP_WITHIN_MS = 10_000
 
-/** By run, the end of its last fault with twins. The next one waits for it, because twins make a fault longer than planned. */
+/**
+ * For each run, this resolves when its latest fault with twins has ended. The next such fault waits for it, because
+ * twins make a fault longer than planned.
+ */
 const lastEnds = new WeakMap<LiveTestnet, Promise<void>>()
 
 /** Calls `partition` while the twins run. Never rejects: what goes wrong is in the failures of the window. */
@@ -31,14 +38,15 @@ export async function withTwins(
   await before
   const onEach = (act: (node: string) => Promise<void>, what: string, isAtEnd?: true) =>
     Promise.all(
-      [...twinNodes!.keys()].map(node =>
+      [...required(twinNodes, 'the list of twins').keys()].map(node =>
         act(node).catch(error => report({ failures: [{ node, message: `${what}: ${reasonOf(error)}`, isAtEnd }] })),
       ),
     )
   const until = net.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + ALLOWANCE_MS
   await onEach(node => startTwin(net, node, terms, until, signal), 'did not start')
   if (window.failures.length === 0 && !signal.aborted) await partition()
-  // A script lifts the partition by its signal, and the copies are then still to meet.
+  // This wait ignores the fault's own signal. A script lifts the partition with that signal, and the two copies must
+  // still meet afterwards.
   if (window.failures.length === 0 && window.liftedAt !== null)
     await pause(window.liftedAt + terms.togetherMs - net.now(), net.signal)
   await onEach(node => stopTwin(net, node), 'could not be ended', true)
@@ -84,7 +92,7 @@ async function startTwin(
   }
 }
 
-/** The process that follows a restart is dormant. */
+/** Ends a twin by restarting it, because its next process starts dormant. */
 async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
   const client = net.clientOf(node)
   const isRunning = (): Promise<boolean> =>
@@ -100,7 +108,7 @@ async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
 
 export interface TwinsAction {
   readonly kind: 'twins'
-  /** Groups and nodes on the side of the twins. */
+  /** These groups and nodes are on the side of the twins. */
   readonly with?: readonly string[] | undefined
   readonly togetherMs: number
   readonly catchUpWithinMs: number

@@ -1,13 +1,17 @@
 // Twins took effect when their partition did, and both copies of each validator ran and signed.
 
 import { hasSignatureOf } from '../../../api/observing/signers.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { proposedAfter } from '../../history/chain/blocks.ts'
 import { CLOCK_MS } from '../../history/constants.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
 import type { FaultEffect } from '../effect.ts'
 import { partitionEffect } from '../partition/effect.ts'
-/** The proofs that the validator signed twice at a height that the chain had not passed before that time, earliest first. */
+/**
+ * Returns the proofs that the validator signed twice, earliest first. Only proofs since this time count, and only for
+ * heights that were not yet final then.
+ */
 export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: string, since: number) {
   const last = rounds.findLast(({ at, digests }) => at <= since && digests.size > 0)
   const final = Math.min(...(last?.digests.values().map(({ finalized }) => finalized.height) ?? [0]))
@@ -22,7 +26,7 @@ function workOn(history: RunHistory, { from, to }: Window, side: readonly string
   const made = new Set<string>()
   const signed = new Set<string>()
   for (const { node, event } of events('block')) {
-    const block = blocks.known.get(event.hash)!
+    const block = required(blocks.known.get(event.hash), 'block', event.hash)
     const begunAt = proposedAfter(history, block)
     if (!side.includes(node) || begunAt < from + CLOCK_MS || event.at >= to) continue
     made.add(block.hash)
@@ -35,7 +39,7 @@ export function twinsEffect(history: RunHistory, window: Window): FaultEffect {
   const cut = partitionEffect(history, window)
   const { twinNodes, sides: [near = [], far = []] = [] } = window.compiled
   if (cut.holds !== true) return cut
-  const pairs = [...twinNodes!].map(([twin, name]) => {
+  const pairs = [...required(twinNodes, 'the list of twins')].map(([twin, name]) => {
     const own = workOn(history, window, near, name)
     const other = workOn(history, window, far, name)
     const hasRun = history.rounds.some(({ at, digests }) => at > window.from && at < window.to && digests.has(name))
@@ -43,7 +47,8 @@ export function twinsEffect(history: RunHistory, window: Window): FaultEffect {
       made === 0
         ? `the side of ${node} made no block`
         : `${node} signed ${signed} of ${plural(made, 'block')} of its side`
-    // A side without the quorum may make no block, and its signatures then appear nowhere. Only the twin is new, and needs one.
+    // A side without the quorum may make no block, and its signatures then appear nowhere. So only the twin, which is
+    // new, must have a signature in a block.
     const haveSigned = other.signed > 0 && (own.signed > 0 || (own.made === 0 && hasRun))
     return {
       isProven: haveSigned || proofsAgainst(history, name, window.record.plannedStart).length > 0,

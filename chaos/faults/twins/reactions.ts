@@ -1,4 +1,4 @@
-// When twins ran, and how the chain reacted to them.
+// Describes when twins ran, and how the chain reacted to them.
 
 import { percentText } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -16,7 +16,10 @@ export function twinnedSince({ record, compiled }: RunHistory): Map<string, numb
   return since
 }
 
-/** Says whether the protocol noticed the twins. None promises that, because no node may see both signatures. */
+/**
+ * Returns remarks on whether the protocol noticed the twins. They are no findings: no protocol promises to notice,
+ * because it may be that no node sees both signatures.
+ */
 export function twinRemarks(history: RunHistory): string[] {
   const { record, windows } = history
   const reactions = [...twinnedSince(history)].map(([name, since]) => {

@@ -6,8 +6,9 @@ import type { SelectableNode } from '../../model/select.ts'
 import { halves } from '../partition/shapes/halves.ts'
 
 /**
- * `chosen`: the nodes on the side of the twins, where the experiment names them. `sides` lists no twins, because they are not
- * judged; the side of the twins is the second.
+ * Returns the cut between the validators and their twins. `chosen` has the nodes on the side of the twins, if the
+ * experiment names them. The side of the twins is the second of `sides`, but the twins themselves are not listed there,
+ * because they are not judged.
  */
 export function twinsCut(
   selected: readonly SelectableNode[],
@@ -23,12 +24,12 @@ export function twinsCut(
 }
 
 /**
- * Half of the other nodes, but so many validators that the side has more than two thirds of them. A side that makes no blocks
- * would not show that its twins sign.
+ * Returns the default side of the twins. It has half of the other nodes, and enough validators to hold more than two
+ * thirds of them, because a side that makes no blocks would not show that its twins sign.
  */
 function usualSide(others: readonly SelectableNode[], twins: number): string[] {
   const validators = others.flatMap(({ name, role }) => (isProducer({ role }) ? [name] : []))
   const rest = others.flatMap(({ name, role }) => (isProducer({ role }) ? [] : [name]))
   const quorum = Math.floor((2 * (validators.length + twins)) / 3) + 1
-  return [...validators.slice(0, Math.max(Math.ceil(validators.length / 2), quorum - twins)), ...halves(rest)[0]!]
+  return [...validators.slice(0, Math.max(Math.ceil(validators.length / 2), quorum - twins)), ...halves(rest)[0]]
 }

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { namesSchema } from '../../../api/experiment/criteria.ts'
 import { isProducer } from '../../../api/testnet/roles.ts'
 import { duration, milliseconds } from '../../../api/values/units.ts'
+import { required } from '../../../foundation/required.ts'
 import { percentText } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { isSafeWith, votingPower } from '../../model/chain/quorum.ts'
@@ -75,7 +76,7 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
     !isSafeWith(selected, testnet) &&
       `${percentText(votingPower(selected, testnet).weight)} of the weight has twins, and with so much even a sound chain is not safe`,
     testnet.finality === 'instant' &&
-      !votingPower(selected.union(new Set(sides![1])), testnet).hasQuorum &&
+      !votingPower(selected.union(new Set(required(sides, 'the list of sides')[1])), testnet).hasQuorum &&
       'the side of the twins has no quorum, so no block will show that they sign: name more validators in `twins.with`',
   ],
   act: (compiled, run) => run.hold(linkActuator(compiled, run), { around: work => withTwins(compiled, run, work) }),
@@ -87,7 +88,12 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
         kind: 'twins',
         draw: choose => ({
           action: { twins: {} },
-          nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
+          nodes: [
+            (
+              choose.chance.pick(choose.present.filter(({ twin }) => twin)) ??
+              required(choose.present[0], 'the first node')
+            ).name,
+          ],
           durationMs: choose.longDuration(12, 26),
         }),
       },

@@ -1,5 +1,6 @@
 // Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
 
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { type Halt, highestHaltedHead } from '../../history/nodes/halts.ts'
 import type { FaultStart } from '../../journal/record.ts'
@@ -16,10 +17,13 @@ import { noteAppliedPlan, passProposal } from './proposal.ts'
 
 type Upgrade = CompiledFault<UpgradeAction>
 
+/** Returns the start of the upgrade, which the runner records before it calls this module. */
+const startOf = (net: LiveTestnet, name: string) => required(net.findStart(name), 'the start of fault', name)
+
 /** Resolves when the first target has halted, or with the reason why none has. */
 export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise<string | undefined> {
   const { name, action, when } = compiled.fault
-  const start = net.findStart(name)!
+  const start = startOf(net, name)
   const deadline = deadlineOf(compiled, net, start)
   const { height, plan, command } = scheduleOf(action, net.testnet)
   const first = action.release ? firstToBegin(net) : undefined
@@ -41,7 +45,10 @@ export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise
   return await net.showWait(`the halt at height ${upgrade.height}, to begin ${name}`, deadline, halting)
 }
 
-/** Returns the name of the upgrade that schedules the halt for all that take it from the Testnet. */
+/**
+ * Among the upgrades that take their halt from the Testnet, returns the name of the first to begin. That one schedules
+ * the halt for all.
+ */
 function firstToBegin(net: LiveTestnet): string | undefined {
   const begun = net.compiled.flatMap(({ fault, traits }) => {
     const cause = traits.halt && traits.release && net.findStart(fault.name)?.cause
@@ -54,18 +61,24 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   const { net, processes } = run
   const { name, action } = compiled.fault
   const changesBuild = compiled.traits.process === 'replace'
-  const { plan } = net.findStart(name)!.upgrade!
+  const { plan } = required(startOf(net, name).upgrade, 'the halt of fault', name)
   return holdProcesses(compiled, run, {
-    // Not all together: a node that is cut off reaches the height only through others, which may have to run for that.
+    // Each node is upgraded at its own halt. A node that is cut off reaches the height only through others, which may
+    // have to be running again for that.
     whyNotDue: async node => {
       const why = await whyNoHalt(compiled, net, [node])
       if (why !== undefined || changesBuild) return why
       const isOver = () => net.halts.every(halt => halt.node !== node || halt.to <= run.now()) || undefined
-      await net.sampler.until(isOver, run.now() + action.backWithinMs!, run.signal)
+      await net.sampler.until(
+        isOver,
+        run.now() + required(action.backWithinMs, '`backWithin` of fault', name),
+        run.signal,
+      )
       return undefined
     },
     inject: async (node, until) => (changesBuild ? await giveBuildForGood(run, node, until, action) : undefined),
-    // The run is over by then, so even a late node has had its time to apply the plan. Only a pod returns to its own build.
+    // The run is over when this is called, so even a late node has had time to apply the plan. Only a pod returns to
+    // its own build.
     lift: async node => {
       if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(run, node, plan)
       if (changesBuild) await processes.restore(node)
@@ -73,15 +86,18 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   })
 }
 
-const deadlineOf = (compiled: Upgrade, { compiled: all, testnet }: LiveTestnet, { cause }: FaultStart): number =>
-  cause!.at + compiled.fault.when!.delayMs + haltWithinMs(compiled.fault.action, testnet, endOf(all))
+function deadlineOf({ fault }: Upgrade, { compiled: all, testnet }: LiveTestnet, { cause }: FaultStart): number {
+  const { at } = required(cause, 'the cause of fault', fault.name)
+  const { delayMs } = required(fault.when, 'the trigger of fault', fault.name)
+  return at + delayMs + haltWithinMs(fault.action, testnet, endOf(all))
+}
 
 /** Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time is over. */
 async function whyNoHalt(compiled: Upgrade, net: LiveTestnet, nodes: readonly string[]): Promise<string | undefined> {
   const { sampler, testnet, signal } = net
-  const start = net.findStart(compiled.fault.name)!
-  const { height } = start.upgrade!
-  // A wiped node has halted here before, for another upgrade.
+  const start = startOf(net, compiled.fault.name)
+  const { height } = required(start.upgrade, 'the halt of fault', start.fault)
+  // A wiped node has already halted at this height before, for another upgrade.
   const isOwn = (halt: Halt): boolean => halt.height === height && (halt.fault ?? start.fault) === start.fault
   const halted = (): string[] => net.halts.filter(isOwn).map(({ node }) => node)
   const hasHalted = (): boolean => halted().some(node => nodes.includes(node))

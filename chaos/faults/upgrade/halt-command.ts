@@ -7,7 +7,10 @@ import { reasonOf } from '../../target/reason.ts'
 import type { LiveTestnet } from '../fault-run.ts'
 import { leadingView } from './proposal.ts'
 
-/** The command must end, and its order must reach all nodes, in the time until the halt. It is the longer of these two. */
+/**
+ * The halt is scheduled ahead by the longer of these two. In that time the command must end, and its order must reach
+ * all nodes.
+ */
 const LEAD = { blocks: 10, ms: 10_000 }
 
 /** Runs the command in the validator with the highest head, and records the height. Resolves with the reason if it has failed. */

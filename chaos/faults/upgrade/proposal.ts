@@ -3,6 +3,7 @@
 import pLimit from 'p-limit'
 import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/control/governance.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { POLL_MS, REPEATS } from '../../history/constants.ts'
 import type { FaultStart } from '../../journal/record.ts'
 import { highestOf } from '../../model/chain/convergence.ts'
@@ -12,9 +13,12 @@ import type { NodeControls } from '../../target/target.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
 
-/** Each vote is a process of the chain's program. */
+/** Only this many votes are sent together, because each starts a process of the chain's program. */
 const CONCURRENT_VOTES = 4
-/** A sidecar may have to run the program twice, if a refusal corrects the fee. */
+/**
+ * This is the time limit for one transaction. The sidecar may have to run the program twice, if a refusal corrects the
+ * fee.
+ */
 const SENDING_MS = 28_000
 
 /** Proposes the plan and votes on it. Resolves when it has passed, or with the reason why it has not. */
@@ -45,17 +49,18 @@ export async function passProposal(
   const proposal = `the proposal of the plan ${plan} at height ${haltHeight}`
   const voted = new Set<string>()
   let refusal = ''
-  let last = 'it is in no block'
-  // Nodes that end at their halt may not say in time that it has passed.
+  let lastState = 'it is in no block'
+  // The loop also ends at the halt, because nodes that exit there may not report in time that the proposal has passed.
   while (!net.halts.some(halt => halt.height === haltHeight)) {
-    if (signal.aborted || now() >= deadline) return `${proposal} was not decided within \`upgrade.within\`: ${last}`
+    if (signal.aborted || now() >= deadline)
+      return `${proposal} was not decided within \`upgrade.within\`: ${lastState}`
     const found = await readProposal(net, sent).catch(error => {
-      last = reasonOf(error)
+      lastState = reasonOf(error)
     })
     if (found?.state === 'passed') return undefined
     if (found?.state === 'failed') return `${proposal} ${found.reason}${refusal}`
-    if (found?.state === 'voting') last = 'its voting period goes on'
-    // A second vote only replaces the first, so it is repeated after any error.
+    if (found?.state === 'voting') lastState = 'its voting period goes on'
+    // A vote is repeated after any error, which is safe because a second vote only replaces the first.
     const undecided = votersOf(net).filter(name => !voted.has(name))
     if (found?.state === 'voting' && undecided.length > 0) {
       refusal = ''
@@ -87,7 +92,7 @@ const leadingClient = (net: LiveTestnet): NodeControls => net.clientOf(leadingVi
 
 /** Returns the running node with the highest head, which is the most likely to reach the quorum. */
 export function leadingView(net: LiveTestnet, isPreferred = (_node: string) => true) {
-  const views = net.sampler.lastAnswered!.views
+  const { views } = required(net.sampler.lastAnswered, 'a round of samples with an answer')
   const running = views.filter(({ name }) => !net.isStopped(name) && isPreferred(name))
   return highestOf(running.length > 0 ? running : views)
 }

@@ -17,7 +17,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
-import { summaryLines } from '../../report/summary.ts'
+import { summaryLines } from '../../report/terminal/summary.ts'
 import { judge } from '../../verdict/judge.ts'
 import type { UpgradeAction } from './action.ts'
 

@@ -42,7 +42,7 @@ const schema = z.strictObject({
     ),
 })
 
-/** Whether it leaves both the halt and the build to the Testnet. */
+/** Returns whether the upgrade takes both its halt and its build from `spec.releases` of the Testnet. */
 const usesReleases = (fields: z.infer<typeof schema>): boolean =>
   !namesBuild(fields) && !(fields.height ?? fields.plan ?? fields.backWithin)
 

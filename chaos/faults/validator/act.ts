@@ -14,7 +14,10 @@ import { type Sending, sendChange } from './send.ts'
 
 type Change = CompiledFault<ValidatorAction>
 
-/** The nodes of each run whose change is on its way. Two changes of one node never are, because their order would be unknown. */
+/**
+ * For each run, these nodes have a change in progress. A node never has two at a time, because their order would be
+ * unknown.
+ */
 const changing = new WeakMap<LiveTestnet, Set<string>>()
 
 export async function runChange(compiled: Change, run: FaultRun): Promise<void> {
@@ -46,7 +49,7 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
     const problem = await sendUntilShown(fault.name, { request, sender, deadline, isShown: () => isShown(node) }, run)
     busy.delete(node)
     const late = `the set did not show the change within ${span(withinMs)} (\`validator.within\`)`
-    // The set also shows the leave of a member that could not be added again.
+    // The set also shows that a member has left if it could not be added again, so that problem must be reported here.
     const isLeftDown = sender === 'member' && request.change === 'leave' && problem
     const message = isShown(node) ? isLeftDown : `${problem ?? 'the request was accepted'}, and ${late}`
     if (message && !signal.aborted) report({ failures: [{ node, message }] })
@@ -60,7 +63,8 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
 async function sendUntilShown(fault: string, sending: Sending, run: FaultRun): Promise<string | undefined> {
   const { request, sender, deadline, isShown } = sending
   const { net, signal, now } = run
-  // Votes are repeated anyway, and a member answers only when its cluster has stored the change.
+  // Only a transaction can get lost. Votes are repeated anyway, and a member answers only when its cluster has stored
+  // the change.
   const isTransaction = sender === 'itself' || sender === 'another'
   for (;;) {
     const sentAt = now()

@@ -27,7 +27,10 @@ export function askedWeight(
   return weight ?? (written || Math.round(usual))
 }
 
-/** Returns the weight of every node after the changes that these faults ask for, in the order of the list. A plan knows of no jail. */
+/**
+ * Returns the weight of every node after the changes that these faults ask for, in the order of the list. It ignores
+ * `unjail`, because a plan cannot know who is jailed.
+ */
 export function weightsAfter(testnet: TestnetFacts, faults: readonly CompiledFault[]): Weights {
   const weights = new Map(testnet.nodes.map(({ name, weight }) => [name, weight]))
   for (const { traits, targets } of faults) {
@@ -41,7 +44,10 @@ export function weightsAfter(testnet: TestnetFacts, faults: readonly CompiledFau
 /** Many chains take a change at the end of an epoch, and apply it at the end of the next one. */
 export const CHANGE_PERIODS = 2
 
-/** Returns how long the periods of the calendar for which a run would wait may delay a change, in milliseconds; 0 without any. */
+/**
+ * Returns how long the calendar's periods may delay a change, in milliseconds. It ignores periods for which a run would
+ * not wait, and returns 0 if none is left.
+ */
 export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: ValidatorChange): number {
   const periods = calendar.map(({ unit, every, lasts = 0 }) => {
     // The time in jail is one of the waits.

@@ -1,4 +1,4 @@
-// Which changes of the validator set the faults of a run have asked for. Pure.
+// Works out which changes of the validator set the faults of a run have asked for. Pure.
 
 import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -19,8 +19,9 @@ const kindOf: Readonly<Record<ValidatorChange, string>> = {
 }
 
 /**
- * Returns those of the changes, which are in the order of their heights, that a fault accounts for. It accounts for one change of
- * each target, from its request until the set shows that. A return from jail also accounts for the one leave before it.
+ * Returns the changes that a fault accounts for. `changes` must be in the order of their heights. A fault accounts for
+ * one change of each target, between its request and the first set that shows it. A return from jail also accounts for
+ * the one leave before it.
  */
 export function askedChanges<Change extends SetChange>(history: RunHistory, changes: readonly Change[]): Set<Change> {
   const { record, compiled, rounds, eras } = history
@@ -36,7 +37,8 @@ export function askedChanges<Change extends SetChange>(history: RunHistory, chan
     )
     if (found) asked.add(found)
   }
-  // Nodes report a set with the block before its first one. A slow answer may have an older head beside it.
+  // Nodes report a set together with the block before the set's first one. A slow answer may pair it with an older
+  // head.
   const newestSetAt = (time: number): number =>
     Math.max(heightAt(rounds, time) + 1, ...eras.flatMap(({ at, fromHeight }) => (at <= time ? fromHeight : [])))
   const requests = [...compiled.values()].flatMap(({ fault, traits, targets }) => {

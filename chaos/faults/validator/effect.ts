@@ -16,7 +16,10 @@ interface Sampled {
   readonly faults: readonly CompiledFault[]
 }
 
-/** The first set that shows the change of a node. Its weights before and in that set are in the units of the Testnet. */
+/**
+ * `height` is where the first set that shows a node's change begins. `from` and `to` are the node's weights before and
+ * in that set, in the units of the Testnet.
+ */
 interface ShownChange {
   readonly height: number
   readonly from: number

@@ -1,4 +1,4 @@
-// Why a chain cannot make a change of its validators, as far as the files show it. Pure.
+// Explains why a chain cannot make a change of its validators, as far as the files show that. Pure.
 
 import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -18,7 +18,10 @@ export const changeVerbs: Readonly<Record<ValidatorChange, string>> = {
   unjail: 'return from jail',
 }
 
-/** Returns the reason with its fix; undefined when the chain can make the change. `all`: the faults of the experiment. */
+/**
+ * Returns the reason with its fix, or undefined if the chain can make the change. `all` has the faults of the
+ * experiment.
+ */
 export function whyNoChange(
   compiled: Change,
   testnet: TestnetFacts,
@@ -27,7 +30,7 @@ export function whyNoChange(
   const { change, weight } = compiled.fault.action
   const { validatorChanges = [], validators, unreported, nodes } = testnet
   const command = `write its command in \`client.exec.validators.${change}\``
-  // Only a client has a command.
+  // Only a client can have a command for the change. Built-in nodes have no `processes`.
   if (nodes.every(({ processes }) => !processes))
     return `the validators of this chain are fixed: run it on a client (${GUIDE})`
   if (validatorChanges.length === 0 && validators === 'fixed')
@@ -48,7 +51,10 @@ export function whyNoChange(
   return whyNotInTurn(compiled, testnet, all)
 }
 
-/** Plays the changes through in the order of their earliest starts. After a target that only the run picks, the set is unknown. */
+/**
+ * Plays the changes through in the order of their earliest starts, and returns why this one does not fit. It gives no
+ * reason once a change has targets that only the run picks, because the set is then unknown.
+ */
 function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly CompiledFault[]): string | undefined {
   const { fault, targets, traits } = compiled
   const inTurn = all.filter(({ traits }) => traits.changesValidators).sort((a, b) => a.fault.atMs - b.fault.atMs)
@@ -79,7 +85,10 @@ function whyNotFrom(change: ValidatorChange, node: string, weight: number, asked
     : undefined
 }
 
-/** A member is killed before its removal, and then waits as a learner, of which etcd takes one. `weights`: those after the change. */
+/**
+ * Returns why a member cannot be replaced. It is killed before its removal and then waits as a learner, and etcd takes
+ * only one learner. `weights` are those after the change.
+ */
 function whyNoReplacement(weights: Weights, { nodes }: TestnetFacts): string | undefined {
   const outside = nodes.flatMap(({ name, weight }) => (weight > 0 && weights.get(name) === 0 ? name : []))
   if (outside.length > 1)

@@ -8,8 +8,9 @@ import { reasonOf } from '../../target/reason.ts'
 import type { FaultRun } from '../fault-run.ts'
 
 /**
- * Keeps the node down while `remove` asks the others, and then starts it without any data. Both resolve with their problem, if any.
- * After one, the node may no longer be a member and would only end at each start, so it stays down until the run is over.
+ * Keeps the node down while `remove` asks the others to remove it, and then starts it without any data. Both this
+ * function and `remove` resolve with their problem, if there is one. After a problem the node may no longer be a member
+ * and would exit at each start, so it stays down until the run is over.
  */
 export async function replaceMember(
   request: ChangeRequest,

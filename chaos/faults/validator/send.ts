@@ -21,15 +21,16 @@ export function sendChange(sending: Sending, run: FaultRun): Promise<string | un
   const { request, sender, deadline } = sending
   if (sender === 'all') return vote(sending, run)
   if (sender !== 'member' || request.change !== 'leave') return sendOnce(sending, run)
-  // The set shows the removal before the others have made room for the new node.
+  // `isShown` must not end the sending here, because the set shows the removal before the others have made room for the
+  // new node.
   return replaceMember(request, () => sendOnce({ ...sending, isShown: () => false }, run), deadline, run)
 }
 
 const NO_SENDER = 'no node that could send the change was running'
 
 /**
- * A request that has failed may still take effect, so it is repeated only after a refusal for now, or where a second one does no harm.
- * A chain refuses an `unjail` until the time in jail is over.
+ * Returns whether to send a failed request again. It may still take effect, so it is repeated only after a temporary
+ * refusal, or if a second request does no harm. A chain refuses an `unjail` until the time in jail is over.
  */
 export const isWorthRepeating = ({ change }: ChangeRequest, sender: ChangeSender, problem: string): boolean =>
   sender === 'member' || change === 'unjail' || problem.includes(REFUSED_FOR_NOW)
@@ -46,7 +47,10 @@ async function sendOnce({ request, sender, deadline, isShown }: Sending, run: Fa
   return problem
 }
 
-/** A node forgets its votes in a restart, so all get the request again and again. It is withdrawn in the end, or it would undo a later change. */
+/**
+ * Makes all nodes vote for the change. They get the request again and again, because a node forgets its votes in a
+ * restart. The request is withdrawn in the end, or it would undo a later change.
+ */
 async function vote({ request, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
   const { net, signal, now } = run
   const askAll = (sent: ChangeRequest) => Promise.all(runningSenders(net).map(({ name }) => ask(name, sent, run)))
@@ -59,27 +63,33 @@ async function vote({ request, deadline, isShown }: Sending, run: FaultRun): Pro
   return problem
 }
 
-/** Resolves with the error, if there is one. */
+/** Sends the request to one node, and resolves with the error if there is one. */
 const ask = (node: string, request: ChangeRequest, { net, signal }: FaultRun, timeoutMs?: number) =>
   net
     .clientOf(node)
     .changeValidator(request, { signal, timeoutMs })
     .then(() => undefined, problemOf)
 
-/** A node that another fault has just killed has not received the request. */
+/**
+ * Describes the error. A refused connection counts as a temporary refusal, because a node that another fault has just
+ * killed has not received the request.
+ */
 function problemOf(error: unknown): string {
   const reason = reasonOf(error)
   const hasAnswered = (error as Error).name === 'NodeRefused'
   return !hasAnswered && reason.includes('ECONNREFUSED') ? `${REFUSED_FOR_NOW}: ${reason}` : reason
 }
 
-/** Returns the nodes that can send changes, run, and have answered in the last round. */
+/** Returns the nodes that can send changes, are running, and have answered in the last round. */
 function runningSenders(net: LiveTestnet) {
   const able = new Set(net.testnet.nodes.flatMap(({ name, changes }) => (changes ? name : [])))
   return (net.sampler.rounds.at(-1)?.views ?? []).filter(({ name }) => able.has(name) && !net.isStopped(name))
 }
 
-/** Of the other validators, that with the highest head is the most likely to reach the quorum. */
+/**
+ * Chooses the node that sends the change of `node`. Among the other validators it takes the one with the highest head,
+ * which is the most likely to reach the quorum.
+ */
 function findSender(node: string, sender: ChangeSender, net: LiveTestnet): string | undefined {
   const running = runningSenders(net)
   const set = net.sampler.eras.at(-1)

@@ -1,4 +1,5 @@
-// Decides whether the chain's own set shows a change. The runner waits for what the judge then proves. Pure.
+// Decides whether the chain's own validator set shows a change. The runner and the judge both use this, so the runner
+// waits for exactly what the judge later needs. Pure.
 
 import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
 import { median } from '../../../foundation/math/statistics.ts'
@@ -7,13 +8,14 @@ import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
 /**
- * Returns a function for the weight of a node in the units of the Testnet. The validators that no fault changes give the rate, so
- * rewards that all get and shares of a fixed total do not look like a change. Without any, the first set of the run gives it.
+ * Returns a function that converts a node's weight in a set to the units of the Testnet. The conversion rate comes from
+ * the validators that no fault changes, so that rewards which all get, or shares of a fixed total, do not look like a
+ * change. If there are no such validators, the rate comes from the run's first set.
  */
 export function weightReader(first: Weights, { nodes }: TestnetFacts, faults: readonly CompiledFault[]) {
   const changed = new Set(faults.flatMap(({ traits, targets }) => (traits.changesValidators ? targets : [])))
-  const rateIn = (weights: Weights, some: TestnetFacts['nodes']): number | undefined =>
-    median(some.flatMap(({ name, weight }) => (weight > 0 && (weights.get(name) ?? 0) / weight) || []))
+  const rateIn = (weights: Weights, among: TestnetFacts['nodes']): number | undefined =>
+    median(among.flatMap(({ name, weight }) => (weight > 0 && (weights.get(name) ?? 0) / weight) || []))
   const unchanged = nodes.filter(({ name }) => !changed.has(name))
   return (set: Weights, node: string): number =>
     (set.get(node) ?? 0) / (rateIn(set, unchanged) ?? rateIn(first, nodes) ?? 1)

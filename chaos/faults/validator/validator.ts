@@ -12,7 +12,7 @@ import { changeWithinMs, type ValidatorAction } from './action.ts'
 import { changeEffect } from './effect.ts'
 import { whyNoChange } from './refusals.ts'
 
-/** The length that a plan shows. `within` is the limit. */
+/** A plan shows this as the fault's length. The real time limit is `within`. */
 const USUAL_LENGTH = '10s'
 const NO_DURATION = 'does not apply to a change of the validators, which is not undone'
 const NO_WEIGHT = 'applies only to the changes `join` and `weight`'

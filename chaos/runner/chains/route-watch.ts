@@ -13,6 +13,7 @@ import {
   type TransferLimit,
 } from '../../../api/testnet/bridge.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 import type { RouteRecord } from '../../journal/record.ts'
 import { runLength } from '../../model/run-length.ts'
@@ -21,9 +22,12 @@ import type { Session } from '../session.ts'
 
 const LEAST_PERIOD_MS = 1_000
 const CALL_WITHIN_MS = 30_000
-/** During the faults, one of so many transfers has a short timeout. */
+/** During the faults, one in this many transfers has a short timeout. */
 const URGENT_EVERY = 3
-/** Amounts differ, so that each transfer shows its send, and two wrong payments seldom cancel each other. */
+/**
+ * Amounts count up from here. They differ so that each transfer can be matched with its send, and two wrong payments
+ * seldom cancel each other.
+ */
 const FIRST_AMOUNT = 1_001
 
 export interface RouteEnd {
@@ -38,7 +42,7 @@ export interface WatchedRoute extends Pick<RouteRecord, 'bridge'>, TransferLimit
 }
 
 export class RouteWatch {
-  /** It grows in place. */
+  /** This is the route's part of the run's record, which grows in place. */
   readonly record: RouteRecord
   isSending = true
   readonly #first: Session
@@ -48,16 +52,17 @@ export class RouteWatch {
   readonly #afterCut: TransferLimit['afterCut']
   #known = new Map<string, Transfer>()
 
-  /** `first`: the session whose journal has the whole run. */
+  /** `first` is the session of the first chain, whose journal has the whole run. */
   constructor(first: Session, { route, afterCut, ...facts }: WatchedRoute, chains: ReadonlyMap<string, RouteEnd>) {
     const { from, to, hasTotals } = route
     first.recorder.append({ kind: 'route', route: { ...facts, from, to, hasTotals, sends: [], readings: [] } })
-    this.#number = first.record.routes!.length - 1
-    this.record = first.record.routes![this.#number]!
+    const routes = required(first.record.routes, 'the list of routes')
+    this.#number = routes.length - 1
+    this.record = required(routes.at(-1), 'the record of the route')
     this.#first = first
     this.#route = route
     this.#afterCut = afterCut
-    this.#ends = [chains.get(from)!, chains.get(to)!]
+    this.#ends = [required(chains.get(from), 'chain', from), required(chains.get(to), 'chain', to)]
   }
 
   /** Raises the limit of a transfer for a relayer that has backed off during a cut of this measured length. */
@@ -83,7 +88,7 @@ export class RouteWatch {
 
   async #send(signal: AbortSignal): Promise<void> {
     const { sends, readings } = this.record
-    // The first reading tells the transfers of this run from earlier ones.
+    // Sending waits for a first reading, which tells the transfers of this run from earlier ones.
     if (!this.isSending || readings.every(({ failure }) => failure)) return
     const { record, recorder, now } = this.#first
     const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
@@ -111,7 +116,10 @@ export class RouteWatch {
       recorder.append({ kind: 'route-reading', route: this.#number, reading: { at, ...nodes, ...state } })
   }
 
-  /** A transfer that both chains have dropped becomes one of which they have nothing. */
+  /**
+   * Returns the transfers that have changed since the last reading. One that both chains have dropped is returned as
+   * empty.
+   */
   #changesIn(transfers: readonly Transfer[]): Transfer[] {
     const before = this.#known
     this.#known = new Map(transfers.map(transfer => [transfer.id, transfer]))
@@ -123,7 +131,7 @@ export class RouteWatch {
 
   #chooseNodes(): EndNodes {
     const [source, destination] = this.#ends
-    // A node may lack old blocks, so each failure in a row moves on to the next one.
+    // A node may lack old blocks, so each further failure in a row moves on to the next node.
     const turn = this.record.readings.length - 1 - this.record.readings.findLastIndex(({ failure }) => !failure)
     return { source: chooseNode(source, destination, turn), destination: chooseNode(destination, source, turn) }
   }
@@ -141,11 +149,14 @@ export class RouteWatch {
 
 const failureOf = (error: unknown) => ({ failure: truncated(reasonOf(error), MAX_TRANSFER_TEXT) })
 
-/** Prefers the node that the other chain uses, so that the transfers are on the branch which that one sees. */
+/**
+ * Chooses the node at which to read and send. It prefers the node that the other chain uses, so that the transfers are
+ * on the branch which that chain sees.
+ */
 function chooseNode({ session }: RouteEnd, other: RouteEnd, turn: number): string {
   const { name: own, nodes } = session.testnet
   const used = (other.session.testnet.uses ?? []).flatMap(({ testnet, name }) => (testnet === own ? name : []))
   const names = [...used, ...nodes.flatMap(({ name, role }) => (role === 'bootstrap' ? [] : name))]
   const running = [...new Set(names)].filter(name => session.fullClients.has(name) && !session.isStopped(name))
-  return running[turn % running.length] ?? names[0]!
+  return running[turn % running.length] ?? required(names[0], 'a node of testnet', own)
 }

@@ -1,8 +1,10 @@
-// Runs an experiment on its chains, of which there may be one. Each goes through the phases with all faults. They wait for each other,
-// and share the journal of the first (ADR 125). The caller stores its entries as they come, and judges the record.
+// The entry point of the runner, which runs an experiment on one or several chains. Each chain has its own `Session`,
+// and goes through the phases with all faults. The chains wait for each other, and share the journal of the first (ADR
+// 125). The caller stores the journal's entries as they come, and judges the record.
 
 import { isDeepStrictEqual } from 'node:util'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { isBeforeBoundary } from '../../history/chain/boundaries.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { EntryOf, JournalEntry, JournalSink } from '../../journal/entries.ts'
@@ -33,7 +35,7 @@ const LOOK_MS = 500
 export type RunChain = Pick<ChainOptions, 'experiment' | 'target'>
 
 export interface ExperimentOptions extends Omit<ChainOptions, keyof RunChain | 'join'> {
-  /** The limits, the checks and the workload are about the first. */
+  /** The limits, the checks and the workload apply to the first chain. */
   readonly chains: readonly RunChain[]
   readonly bridges?: RunBridges | undefined
   /** Gives the faults while the run goes on, in place of those of the experiment. */
@@ -42,13 +44,14 @@ export interface ExperimentOptions extends Omit<ChainOptions, keyof RunChain | '
 
 interface RunBridges {
   readonly routes: readonly WatchedRoute[]
-  /** Has a function for each chain. */
+  /** This has one function for each chain, in the order of `chains`. */
   readonly variablesAt: readonly RouteEnd['variablesAt'][]
 }
 
 /**
- * Runs the experiment, and resolves with the record of the first chain, which contains the others, also when it is aborted.
- * @throws PreflightFailed before any fault
+ * Runs the experiment. Resolves with the record of the first chain, which contains those of the others, even if the run
+ * is aborted.
+ * @throws PreflightFailed, and only before the first fault.
  */
 export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord> => new Run(options).record()
 
@@ -58,7 +61,10 @@ function assertInjector({ experiment, target }: RunChain): void {
     throw new PreflightFailed([`the ${experiment.injector} injector is not available here: write \`injector: auto\``])
 }
 
-/** Returns a function that resolves for all callers when so many have called it, with what `decide` makes of their values. */
+/**
+ * Returns a function that waits until it has been called `count` times. It then resolves for all callers with what
+ * `decide` makes of their values, and can be used again.
+ */
 function createBarrier<Value>(count: number, decide: (values: readonly Value[]) => Promise<boolean>) {
   let values: Value[] = []
   let decided = Promise.withResolvers<boolean>()
@@ -84,7 +90,7 @@ class Run {
     this.#options = options
   }
 
-  /** Whether the chain has no other one to wait for, so that its messages need not name it. */
+  /** True if the run has only one chain, so that messages need not name it. */
   get #isAlone(): boolean {
     return this.#options.chains.length === 1
   }
@@ -94,7 +100,11 @@ class Run {
   }
 
   get #first(): Session {
-    return this.#sessions[0]!
+    return required(this.#sessions[0], 'the session of the first chain')
+  }
+
+  #testnetNameAt(index: number): string {
+    return required(this.#options.chains[index], 'chain', index).target.testnet.name
   }
 
   async record(): Promise<RunRecord> {
@@ -152,7 +162,7 @@ class Run {
         ...common,
         target,
         join,
-        experiment: experiments[index]!,
+        experiment: required(experiments[index], 'the experiment of chain', index),
         journal: this.#journalOf(index),
         onProgress: this.#isAlone ? onProgress : progress => this.#show(index, progress),
       }).catch(error => {
@@ -169,21 +179,22 @@ class Run {
       await Promise.allSettled([...runs, ...background])
     }
     try {
-      return (await Promise.all(runs).finally(windDown))[0]!
+      const [record] = await Promise.all(runs).finally(windDown)
+      return required(record, 'the record of the first chain')
     } catch (error) {
       const records = this.#sessions.map(({ record }) => record)
       throw error instanceof PreflightFailed ? withPayers(error, records) : error
     }
   }
 
-  /** Sends the transfers, and finds out when the chains need not wait for each other any more. */
+  /** Sends the transfers over the bridges, and finds out when the chains no longer need to wait for each other. */
   #watchBetweenChains(signal: AbortSignal): Promise<void>[] {
     const { bridges, script } = this.#options
     if (bridges) {
       const ends = new Map(
         this.#sessions.map((session, index) => [
           session.testnet.name,
-          { session, variablesAt: bridges.variablesAt[index]! },
+          { session, variablesAt: required(bridges.variablesAt[index], 'the source of the variables of chain', index) },
         ]),
       )
       this.#watches = bridges.routes.map(route => new RouteWatch(this.#first, route, ends))
@@ -218,13 +229,13 @@ class Run {
   }
 
   #journalOf(index: number): JournalSink {
-    const { journal, chains } = this.#options
+    const { journal } = this.#options
     return {
       flush: async () => await journal?.flush?.(),
       append: entry => {
         this.#shareTimes(index, entry)
         if (index === 0) return journal?.append(entry) ?? entry
-        const testnet = chains[index]!.target.testnet.name
+        const testnet = this.#testnetNameAt(index)
         this.#first.recorder.append({ kind: 'other', testnet, entry: entry as EntryOf<'other'>['entry'] })
         return entry
       },
@@ -235,9 +246,10 @@ class Run {
   #shareTimes(index: number, entry: JournalEntry): void {
     if (entry.kind !== 'window' && entry.kind !== 'evidence') return
     const name = entry.kind === 'window' ? entry.window.fault : entry.fault
-    if (this.#sessions[index]!.compiled.find(({ fault }) => fault.name === name)?.fault.elsewhere) return
+    const session = required(this.#sessions[index], 'the session of chain', index)
+    if (session.compiled.find(({ fault }) => fault.name === name)?.fault.elsewhere) return
     for (const { recorder, compiled } of this.#sessions.toSpliced(index, 1)) {
-      // It has targets there only if it hits all testnets.
+      // The fault has targets on another testnet only if it hits all testnets.
       const targets = [...(compiled.find(({ fault }) => fault.name === name)?.targets ?? [])]
       if (entry.kind === 'window') recorder.window({ ...entry.window, targets, sides: [] })
       const times =
@@ -249,18 +261,21 @@ class Run {
   #show(index: number, progress: JournalProgress): void {
     this.#progress[index] = progress
     const chains = this.#progress.map((own, at) => {
-      const { name } = this.#options.chains[at]!.target.testnet
+      const name = this.#testnetNameAt(at)
       return { ...own, testnet: name, faults: own.faults.filter(({ testnet = name }) => testnet === name) }
     })
-    const { notes, faults, routes } = this.#progress[0]!
+    const { notes, faults, routes } = required(this.#progress[0], 'the progress of the first chain')
     const shown = this.#progress.find(({ phase }) => phase !== 'done') ?? progress
     this.#options.onProgress?.({ ...shown, notes, faults, routes, chains })
   }
 
-  /** Waits until a transfer has crossed each route. All records get the reason if that fails, or if one testnet is `unsteady`. */
+  /**
+   * Waits until a transfer has crossed each route, and returns whether all chains are steady. If no transfer crosses,
+   * or a testnet is `unsteady`, all records get the reason.
+   */
   async #confirmSteady(unsteady: Session | undefined): Promise<boolean> {
     if (this.#isAlone) return !unsteady
-    const since = this.#first.enteredAt('preflight')!
+    const since = required(this.#first.enteredAt('preflight'), 'the start of the preflight')
     const idle = unsteady
       ? undefined
       : await this.#awaitRoutes('a transfer over each bridge', ({ record }) =>
@@ -273,11 +288,11 @@ class Run {
     return !why
   }
 
-  /** Waits for the transfers so far. A later fault must not cure a relayer that has skipped one. */
+  /** Waits until the transfers so far are settled, so that a later fault cannot cure a relayer that has skipped one. */
   async #untilDelivered(): Promise<boolean> {
     const until = this.#first.now()
     const late = await this.#awaitRoutes('the transfers, to begin the next stage', ({ record }) =>
-      isSettledUpTo(record, until, this.#readHistories().get(record.from)!),
+      isSettledUpTo(record, until, required(this.#readHistories().get(record.from), 'chain', record.from)),
     )
     if (late)
       this.#first.recorder.note(`no further stage begins, because transfers to ${late.record.to} are not settled`)
@@ -289,7 +304,7 @@ class Run {
     for (const watch of this.#watches) watch.allowForCut(cutMs)
   }
 
-  /** Returns a route that is not done within its time; undefined when all are. */
+  /** Waits until all routes are done. Returns one that is not done in time, or undefined if all are. */
   async #awaitRoutes(message: string, isDone: (watch: RouteWatch) => boolean): Promise<RouteWatch | undefined> {
     if (this.#watches.length === 0) return undefined
     this.#allowForCuts()
@@ -307,7 +322,10 @@ class Run {
     await this.#first.showWait(message, deadline, wait())
   }
 
-  /** Between stages, it tells each chain how long it may wait for the others. */
+  /**
+   * Resolves when the faults of all chains are over. Meanwhile it updates the histories, from which each chain learns
+   * how long it may wait for the others between stages.
+   */
   async #untilFaultsEnd(signal: AbortSignal): Promise<void> {
     const { experiment } = this.#first
     const mayWait =
@@ -333,7 +351,7 @@ class Run {
     const steps = [...chains.values()].map(stepAfterStage)
     if (steps.includes('end') || chains.values().some(({ faults }) => !faults)) return true
     for (const watch of this.#watches) {
-      const ends = [chains.get(watch.record.from)!, chains.get(watch.record.to)!]
+      const ends = [watch.record.from, watch.record.to].map(name => required(chains.get(name), 'chain', name))
       const since = healedSince(ends)
       watch.isSending =
         since === undefined ||
@@ -351,10 +369,10 @@ class Run {
     const chains = new Map<string, RunHistory>()
     for (const session of upstreamFirst(this.#sessions)) {
       const history = session.history()
-      // The wait for a chain that does not recover must end, so that the run can.
+      // The wait for a chain that does not recover must end at some point, so that the run can end.
       const faultsEnd = Math.max(...session.record.windows.map(it => it.endedAt ?? it.injectedAt ?? it.plannedStart))
       const isFutile = session.now() > faultsEnd + this.#othersMs
-      // A script may end long after its last fault, and then the record has none yet.
+      // A script may end long after its last fault, and the record then has no `upstream` yet.
       const upstream = (isFutile && session.record.upstream) || upstreamOf(history, chains)
       const isNew = !isDeepStrictEqual(upstream, session.record.upstream)
       if (isNew) session.recorder.set({ upstream })

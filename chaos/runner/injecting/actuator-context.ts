@@ -5,12 +5,15 @@ import type { ChaosTarget } from '../../target/target.ts'
 export interface ActuatorContext
   extends Pick<FaultRun, 'processes' | 'window' | 'report' | 'id' | 'now' | 'isAwaited' | 'onLasting'> {
   readonly target: ChaosTarget
-  /** True while another fault keeps the node from answering; it gets its row once it is back. */
+  /** Returns whether another fault keeps the node from answering. Such a node gets its link rule once it is back. */
   readonly isStopped: (node: string) => boolean
-  /** The same, unless that fault is over and the node has only not answered since. It may then be running. */
+  /**
+   * Works like `isStopped`, but is false once that fault is over, even if the node has not answered since. The node may
+   * then be running.
+   */
   readonly isKeptStopped: (node: string) => boolean
-  /** True while a fault keeps the node's process dead, or stops it until the end of the run. */
+  /** Returns whether a fault keeps the node's process dead, or has stopped it until the end of the run. */
   readonly isDown: (node: string) => boolean
-  /** True when the testnet no longer exists. */
+  /** Returns whether the testnet no longer exists. */
   readonly isGone: () => boolean
 }

@@ -1,5 +1,9 @@
-// The failpoint for which a fault waits: armed at the nodes where its event counts, and released once the fault is injected (ADR 121).
+// A failpoint holds a client at a call to the disk, a log line or a function, so that a fault can hit at exactly that
+// moment. The runner arms it at the nodes where the fault's event counts, and releases it once the fault is injected
+// (ADR 121).
+
 import { type FailpointTerms, failpointFields, MAX_HOLD_MS } from '../../../api/experiment/failpoints.ts'
+import { required } from '../../../foundation/required.ts'
 import type { FaultActuator } from '../../faults/fault-run.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
@@ -12,7 +16,7 @@ import { leasedActuator } from './leases.ts'
 
 export class Failpoint {
   readonly id: string
-  /** Whether it holds on until the end of its fault. */
+  /** True if the client stays held until the end of the fault. */
   readonly isKept: boolean
   readonly #session: Session
   readonly #compiled: CompiledFault
@@ -26,17 +30,18 @@ export class Failpoint {
     this.isKept = faultTypeOf(compiled.fault.action).keepsFailpoint === true
   }
 
-  /** Arms it for a wait until this time. Resolves with the reason if a node refuses it. */
+  /** Arms the failpoint for a wait until `deadline`. Resolves with the reason if a node refuses it. */
   async arm(deadline: number): Promise<string | undefined> {
     const session = this.#session
     const { fault } = this.#compiled
     const { id } = this
+    const when = required(fault.when, 'the trigger of fault', fault.name)
     const terms: FailpointTerms = Object.fromEntries(
-      Object.entries(fault.when!).filter(([field]) => Object.hasOwn(failpointFields, field)),
+      Object.entries(when).filter(([field]) => Object.hasOwn(failpointFields, field)),
     )
-    const plannedMs = fault.when!.delayMs + (this.isKept ? (fault.durationMs ?? 0) : 0)
+    const plannedMs = when.delayMs + (this.isKept ? (fault.durationMs ?? 0) : 0)
     const ofThread = terms.name === undefined ? undefined : { holdMs: Math.ceil(plannedMs) + MAX_HOLD_MS }
-    // The end of the lease ends a hold too.
+    // The lease must cover the hold, because its end also releases the thread.
     const until = deadline + (ofThread?.holdMs ?? 0)
     const targets = watchedNodes(fault, session.testnet.nodes).map(({ name }) => name)
     const silent = new Set<string>()
@@ -50,13 +55,13 @@ export class Failpoint {
       { ...session.nodeStates, isStopped, id, now: session.now, target: session.target },
     )
     this.#lease = lease
-    session.renewals.set(id, async node => void (targets.includes(node) && (await lease.renew!(node, until))))
+    session.renewals.set(id, async node => void (targets.includes(node) && (await lease.renew(node, until))))
     const refusals = targets.map(async node => {
       try {
         return void (await lease.inject(node, until))
       } catch (error) {
         if (error instanceof NodeRefused) return `${node} has refused the failpoint: ${reasonOf(error)}`
-        // It may just be starting after the fault before, and gets the failpoint as soon as it answers.
+        // The node may just be starting after the previous fault. It gets the failpoint as soon as it answers.
         silent.add(node)
         return void (await lease.inject(node, until))
       }
@@ -64,13 +69,13 @@ export class Failpoint {
     return (await Promise.all(refusals)).find(Boolean)
   }
 
-  /** Disarms it, and lets the nodes continue that it holds. Never rejects. */
+  /** Disarms the failpoint, and lets the nodes that it holds continue. It never rejects. */
   async release(): Promise<void> {
     await Promise.all(this.#lease?.targets.map(node => this.#releaseNode(node)) ?? [])
   }
 
-  /** Begins the same at all nodes but the one that has reached it first. */
-  releaseAllBut(kept: string): void {
+  /** Begins to release all nodes except `kept`, which reached the failpoint first. */
+  releaseAllBut(kept: string | undefined): void {
     // That node must not be held again if it restarts.
     this.#session.renewals.delete(this.id)
     for (const node of this.#lease?.targets ?? []) if (node !== kept) void this.#releaseNode(node)
@@ -78,7 +83,11 @@ export class Failpoint {
 
   #releaseNode(node: string): Promise<unknown> {
     this.#session.renewals.delete(this.id)
-    return this.#released.getOrInsertComputed(node, () => this.#lease!.lift(node).catch(() => {}))
+    return this.#released.getOrInsertComputed(node, () =>
+      required(this.#lease, 'the lease of the failpoint')
+        .lift(node)
+        .catch(() => {}),
+    )
   }
 }
 
@@ -86,15 +95,16 @@ export class Failpoint {
 export async function recordDiskCalls(session: Session): Promise<void> {
   const { compiled, testnet, clients, recorder, signal } = session
   const hit = new Set(compiled.flatMap(({ traits, targets }) => (endsProcess(traits) ? targets : [])))
-  // A wipe takes the counts with it.
+  // A wipe also deletes the counts of the calls.
   for (const { traits, targets } of compiled) if (traits.loses === 'chain') for (const name of targets) hit.delete(name)
   const nodes = testnet.nodes.filter(({ name, processes }) => processes && hit.has(name) && !session.isStopped(name))
   const answers = [...Map.groupBy(nodes, ({ group }) => group).values()].map(async ([first]) => {
+    const { name } = required(first, 'the first node of a group')
     const report = await clients
-      .get(first!.name)
+      .get(name)
       ?.machine({ signal }, true)
       .catch(() => undefined)
-    return report?.diskCalls?.length ? [{ node: first!.name, calls: report.diskCalls }] : []
+    return report?.diskCalls?.length ? [{ node: name, calls: report.diskCalls }] : []
   })
   const diskCalls = (await Promise.all(answers)).flat()
   if (diskCalls.length > 0) recorder.set({ diskCalls })

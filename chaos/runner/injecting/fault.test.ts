@@ -154,6 +154,12 @@ test.each([
   expect(window.machines).toMatchObject([{ node: 'b', failedCalls: 3 }])
 })
 
+test('the window records a lease that is longer than usual, so that the judge allows for it', async () => {
+  const machines = { put: async () => undefined, end: async () => undefined }
+  expect((await runOnB({ kind: 'cpu', milliCores: 50 }, machines)).leaseMs).toBe(60_000)
+  expect((await runOnB({ kind: 'clock', offsetMs: 900 }, machines)).leaseMs).toBeUndefined()
+})
+
 test('a slow disk keeps its counters when the node is killed before the usual renewal', async () => {
   const began = Date.now()
   const window = await runOnB(

@@ -1,5 +1,6 @@
-// One fault from its start to its end: injected, renewed, lifted.
-// No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
+// Takes one fault from its start to its end: injects it, renews its lease, and lifts it. No fault is left behind,
+// because link rules and host faults expire with their leases, and a fault with a duration is always lifted before the
+// promise resolves.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import type { FaultActuator, FaultRun, HoldOptions } from '../../faults/fault-run.ts'
@@ -15,7 +16,7 @@ import { LastingLeases } from './lasting-leases.ts'
 import { leasedActuator } from './leases.ts'
 import { maintenanceActuator } from './maintenance.ts'
 
-/** Length and renewal interval of leases, milliseconds. */
+/** How long a lease lasts and how often it is renewed, in milliseconds. */
 export interface LeaseTiming {
   readonly lastsMs: number
   readonly renewMs: number
@@ -23,7 +24,7 @@ export interface LeaseTiming {
 
 export interface FaultContext extends ActuatorContext {
   readonly session: Session
-  /** LEASE_MS and RENEW_MS when absent. */
+  /** Default: `LEASE_MS` and `RENEW_MS`. */
   readonly lease?: LeaseTiming
   readonly releaseFailpoint: FaultRun['releaseFailpoint']
   /** Resolves when the evidence is stored outside this process. */
@@ -32,7 +33,7 @@ export interface FaultContext extends ActuatorContext {
   readonly onRenewal: (renew: ((node: string) => Promise<void>) | null) => void
 }
 
-/** Runs the fault and reports its evidence. Lifts at once when the signal aborts. Never rejects. */
+/** Runs the fault and reports its evidence. If the signal aborts, it lifts the fault immediately. It never rejects. */
 export const runFault = (compiled: CompiledFault, context: FaultContext, signal: AbortSignal): Promise<void> =>
   faultTypeOf(compiled.fault.action).act(compiled, {
     ...context,
@@ -60,17 +61,21 @@ async function hold(
   const { durationMs } = compiled.fault
   const stagger = staggerOf(compiled)
   const { lease = { lastsMs: act.leaseMs ?? LEASE_MS, renewMs: RENEW_MS } } = context
-  if (durationMs === null) return await untilTheEnd(act, stagger, context, signal)
-  if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, context, signal)
-  else await around(() => allAtOnce(act, durationMs, { ...context, lease }, signal))
-  // A node may have ended at each start without its service, until its supervisor gave up.
+  if (act.leaseMs !== undefined) report({ leaseMs: lease.lastsMs })
+  if (durationMs === null) return await holdUntilTheEnd(act, stagger, context, signal)
+  if (stagger > 0) await holdInTurn(act, durationMs, stagger, context, signal)
+  else await around(() => holdAllTogether(act, durationMs, { ...context, lease }, signal))
+  // A node may have exited at each start while its service was gone, until its supervisor gave up.
   const unserved = (compiled.isOnServices && nodesNeeding(context.session.testnet, compiled.targets)) || []
   for (const node of unserved) await context.processes.reviveCrashed(node)
   if (window.injectedAt !== null) report({ endedAt: now() })
 }
 
-/** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts skips the targets that are left. */
-async function untilTheEnd(
+/**
+ * Injects a fault that lasts until the end of the run, so that the record ends while it is in force. If the signal
+ * aborts, the remaining targets are skipped.
+ */
+async function holdUntilTheEnd(
   act: FaultActuator,
   staggerMs: number,
   context: FaultContext,
@@ -109,26 +114,26 @@ async function untilTheEnd(
   }
 }
 
-async function allAtOnce(
+async function holdAllTogether(
   act: FaultActuator,
   durationMs: number,
   context: FaultContext & { readonly lease: LeaseTiming },
   signal: AbortSignal,
 ): Promise<void> {
   const { window, report, now, lease } = context
-  const lapse = (end: number): number =>
+  const leaseEndFor = (end: number): number =>
     Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + ALLOWANCE_MS)
   const renewAll = (): void => {
-    for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
+    for (const node of act.targets) void act.renew?.(node, leaseEndFor(window.plannedEnd))
   }
-  await inject(act, act.targets, lapse(now() + durationMs), context)
+  await inject(act, act.targets, leaseEndFor(now() + durationMs), context)
   if (window.failures.length === 0) {
     const injectedAt = now()
     // The duration of a fault starts once all targets have it.
     report({ injectedAt, plannedEnd: injectedAt + durationMs })
     if (act.endsWithLease) renewAll()
     context.onRenewal(async node => {
-      if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
+      if (act.targets.includes(node)) await act.renew?.(node, leaseEndFor(window.plannedEnd))
     })
     for (let earlyMs = act.firstRenewalMs ?? Infinity; !signal.aborted && now() < window.plannedEnd; earlyMs *= 2) {
       await pause(Math.min(earlyMs, act.renew ? lease.renewMs : Infinity, window.plannedEnd - now()), signal)
@@ -141,8 +146,11 @@ async function allAtOnce(
   await lift(act, act.targets, context)
 }
 
-/** Each target has the fault for the whole duration, from its own turn on. After a failure no further target is injected. */
-async function oneAfterTheOther(
+/**
+ * Runs a staggered fault. Each target has the fault for the whole duration, from its own turn on. After a failure, no
+ * further target gets it.
+ */
+async function holdInTurn(
   act: FaultActuator,
   durationMs: number,
   staggerMs: number,

@@ -1,12 +1,15 @@
-// Keeps a fault that lasts until the end of the run in force, however long the run takes.
-// Its first lease ends when the run is planned to. The runner then renews it, so the fault still ends if the runner dies.
+// Keeps a fault that lasts until the end of the run in force, however long the run takes. Its first lease ends at the
+// planned end of the run, and the runner renews it from there. So the fault still ends if the runner dies.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import type { FaultActuator } from '../../faults/fault-run.ts'
 import { ALLOWANCE_MS, RENEW_MS } from '../../model/run-length.ts'
 import type { ActuatorContext } from './actuator-context.ts'
 
-/** Longer than other leases, because a node that has come back cannot get the fault again. It is renewed at half this time. */
+/**
+ * This lease is longer than others, because a node that has come back cannot get the fault again. It is renewed after
+ * half this time.
+ */
 const LASTING_LEASE_MS = 60_000
 
 type LeaseContext = Pick<ActuatorContext, 'window' | 'report' | 'now'>
@@ -17,7 +20,10 @@ export class LastingLeases {
   readonly #lease: { readonly lastsMs: number; readonly renewMs: number }
   readonly #over = new AbortController()
   readonly #renewals: Promise<void>[] = []
-  /** By node, the end that it has confirmed. The earliest is the window's `plannedEnd`, which shows the judge a lapse. */
+  /**
+   * Maps each node to the end that it has confirmed. The earliest becomes the window's `plannedEnd`, by which the judge
+   * can see a lapse.
+   */
   readonly #ends = new Map<string, number>()
 
   constructor(act: FaultActuator, context: LeaseContext, lease = { lastsMs: LASTING_LEASE_MS, renewMs: RENEW_MS }) {

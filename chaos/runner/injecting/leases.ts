@@ -1,16 +1,18 @@
-// Injects a fault into one node under a lease, and lifts it again. fault.ts decides when.
+// Injects a fault into a node under a lease, and lifts it again. A lease is an end time at which the node removes the
+// fault by itself, unless the runner has renewed it. fault.ts decides when all this happens.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import type { FaultActuator, Leased, LeaseTerms } from '../../faults/fault-run.ts'
 import { ALLOWANCE_MS } from '../../model/run-length.ts'
 import type { ActuatorContext } from './actuator-context.ts'
 
-/** Injection fails when a node has not accepted its row within this time. */
+/** The injection fails if a node has not accepted the fault within this time. */
 const INJECT_TIMEOUT_MS = 3_000
-/** Shorter, for nodes that another fault has stopped and that do not answer: they are retried. */
+/** A node that another fault has stopped gets a shorter timeout, because the request is retried anyway. */
 const STOPPED_TIMEOUT_MS = 1_000
 const RETRY_MS = 200
 
+/** Returns an actuator that puts an item into each node's store under a lease. */
 export function leasedActuator<Item extends Leased, Status>(
   { store, item, counted = () => {}, revive = async () => {}, ...terms }: LeaseTerms<Item, Status>,
   {
@@ -22,15 +24,15 @@ export function leasedActuator<Item extends Leased, Status>(
     isDown,
     isGone,
   }: Pick<ActuatorContext, 'id' | 'now' | 'target' | 'isStopped' | 'isKeptStopped' | 'isDown' | 'isGone'>,
-): FaultActuator {
+): FaultActuator & Required<Pick<FaultActuator, 'renew'>> {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
   const always = new AbortController().signal
-  /** By node, the latest end of the fault's lease: after that it need not be lifted. */
+  /** Maps each node to the latest end of its lease, after which the fault need not be lifted. */
   const lapses = new Map<string, number>()
-  /** Lifting waits for these: a row must not arrive after its removal. */
+  /** Lifting waits for these renewals, so that none arrives after the removal. */
   const renewals = new Map<string, Promise<void>>()
-  /** For nodes that were stopped when the fault began: whether they accepted it later. */
+  /** For each node that was stopped when the fault began, this resolves with whether it accepted the fault later. */
   const late = new Map<string, Promise<boolean>>()
   const put = async (node: string, until: number, signal: AbortSignal, timeoutMs: number): Promise<void> => {
     const leased = item(node, Math.ceil(until))
@@ -52,15 +54,16 @@ export function leasedActuator<Item extends Leased, Status>(
   const end = async (node: string, liftedAt: number): Promise<void> => {
     // A node that was stopped for the whole time had no traffic to act on.
     if ((await late.get(node)) === false && isStopped(node) && target.fidelity !== 'commands') return
-    // The row of a node that does not answer ends with its lease: there is no need to retry after that.
-    // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
+    // A node that does not answer loses the fault with its lease, so the retries end then. A node that is down is asked
+    // only if something else, such as a net agent, can answer for it. No packet of that node waits for the lifting, so
+    // the heal must not wait either.
     while (!isDown(node) || target.fidelity !== 'userspace') {
       try {
         const status = await store.end(node, id, { signal: always, liftedAt })
         if (status) counted(node, status)
         return
       } catch {
-        // A node that only the end of its lease sets free needs time to report its counters.
+        // A node that can answer only once its lease has ended needs some more time to report its counters.
         const left = (lapses.get(node) ?? 0) + (terms.endsWithLease ? ALLOWANCE_MS : 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
         await revive(node)
@@ -71,7 +74,8 @@ export function leasedActuator<Item extends Leased, Status>(
   return {
     ...terms,
     inject: async (node, until) => {
-      // The judge takes the fault for in force from now on. So wait for a node that may be running, and for the kernel in any case.
+      // The judge takes the fault to be in force from now on. So this waits for a node that may be running, and always
+      // for the kernel.
       const wasStopped = isStopped(node)
       if (!wasStopped || !isKeptStopped(node) || target.fidelity === 'kernel') {
         try {
@@ -86,7 +90,7 @@ export function leasedActuator<Item extends Leased, Status>(
       return undefined
     },
     renew: async (node, until) => {
-      // One at a time for each node: an answer may take longer than the renewal interval.
+      // Each node gets one renewal at a time, because an answer may take longer than the interval between renewals.
       if (lifting.signal.aborted || renewals.has(node)) return
       const renewal = put(node, until, lifting.signal, INJECT_TIMEOUT_MS)
         .catch(() => {})

@@ -7,7 +7,10 @@ import { rowId } from '../../model/network/link-rules.ts'
 import { writtenName } from '../../model/values.ts'
 import type { ChaosTarget } from '../../target/target.ts'
 
-/** Returns the nodes at which something could not be lifted. `isTruncated`: the run went on after the record. Never rejects. */
+/**
+ * Lifts the faults of the record, and returns the nodes at which something could not be lifted. `isTruncated` means
+ * that the run went on after the end of the record. It never rejects.
+ */
 export async function liftLeftovers(
   record: RunRecord,
   target: ChaosTarget,
@@ -30,7 +33,7 @@ export async function liftLeftovers(
       await unlessAborted(act(node, 'revive'), signal)
       await unlessAborted(act(node, 'resume'), signal)
     }
-    // A node that does not answer, as one that is starting, loses these with their leases.
+    // A node that does not answer, for example because it is starting, loses these items with their leases.
     await Promise.allSettled([
       ...held.map(({ fault }) => maintenance?.(node).end(rowId(experiment.name, fault.name), { signal })),
       ...[links, machines].map(async store => {
@@ -40,6 +43,13 @@ export async function liftLeftovers(
     ])
   }
 
-  const lifted = await Promise.allSettled(target.nodes.map(({ name }) => liftAt(name)))
-  return target.nodes.flatMap(({ name }, index) => (lifted[index]!.status === 'rejected' ? name : []))
+  const failed = await Promise.all(
+    target.nodes.map(({ name }) =>
+      liftAt(name).then(
+        () => [],
+        () => [name],
+      ),
+    ),
+  )
+  return failed.flat()
 }

@@ -1,5 +1,6 @@
-// A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
-// A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
+// Keeps link faults intact across restarts. A node that applies its link rules itself loses them and their counters
+// with its process, and gets the rules again once it answers. Both ends have the rules of a cut, so the cut holds as
+// long as nodes on its two sides do not start at the same time.
 
 import type { ProcessAct } from '../../../api/control/node-action.ts'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -11,10 +12,13 @@ import type { NodeClient } from '../../target/node-client.ts'
 import type { ActOnNodes, ChaosTarget } from '../../target/target.ts'
 import type { Recorder } from '../recorder.ts'
 
-/** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
+/**
+ * A node waits at most this long for others to get their rules. It is below `ALLOWANCE_MS`, after which the supervisor
+ * starts a killed node by itself.
+ */
 const ROWS_WITHIN_MS = 3_000
 const POLL_EVERY_MS = 100
-/** The longest that a kill waits for the counters of a node. */
+/** A kill waits at most this long for the counters of a node. */
 const COUNTERS_WITHIN_MS = 500
 
 /** The part of a session that is needed here. */
@@ -25,16 +29,19 @@ interface LiveRun {
   readonly compiled: readonly CompiledFault[]
   readonly record: Pick<RunRecord, 'windows'>
   readonly recorder: Pick<Recorder, 'evidence'>
-  /** By fault, while it is in force. */
+  /** This has an entry for each fault while it is in force. */
   readonly renewals: ReadonlyMap<string, (node: string) => Promise<void>>
 }
 
 /**
- * Returns the same `act`, which records the counters of a process before it ends it, and does not start a node while another one
- * across a cut has started and lacks its rows.
+ * Wraps `act` so that it records the counters of a process before it ends it. The wrapper also delays the start of a
+ * node while another node across a cut has started and still lacks its rules.
  */
 export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNodes {
-  /** The starts that others must wait for. A node may be started again before it has its rows. */
+  /**
+   * Other nodes must wait for these starts. A node may have several entries, because it may be started again before it
+   * has its rules.
+   */
   const starting = new Set<{ readonly node: string }>()
 
   const inForce = (): CompiledFault[] => session.compiled.filter(({ fault }) => session.renewals.has(fault.name))
@@ -49,7 +56,7 @@ export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNod
     for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
       const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
       if (status) session.recorder.evidence(window.fault, linkEvidence(node, status))
-      // A fault of the disk or the CPU has no row. Its counters come with each renewal.
+      // A fault of the disk or the CPU has no link rule. Its counters come with each renewal.
       const renewed = status || signal.aborted ? undefined : session.renewals.get(window.fault)?.(node)
       if (renewed) await unlessAborted(renewed, signal).catch(() => {})
     }

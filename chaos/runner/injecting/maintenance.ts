@@ -1,8 +1,11 @@
-// Restarts nodes with maintenance: leaves an order with each node, which its next process carries out, and records the report as a step.
+// Restarts nodes with maintenance, which means changing files and running commands while the client is stopped. The
+// runner leaves an order with each node, the node's next process carries it out, and the runner records the report as a
+// step.
 
 import type { Maintenance, MaintenanceReport } from '../../../api/control/maintenance.ts'
 import type { CommandRun } from '../../../api/experiment/commands.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import type { FaultActuator } from '../../faults/fault-run.ts'
 import { commandRunOf } from '../../history/command-runs.ts'
 import { COMMAND_START_MS } from '../../model/run-length.ts'
@@ -18,7 +21,7 @@ export function maintenanceActuator(
   session: Session,
 ): Omit<FaultActuator, 'targets'> {
   const { record, signal } = session
-  const ordersOf = target.maintenance!
+  const ordersOf = (node: string) => required(target.maintenance, 'the store of maintenance orders')(node)
   // An order must be withdrawn even when the run was aborted.
   const always = { signal: new AbortController().signal }
   const startsWithinMs = (target.stopsWithinMs ?? 0) + COMMAND_START_MS
@@ -48,20 +51,20 @@ export function maintenanceActuator(
       await ordersOf(node).put({ ...maintenance, id, endsAt: now() + startsWithinMs }, always)
       const acted = await processes.restart(node)
       if (acted.pid !== null) restarted.add(node)
-      // A node that another fault keeps down must not carry it out later.
+      // A node that another fault keeps down must not carry out the order later.
       else
         await ordersOf(node)
           .end(id, always)
           .catch(() => {})
       return acted
     },
-    // So the heal begins when the commands have ended.
+    // The lifting waits for the report, so that the heal begins when the commands have ended.
     lift: async node => {
       if (restarted.has(node)) {
         const { output, ...report } = await awaitReport(node)
         const text = recordedText(target.commands ?? { secrets: [] }, output, outputRoom(session.experiment))
         const run: CommandRun = { name: window.fault, node, ...report, output: text }
-        // The record has one run for all targets: the first that failed, or else the last.
+        // The record has one command run for all targets, which is the first that failed or else the last.
         const before = known()
         if (!before || before.exitCode === 0) session.recorder.append({ kind: 'command', command: run })
       }

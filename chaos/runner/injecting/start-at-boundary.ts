@@ -1,4 +1,4 @@
-// The wait of a fault for a boundary of the chain's calendar.
+// Waits for a boundary of the chain's calendar, such as the end of an epoch, at which a fault is to begin.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -17,7 +17,7 @@ import {
 import type { Trigger } from '../../model/values.ts'
 import type { Session } from '../session.ts'
 
-/** The events since the last round of samples are among so many newest ones. */
+/** The events since the last round of samples are among this many newest events. */
 const RECENT_EVENTS = 256
 
 type Cause = NonNullable<FaultStart['cause']>
@@ -29,8 +29,8 @@ export interface WaitEnd {
 }
 
 /**
- * Waits until the chain is `when.blocks` beyond the next boundary at which that is still ahead. Returns what set the fault off, or the
- * reason why nothing did.
+ * Waits until the chain is `when.blocks` past the next boundary for which that point is still ahead. Returns what
+ * triggered the fault, or the reason why nothing did.
  */
 export async function waitForBoundary(
   session: Session,
@@ -61,7 +61,10 @@ export async function waitForBoundary(
 const heightIn = ({ event }: RecordedEvent): number =>
   event.kind === 'block' || event.kind === 'head' ? event.height : 0
 
-/** Events show a block sooner than the next round of samples does. */
+/**
+ * Returns the chain's present height and time. It reads the events too, because they show a block sooner than the next
+ * round of samples.
+ */
 function presentPosition({ record, sampler, now }: Session): ChainPosition {
   const sampled = positionAt({ record, rounds: sampler.rounds }, now())
   return { ...sampled, height: Math.max(sampled.height, ...record.events.slice(-RECENT_EVENTS).map(heightIn)) }

@@ -1,6 +1,7 @@
-// The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`.
+// Starts a fault: waits for its time or its trigger, and picks its targets. What happened goes into `record.starts`.
 
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { reportsRounds } from '../../history/chain/consensus-rounds.ts'
@@ -27,9 +28,9 @@ import type { Session } from '../session.ts'
 import type { Failpoint } from './failpoint.ts'
 import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
 
-/** An event that recurs is skipped at this age: its node was paused, or its stream was broken. */
+/** A recurring event is skipped if it is older than this, as after a pause of its node or a break in the stream. */
 const STALE_MS = 2_000
-/** Clients that named no next proposer in so many blocks never will. */
+/** Clients that have named no next proposer in this many blocks never will. */
 const SILENT_BLOCKS = 3
 const NO_NEXT_PROPOSER = 'no node reports the next proposer (docs/guides/timing.md)'
 
@@ -37,8 +38,8 @@ type Cause = NonNullable<FaultStart['cause']>
 type Picked = NonNullable<FaultStart['picked']>
 
 /**
- * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when a signal
- * aborts. The fault of `when.after` must be over.
+ * Resolves with true when the fault is due and `session.compiled` has its targets. Resolves with false if the fault
+ * cannot begin, or a signal aborts. The caller must have waited for the fault in `when.after`.
  */
 export async function waitForStart(
   session: Session,
@@ -68,16 +69,18 @@ export async function waitForStart(
     )
     const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
     if (when.after && !overAt && !followsMissedFunction(session, when)) return false
-    // From the start of the lifting, because the first nodes are back before the last.
-    const afterAt = before ? Math.max(overAt!, before.plannedStart + (when.after?.periodMs ?? 0)) : now()
-    const stageAt = fault.stage ? startedAt + fault.stage.atMs : session.enteredAt('inject')!
+    // The wait counts from the start of the lifting, because the first nodes are back before the last.
+    const afterAt = before && overAt ? Math.max(overAt, before.plannedStart + (when.after?.periodMs ?? 0)) : now()
+    const stageAt = fault.stage
+      ? startedAt + fault.stage.atMs
+      : required(session.enteredAt('inject'), 'the start of the injection')
     const since = when.after ? afterAt : stageAt
     await pause(since - now(), signal)
     const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
     if (!holdsDuringDelay(when)) await failpoint.release()
-    else if (select.pick === 'event-node' || when.event === 'function') failpoint.releaseAllBut(cause.node!)
+    else if (select.pick === 'event-node' || when.event === 'function') failpoint.releaseAllBut(cause.node)
     await pause(cause.at + when.delayMs - now(), signal)
     if (!holdsNode(compiled) && !failpoint.isKept) await failpoint.release()
   }
@@ -87,22 +90,23 @@ export async function waitForStart(
     session.recorder.start(fault.name, { picked })
     session.retarget(fault.name)
   }
-  const aimed = session.compiled.find(each => each.fault.name === fault.name)!
+  const aimed = session.compiledFault(fault.name)
   const failure = signal.aborted ? undefined : await faultTypeOf(fault.action).trigger?.wait(aimed, session)
   if (failure !== undefined) return giveUp(failure)
   return !signal.aborted
 }
 
 /**
- * Tells whether the fault waits for a function, after one that has waited in vain for another. Such faults follow each other only so that
- * one node is hit at a time, and neither needs what the other does.
+ * Returns whether the fault waits for a function, and comes after a fault that has waited in vain for another function.
+ * It may then begin anyway: such faults follow each other only so that one node is hit at a time, and neither depends
+ * on the other.
  */
 function followsMissedFunction({ missedFunctions }: Session, { event, name, after }: Trigger): boolean {
   const missed = after && missedFunctions.get(after.fault)
   return event === 'function' && missed !== undefined && missed !== name
 }
 
-/** Returns what set the fault off, or the reason why nothing did. */
+/** Returns what triggered the fault, or the reason why nothing did. */
 async function waitForCause(
   session: Session,
   compiled: CompiledFault,
@@ -130,19 +134,21 @@ async function waitForCause(
     (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
     0,
   )
-  const first = heightIn
-    ? firstEvent(session, end, ({ node, event: report }) => {
-        if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
+  const waitForEvent = (): Promise<Cause | undefined> => {
+    if (heightIn)
+      return firstEvent(session, end, ({ node, event: report }) => {
+        const watchedNode = watched.get(node)
+        if (!watchedNode || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
         if (report.kind === 'failpoint' && report.id !== failpoint.id) return undefined
         const held = report.kind === 'failpoint' && { heldAt: report.where }
-        const height = heightIn(report, watched.get(node)!, finalized)
+        const height = heightIn(report, watchedNode, finalized)
         // The node's clock may be a little ahead.
         return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height, ...held }
       })
-    : isIn
-      ? firstInState(session, end, watched, since, state => isIn(state, testnet))
-      : firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
-  const cause = await waitFor(`the event \`${event}\``, first)
+    if (isIn) return firstInState(session, end, watched, since, state => isIn(state, testnet))
+    return firstRestart(session, end, watched, since, restartedFrom(session, compiled) ?? since)
+  }
+  const cause = await waitFor(`the event \`${event}\``, waitForEvent())
   if (cause) return cause
   const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
@@ -204,7 +210,10 @@ function firstInState(
   )
 }
 
-/** Returns the start of the fault of `when.after` if it acts only then, as a restart does. Quick nodes are back before it is lifted. */
+/**
+ * Returns the start of the fault in `when.after`, if that fault acts only at its start, as a restart does. Quick nodes
+ * are back before it is lifted.
+ */
 function restartedFrom({ compiled, record }: Session, { fault: { when } }: CompiledFault): number | undefined {
   const before = compiled.find(({ fault }) => fault.name === when?.after?.fault)
   if (!before || !isMomentary(before.traits) || before.traits.staggerMs) return undefined
@@ -212,8 +221,8 @@ function restartedFrom({ compiled, record }: Session, { fault: { when } }: Compi
 }
 
 /**
- * Waits for a new process that first answers after `from`; one that is slow to start may be older. The first process of a node that
- * joins is no restart.
+ * Waits for a new process that first answers after `from`. A process that is slow to start may be older than that. The
+ * first process of a node that joins late is no restart.
  */
 function firstRestart(
   { sampler, recorder, record }: Session,
@@ -257,7 +266,7 @@ async function pickTargets(
   cause?: Cause,
 ): Promise<Picked | string> {
   const candidates = matchingNodes(session.testnet.nodes, select)
-  if (select.pick === 'event-node') return { nodes: [cause!.node!] }
+  if (select.pick === 'event-node') return { nodes: [required(cause?.node, 'the node of the event')] }
   if (select.pick === 'next-proposer') return await nextProposer(session, candidates, signal)
   const weights = validatorsAt(session.history())
   const weighed = candidates.map(node => ({ ...node, weight: weights.get(node.name) ?? 0 }))
@@ -284,7 +293,9 @@ async function nextProposer(
   const withinMs = usualWaitMs(testnet)
   let newest: { hash: string; nextProposer: string; delayMs: number } | undefined
   let highest = 0
-  /** The times of blocks may lag behind the clock: the block that arrived soonest counts as new. */
+  /**
+   * The times of blocks may lag behind the clock, so a block's age counts from the least delay that any block has had.
+   */
   let leastDelayMs = Number.POSITIVE_INFINITY
   const deadline = now() + withinMs
   const turn = firstEvent(session, { deadline, signal }, ({ event }) => {
@@ -295,7 +306,8 @@ async function nextProposer(
     if (event.kind !== 'head' || event.hash !== newest?.hash || event.height <= highest) return undefined
     highest = event.height
     const ageMs = now() - event.at + newest.delayMs - leastDelayMs
-    const node = candidates.find(({ validator }) => validator === newest!.nextProposer)
+    const proposer = newest.nextProposer
+    const node = candidates.find(({ validator }) => validator === proposer)
     if (!node || session.isStopped(node.name) || ageMs > testnet.blockIntervalMs / 2) return undefined
     return { nodes: [node.name], height: event.height + 1 }
   })

@@ -1,5 +1,5 @@
-// A power loss can drop only the writes that it knows to be without a sync. So the machines of its targets watch writes and syncs, under
-// a lease, from the start of the run until their last power loss.
+// Makes the targets of power losses watch their writes and syncs, because a power loss can drop only the writes that
+// are known to lack a sync. The watch runs under a lease, from the start of the run until a node's last power loss.
 import { pause } from '../../../foundation/async/pause.ts'
 import { type CompiledFault, rowId } from '../../model/network/link-rules.ts'
 import { RENEW_MS } from '../../model/run-length.ts'
@@ -7,7 +7,7 @@ import { stopsNodes } from '../../model/traits.ts'
 import { NodeRefused } from '../../target/node-client.ts'
 import type { Session } from '../session.ts'
 
-/** No fault has this name. */
+/** The watch is stored under this name, which no fault can have. */
 const NAME = 'unsynced.writes'
 /** The lease outlasts a slow start by this much. */
 const WATCH_LEASE_MS = 30_000
@@ -20,9 +20,12 @@ const SCRIPTED_WATCH_MS = 3_000
 export class SyncWatch {
   readonly #session: Session
   readonly #id: string
-  /** The last request to each node that was ever watched. The end waits for it: a lease must not arrive after its removal. */
+  /**
+   * Holds the last request to each node that was ever watched. `end` waits for it, so that no lease arrives after its
+   * removal.
+   */
   readonly #requests = new Map<string, Promise<void>>()
-  /** The last lease of each node, if the node has taken it. */
+  /** Holds the last lease of each node, if the node has accepted it. */
   readonly #taken = new Map<string, { readonly at: number; readonly lossesLeft: number }>()
   readonly #refused = new Set<string>()
   readonly #ended = new AbortController()
@@ -48,7 +51,10 @@ export class SyncWatch {
     return true
   }
 
-  /** Ends the watch of each node when it answers, until the end of the run. After that the lease expires. */
+  /**
+   * Ends the watch at each node, and retries until the node answers or the run ends. After that the lease expires by
+   * itself.
+   */
   end(): void {
     this.#ended.abort()
     const { target, renewals, lasting } = this.#session

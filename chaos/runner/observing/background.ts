@@ -1,4 +1,5 @@
-// What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
+// The tasks that the runner performs during the whole run, besides sampling statuses. Each function resolves when its
+// signal aborts.
 
 import { can } from '../../../api/abilities.ts'
 import type { MetricsQuery } from '../../../api/observing/usage.ts'
@@ -17,19 +18,19 @@ import type { Session } from '../session.ts'
 const USAGE_EVERY_MS = 2_000
 /** A node that gets little CPU time answers late, and its answer is the one that shows why. */
 const USAGE_TIMEOUT_MS = 10_000
-/** A sample with all gauges has some kilobytes. */
+/** The record keeps at most this many samples with all gauges, because each has some kilobytes. */
 const MAX_GAUGE_SAMPLES = 1_000
 const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
 /** The record lacks at most this much of the beginning of a stall. */
 const STALL_TICK_MS = 100
 
-/** The figures of the workload take time with the length of the run, so a long run publishes them more rarely. */
+/** Computing the workload's figures takes longer as the run goes on, so a long run publishes them less often. */
 const TRAFFIC_EVERY_MS = { least: 3_000, most: 30_000 }
 
-/** Publishes the figures of the workload for `trellis watch` and Grafana, which do not follow a simulation. */
+/** Publishes the figures of the workload for `trellis watch` and Grafana. */
 export async function publishTraffic(session: Session, signal: AbortSignal): Promise<void> {
   const { least, most } = TRAFFIC_EVERY_MS
-  for (let everyMs = least; !signal.aborted && session.record.injector !== 'simulated'; ) {
+  for (let everyMs = least; !signal.aborted; ) {
     await pause(everyMs, signal)
     try {
       const traffic = session.record.operations && trafficSeriesOf(session.history(), MAX_LIVE_INTERVALS)
@@ -80,8 +81,9 @@ export async function sampleUsage(
 }
 
 /**
- * Returns a text that changes whenever all gauges are to be read: late in each repetition of a fault, when the nodes
- * have settled, and ever more rarely before and after the faults. Undefined while no leak could be found.
+ * Returns a text that changes whenever all gauges should be read. That is late in each repetition of a fault, when the
+ * nodes have settled, and at growing intervals before and after the faults. Returns undefined if the run has too few
+ * repetitions to find a leak.
  */
 function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs: number): string | undefined {
   const repeated = faults.filter(({ repetition }) => (repetition?.times ?? 0) >= MIN_LEAK_REPETITIONS)
@@ -91,7 +93,7 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
   const ending = repeated.filter(({ name, atMs, repetition }, index) => {
     const window = record.windows.find(({ fault }) => fault === name)
     const next = repeated[index + 1]
-    if (!window || next?.repetition?.of !== repetition!.of) return false
+    if (!window || !next || next.repetition?.of !== repetition?.of) return false
     return now() + everyMs >= window.plannedStart + next.atMs - atMs
   })
   return `repetition ${ending.length}`

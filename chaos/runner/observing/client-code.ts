@@ -1,6 +1,8 @@
-// What the runner asks about the code of the clients: whether they have the functions of its failpoints, and what has run.
+// Asks the nodes about the code of their clients: whether it has the functions at which failpoints wait, and which
+// parts have run.
 
 import { type Coverage, mergeCoverage } from '../../../api/observing/coverage.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { watchedNodes } from '../../model/triggers.ts'
@@ -10,7 +12,10 @@ import type { Session } from '../session.ts'
 /** A node needs some seconds to read a large program. */
 const READ_WITHIN_MS = 30_000
 
-/** Returns why none of its nodes can reach the function for which a fault waits, with the fix; undefined if one can. */
+/**
+ * Returns why none of the watched nodes can reach the function for which the fault waits, with the fix. Returns
+ * undefined if one can.
+ */
 export async function whyUnreachable(session: Session, fault: ExperimentFault): Promise<string | undefined> {
   const { testnet, clients, signal } = session
   const name = fault.when?.name
@@ -19,7 +24,7 @@ export async function whyUnreachable(session: Session, fault: ExperimentFault): 
   const asked = [...Map.groupBy(running, ({ group }) => group).values()].map(([first]) =>
     // A node that does not answer is another problem.
     clients
-      .get(first!.name)
+      .get(required(first, 'the first node of a group').name)
       ?.whyNoFunction(name, { signal, timeoutMs: READ_WITHIN_MS })
       .catch(() => undefined),
   )
@@ -27,9 +32,12 @@ export async function whyUnreachable(session: Session, fault: ExperimentFault): 
   return reasons.every(Boolean) ? reasons[0] : undefined
 }
 
-/** Returns that reason for each of these faults, before the run. */
+/**
+ * Returns the reason of `whyUnreachable` for each of these faults that has one. The runner calls this before the first
+ * fault.
+ */
 export async function unknownFunctions(session: Session, faults: readonly CompiledFault[]): Promise<string[]> {
-  // Only the other build may have it.
+  // If a fault changes the build, the function may exist only in the other build.
   if (session.compiled.some(({ traits }) => traits.process === 'replace' || traits.release)) return []
   const problems = faults.map(async ({ fault }) => {
     const why = isFirst(fault) && (await whyUnreachable(session, fault))
@@ -45,7 +53,7 @@ export async function recordCoverage(session: Session): Promise<void> {
   const since = Math.floor(session.enteredAt('inject') ?? session.now())
   let coverage: Coverage = { programs: [], unseen: [] }
   const silent: string[] = []
-  // One after the other, because each answer takes megabytes.
+  // The nodes are asked one after the other, because each answer takes megabytes.
   for (const { name } of testnet.nodes.filter(
     ({ name, processes }) => processes && !recorder.newcomers.isAwaited(name),
   )) {

@@ -1,5 +1,6 @@
-// The runner's side of api/observing/compact.ts, for nodes that it reaches over a real network. A node that does not know a compact form
-// answers in the plain one, or refuses and then gets the plain one.
+// The runner's side of the compact forms of statuses and link rules (api/observing/compact.ts), which it uses for nodes
+// on a real network. A node that does not know a compact form answers in the plain one, or refuses the request and then
+// gets the plain one.
 
 import type { LinkClass, LinkRow } from '../../../api/control/link.ts'
 import {
@@ -13,6 +14,7 @@ import type { NodeStatus } from '../../../api/observing/observation.ts'
 import { checkedNodeStatus, consensusRoundSchema, validatorSetSchema } from '../../../api/observing/read-node.ts'
 import { dropOldest, RecentMap } from '../../../foundation/bounded-map.ts'
 import { requestText } from '../../../foundation/net/http-request.ts'
+import { required } from '../../../foundation/required.ts'
 import { isPacked, packText, streamUnpacker, textDigest, unpackText } from '../../../foundation/text/packed-text.ts'
 import { adminLinks } from '../../target/admin-port.ts'
 import type { NodeStore } from '../../target/node.ts'
@@ -78,8 +80,12 @@ export class CompactReaders {
     return {
       ...status,
       recent,
-      ...(ofValidators && { validators: { ...status.validators!, ...ofValidators } }),
-      ...(ofConsensus && { consensus: { ...status.consensus!, ...ofConsensus } }),
+      ...(ofValidators && {
+        validators: { ...required(status.validators, 'the validator set of the status'), ...ofValidators },
+      }),
+      ...(ofConsensus && {
+        consensus: { ...required(status.consensus, 'the consensus round of the status'), ...ofConsensus },
+      }),
       ...(waitedMs > 0 && (ofValidators || ofConsensus) && { ageMs: (status.ageMs ?? 0) + waitedMs }),
     }
   }
@@ -100,7 +106,7 @@ export class CompactReaders {
 
 async function readList(name: ListName, digest: string, base: string, options: NodeCallOptions): Promise<unknown> {
   const text = await callNode({ base, method: 'GET', path: `/v1/lists/${encodeURIComponent(digest)}` }, options)
-  // The list will also stand for those of other nodes.
+  // The digest must be right, because the list will also be used for other nodes that name it.
   if (textDigest(text) !== digest) throw new Error(`its list of ${name} does not have the digest that its status names`)
   return listSchemas[name].parse(JSON.parse(text))
 }
@@ -108,19 +114,22 @@ async function readList(name: ListName, digest: string, base: string, options: N
 /** Resolves to undefined when the promise has not resolved in time. */
 function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
   return new Promise(resolve => {
-    // After the timer, so that an answer that has arrived meanwhile is read first.
+    // `setImmediate` lets an answer that has arrived meanwhile be read first.
     const timer = setTimeout(() => setImmediate(resolve, undefined), ms)
     void promise.then(resolve).finally(() => clearTimeout(timer))
   })
 }
 
-/** Many nodes may get the same classes. */
+/** The packed form is cached, because many nodes may get the same classes. */
 const packed = new WeakMap<readonly LinkClass[], ReturnType<typeof packedClasses>>()
 
-/** Returns the store of the rows that a node applies itself. It packs long rows, and renews a row without sending it again. */
+/**
+ * Returns the store of the link rules that a node applies itself. It packs long rules, and renews a rule without
+ * sending it again.
+ */
 export function compactLinks(endpoint: NodeEndpoint): NodeStore<LinkRow> {
   const plain = adminLinks(new NodeClient(endpoint))
-  /** The classes that the node has accepted, by id. */
+  /** Maps the id of a rule to the classes that the node has accepted for it. */
   const accepted = new Map<string, readonly LinkClass[]>()
   return {
     put: async (row, options) => {
@@ -136,7 +145,7 @@ export function compactLinks(endpoint: NodeEndpoint): NodeStore<LinkRow> {
         }
       }
       if (accepted.get(id) === classes && (await isAccepted('POST', '/lease', { endsAt }))) return
-      // A request without an answer may have changed the row.
+      // A request that gets no answer may still have changed the rule.
       accepted.delete(id)
       const short = packed.getOrInsertComputed(classes, packedClasses)
       if (!short || !(await isAccepted('PUT', '', { id, endsAt, ...short }))) await plain.put(row, options)

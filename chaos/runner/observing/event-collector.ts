@@ -1,20 +1,26 @@
+// Follows the stream of events of one node during a run, and passes the events and the gaps in them to the recorder.
+
 import { pause } from '../../../foundation/async/pause.ts'
 import type { NodeClient } from '../../target/node-client.ts'
 import type { Recorder } from '../recorder.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,exit,process,timeout,alarm,assertion'
-/** These matter only in a run in which a fault waits for an event. */
+/** These kinds matter only in a run in which a fault waits for an event. */
 const TRIGGER_KINDS = 'sync,voted,failpoint,released'
 const RECONNECT_MS = 250
-/** While a fault waits for an event, because a node may have synced a moment after its restart. */
+/**
+ * While a fault waits for an event, the stream reconnects this quickly, because a node may have synced a moment after
+ * its restart.
+ */
 const TRIGGER_RECONNECT_MS = 50
 
-/** Receives the events; implemented by Recorder. */
+/** Receives the events. `Recorder` implements it. */
 export type EventSink = Pick<Recorder, 'event' | 'gap'> & Partial<Pick<Recorder, 'listeners'>>
 
 /**
- * Resolves once the signal aborts. `history`: also request the events that the node still stores, which contain the current mesh.
- * `triggers`: also request the kinds for which only faults wait.
+ * Collects the node's events, and resolves once the signal aborts. With `history` it also requests the events that the
+ * node still stores, which contain the current mesh. With `triggers` it also requests the kinds that only the triggers
+ * of faults need.
  */
 export async function collectEvents(
   client: NodeClient,

@@ -13,20 +13,26 @@ import { type NodeClient, NodeRefused } from '../../target/node-client.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { Session } from '../session.ts'
 
-/** Blocks below the common head that are left out, because an ordinary fork may still replace them. */
+/** This many blocks below the common head are left out, because an ordinary fork may still replace them. */
 const TIP_BLOCKS = 4
-/** Blocks of one node whose transactions are read, each with a request of its own. */
+/** The transactions of at most this many blocks are read from one node, because each block takes a request. */
 const MAX_BODIES = 16
 /**
- * A page is read in parts, each with its own time limit, so that a slow node passes as long as it advances. A sidecar asks its client
- * for all blocks of a part at once, and with more of them its polls would wait behind these requests.
+ * A page of blocks is read in parts, each with its own time limit, so that a slow node passes as long as it makes
+ * progress. A sidecar asks its client for all blocks of a part together, and larger parts would delay its polls.
  */
 const PART = { blocks: 8, timeoutMs: 10_000 }
-/** An error that comes later may be a sidecar's time limit for its query, which says nothing about the blocks. */
+/**
+ * Only an error that comes within this time counts as a refusal. A later one may be the sidecar's own timeout, which
+ * says nothing about the blocks.
+ */
 const PROMPT_MS = 2_500
 const LAST_READING_MS = 60_000
 
-/** Runs a reading of the chain with a signal that aborts a minute after the time limit of its phase, or after its start if that is later. What it has not read by then is unknown. */
+/**
+ * Runs a reading of the chain with a signal that aborts a minute after `limitAt`, the time limit of the phase. If that
+ * has passed, the minute counts from now. What has not been read by then is unknown.
+ */
 export async function withinPhase<T>(
   { signal, now }: Session,
   limitAt: number,
@@ -38,7 +44,10 @@ export async function withinPhase<T>(
   return await read(AbortSignal.any([signal, over.signal])).finally(() => over.abort())
 }
 
-/** Records what one node serves before the faults, which shows a change that all nodes make alike. */
+/**
+ * Records the blocks that one node serves before the faults. They reveal a later change even if all nodes make it
+ * alike.
+ */
 export async function readHistoryBefore(session: Session, signal: AbortSignal): Promise<void> {
   // A young chain has few blocks, and no fork replaces final ones.
   const tipBlocks = session.testnet.finality === 'instant' ? 1 : TIP_BLOCKS
@@ -60,7 +69,7 @@ export async function readHistory(session: Session, signal: AbortSignal, only?: 
   session.recorder.set({ history: [...kept, ...countRefusals(readings, bad)] })
 }
 
-/** Adds to each refused reading the refusals of its node's reading before. */
+/** Adds to each refused reading the count of refusals from the same node's previous reading. */
 export const countRefusals = (readings: RunRecord['history'], previous: RunRecord['history']): RunRecord['history'] =>
   readings.map(reading => {
     const before = previous.find(({ node }) => node === reading.node)?.refusals ?? 0
@@ -85,7 +94,7 @@ async function readCommonChain(
   return await Promise.all(readings)
 }
 
-/** Returns the full nodes that answered last, beginning with the targets of faults. */
+/** Returns the full nodes that answered in the last round, with the targets of faults first. */
 export function targetsFirst({ sampler, fullClients, compiled }: Session): NodeClient[] {
   const last = sampler.lastAnswered
   const targets = new Set(compiled.flatMap(fault => fault.targets))
@@ -95,7 +104,7 @@ export function targetsFirst({ sampler, fullClients, compiled }: Session): NodeC
 
 type Reading = Pick<RunRecord['history'][number], 'blocks' | 'problem' | 'refusals'>
 
-/** Reads all pages of blocks up to a height, whatever the earlier ones lack. The judge decides what is missing. */
+/** Reads all pages of blocks up to the height `top`, even if earlier pages fail. The judge decides what is missing. */
 export async function readOldBlocks(
   client: Pick<NodeClient, 'blocks'>,
   top: number,

@@ -7,20 +7,23 @@ import { withoutNodes } from '../../model/chain/convergence.ts'
 import { type NodeClient, NodeRefused } from '../../target/node-client.ts'
 import type { Recorder } from '../recorder.ts'
 
-/** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
+/** A node that does not answer in this time counts as silent in the round. It is longer than a busy machine needs. */
 const PATIENT_MS = 2_000
-/** Shorter during faults, so that nodes which are expected to be silent do not delay the rounds. */
+/** The timeout is shorter during faults, so that nodes which are expected to be silent do not delay the rounds. */
 const IMPATIENT_MS = 800
 /**
- * So many requests are sent together, and the next ones when these are answered or after this time. Otherwise an answer would spend its
- * time limit behind a thousand others in this process.
+ * Requests go out in batches of this many nodes. The next batch follows when they are answered, or after `waitMs`.
+ * Otherwise an answer could use up its time limit while it waits behind a thousand others in this process.
  */
 const BATCH = { nodes: 100, waitMs: 300 }
 
 export class Sampler {
-  /** Milliseconds from the start of one round to the next. */
+  /** This is the time from the start of one round to the next. */
   intervalMs: number
-  /** Nodes that should not answer. A round waits for them for one interval only: a paused one would delay every round. */
+  /**
+   * These nodes are not expected to answer. A round waits for them for only one interval, or a paused node would delay
+   * every round.
+   */
   stopped: ReadonlySet<string> = new Set()
   readonly #clients: readonly NodeClient[]
   readonly #recorder: Recorder
@@ -46,7 +49,7 @@ export class Sampler {
     return this.#recorder.rounds
   }
 
-  /** The validator sets that the rounds show, by height. */
+  /** Returns the validator sets that the rounds show, in the order of their heights. */
   get eras(): readonly ValidatorEra[] {
     return this.#erasIn(this.rounds)
   }
@@ -57,7 +60,10 @@ export class Sampler {
     return isInFault ? IMPATIENT_MS : PATIENT_MS
   }
 
-  /** The last round in which a node answered, without the stopped nodes. One that has halted still answers, with an old head. */
+  /**
+   * Returns the last round in which a node answered. It leaves out the stopped nodes, because one that has halted still
+   * answers with an old head.
+   */
   get lastAnswered(): RunRound | undefined {
     const last = this.rounds.findLast(({ views }) => views.some(({ name }) => !this.stopped.has(name)))
     return last && withoutNodes(this.stopped, last)
@@ -73,7 +79,10 @@ export class Sampler {
     this.#wake()
   }
 
-  /** Calls `find` after every round and returns its first defined result; undefined at the deadline or when the signal aborts. */
+  /**
+   * Calls `find` now and after every round, and returns its first defined result. Returns undefined at the deadline, or
+   * when the signal aborts.
+   */
   async until<T>(
     find: (rounds: readonly RunRound[]) => T | undefined,
     deadline: number,

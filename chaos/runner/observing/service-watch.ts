@@ -3,6 +3,7 @@
 
 import type { ServiceReading } from '../../../api/testnet/service.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 import { whyBehind } from '../../history/nodes/services.ts'
 import { MAX_READINGS, type RecordedReading } from '../../journal/record.ts'
@@ -18,7 +19,7 @@ import { collectEvents } from './event-collector.ts'
 import { Sampler } from './sampler.ts'
 
 const READ_EVERY_MS = 500
-/** A branch that is to be reverted may last for only a moment. */
+/** The service is read more often during a reorg, because a branch that is to be reverted may last only a moment. */
 const FORKED_READ_EVERY_MS = 200
 /** A reading is up to five requests, of at most 3 s each. */
 const READ_WITHIN_MS = 20_000
@@ -51,7 +52,7 @@ export class ServiceWatch {
     const sampler = new Sampler(clients, this.#recorder, { intervalMs: session.interval(SAMPLE_MS), now })
     sampler.start(round => {
       session.sampled(round)
-      // A service that waits for its nodes has no status yet, and must have its rows before it starts.
+      // A service that waits for its nodes has no status yet, but must have its link rules before it starts.
       for (const name of round.silent) for (const renew of session.renewals.values()) void renew(name)
     })
     await Promise.all([
@@ -67,7 +68,10 @@ export class ServiceWatch {
     this.#stopped.abort()
   }
 
-  /** Waits until each service has reached the height that its node has now. False when one has not in time; a note then says why. */
+  /**
+   * Waits until each service has reached the height that its node has now. If one does not in time, this returns false
+   * and records a note that says why.
+   */
   async untilCaughtUp(): Promise<boolean> {
     const session = this.#session
     const { experiment, sampler, signal, now } = session
@@ -75,7 +79,7 @@ export class ServiceWatch {
     const digests = sampler.lastAnswered?.digests
     if (!this.isEmpty) session.waitUntil(deadline, 'the services to catch up')
     const waits = this.#services.filter(isRead).map(async service => {
-      const goal = digests?.get(service.uses[0]!)?.head.height ?? 0
+      const goal = digests?.get(firstNodeOf(service))?.head.height ?? 0
       for (; ; await pause(READ_EVERY_MS, signal)) {
         const reading = await this.#read(service, signal)
         const why = service.hasProgress ? whyBehind(reading, goal) : undefined
@@ -89,19 +93,23 @@ export class ServiceWatch {
   }
 
   /** Records how far a service gets while a fault builds two branches, so that the judge knows what it had of them. */
-  async #readDuringReorgs({ name, uses, hasProgress }: RunService): Promise<void> {
+  async #readDuringReorgs(service: RunService): Promise<void> {
+    const { name, hasProgress } = service
     const { signal } = this.#stopped
     const { record, now } = this.#session
     let known: ServiceReading['progress']
     for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted; ) {
       await pause(FORKED_READ_EVERY_MS, signal)
       if (!record.windows.some(({ reorg, endedAt }) => reorg && endedAt === null)) continue
-      const asked = this.#clients.get(name)!.reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
+      const asked = this.#clientOf(name).reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
       const progress = (await asked.catch(() => undefined))?.progress
       if (!progress || (progress.height === known?.height && progress.hash === known?.hash)) continue
-      // A reading from after the faults must have been compared with the node.
+      // A reading from after the faults must be compared with the node, which this one was not.
       if (this.#session.enteredAt('heal') !== undefined) return
-      this.#recorder.append({ kind: 'reading', reading: { at: now(), service: name, node: uses[0]!, progress } })
+      this.#recorder.append({
+        kind: 'reading',
+        reading: { at: now(), service: name, node: firstNodeOf(service), progress },
+      })
       known = progress
       count++
     }
@@ -122,16 +130,23 @@ export class ServiceWatch {
   }
 
   /** Compares the service with the first of its nodes that no fault keeps down. */
-  async #read({ name, uses }: RunService, signal: AbortSignal): Promise<RecordedReading> {
+  async #read(service: RunService, signal: AbortSignal): Promise<RecordedReading> {
+    const { name, uses } = service
     const stopped = this.#session.stoppedForGood()
-    const node = uses.find(each => !stopped.has(each)) ?? uses[0]!
+    const node = uses.find(each => !stopped.has(each)) ?? firstNodeOf(service)
     const asked = { at: this.#session.now(), service: name, node }
     try {
-      return { ...asked, ...(await this.#clients.get(name)!.reading(node, { signal, timeoutMs: READ_WITHIN_MS })) }
+      return { ...asked, ...(await this.#clientOf(name).reading(node, { signal, timeoutMs: READ_WITHIN_MS })) }
     } catch (error) {
       return { ...asked, silence: truncated(reasonOf(error), MAX_REASON_CHARS) }
     }
   }
+
+  #clientOf(service: string): NodeClient {
+    return required(this.#clients.get(service), 'the client of service', service)
+  }
 }
+
+const firstNodeOf = ({ name, uses }: RunService): string => required(uses[0], 'the first node of service', name)
 
 const isRead = ({ hasProgress, hasCompare }: RunService): boolean => hasProgress || hasCompare

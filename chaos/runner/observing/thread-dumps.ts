@@ -7,16 +7,16 @@ import { NodeClient } from '../../target/node-client.ts'
 import { reasonOf } from '../../target/reason.ts'
 import type { ChaosTarget } from '../../target/target.ts'
 
-/** The findings that fail for a halt, a hang or a stuck node. */
+/** These findings fail for a halt, a hang or a stuck node. */
 const STANDSTILLS: readonly Finding['id'][] = ['halt', 'responsive', 'healed', 'finalizing', 'validators']
-/** The nodes that the verdict names come first. The others show what is normal. */
+/** At most this many nodes are dumped. Those that the verdict names come first, and the others show what is normal. */
 const MAX_DUMPED_NODES = 12
 const DUMPS_WITHIN_MS = 90_000
 
-/** Returns those of the nodes whose threads may explain the verdict; none unless something stood still. */
+/** Returns the nodes whose threads may explain the verdict. The list is empty unless something stood still. */
 export function nodesToDump(verdict: Pick<Verdict, 'findings' | 'cause'>, nodes: readonly string[]): string[] {
   const failed = verdict.findings.filter(({ id, passed }) => passed === false && STANDSTILLS.includes(id))
-  // What stands still after a crash follows from that, and the process is gone.
+  // A standstill after a crash follows from the crash, and the process that would explain it is gone.
   if (failed.length === 0 || verdict.cause?.finding === 'crash') return []
   const named = failed.flatMap(finding => finding.nodes ?? []).filter(node => nodes.includes(node))
   return [...new Set([...named, ...nodes])].slice(0, MAX_DUMPED_NODES)
@@ -40,7 +40,7 @@ export async function takeThreadDumps(
     }),
   )
   const chosen = nodesToDump(verdict, [...endpoints.keys()])
-  // All at once, because a node that ends changes what its peers do.
+  // All nodes are asked at the same time, because a node that ends changes what its peers do.
   const dumps = [...endpoints]
     .filter(([node]) => chosen.includes(node))
     .map(async ([node, target]) => {

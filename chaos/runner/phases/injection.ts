@@ -10,14 +10,18 @@ import { Failpoint } from '../injecting/failpoint.ts'
 import { type FaultContext, runFault } from '../injecting/fault.ts'
 import { waitForStart } from '../injecting/start.ts'
 import type { Session } from '../session.ts'
-import { abortForJudge, healBeforeStage, untilFailed } from './recovery.ts'
+import { abortForJudge, healBeforeStage, laterStageOf, untilFailed } from './recovery.ts'
 
-/** The usual time of the heals before and after a last stage, and of the observation: block intervals, and milliseconds more. */
+/**
+ * The heals before and after a last stage and the final observation usually take this many block intervals, plus
+ * `ENDING_MS`.
+ */
 const ENDING_BLOCKS = 12
 const ENDING_MS = 10_000
 
 /**
- * Resolves when every fault is over and lifted, early when the signal aborts, a stage has failed, or the next would not end by `endsBy`.
+ * Resolves when every fault is over and lifted. It resolves early if the signal aborts, if a stage has failed, or if
+ * the next stage would not end by `endsBy`.
  */
 export async function injectFaults(session: Session, endsBy = Number.POSITIVE_INFINITY): Promise<void> {
   const { compiled } = session
@@ -27,7 +31,7 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   session.enter('inject', END_OF_FAULTS, isTimed ? firstStart + endOf(compiled) : null)
   await injectStage(session, stages[0] ?? [], firstStart)
   for (const faults of stages.slice(1)) {
-    const { atMs } = faults[0]!.fault.stage!
+    const { atMs } = laterStageOf(faults)
     const mayBegin =
       endsInTime(session, faults, endsBy) &&
       (await healBeforeStage(session, faults).catch(error => abortForJudge(session, error))) &&
@@ -37,14 +41,14 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   }
 }
 
-/** Whether the run would be over at this time, if the stage began now and were its last. */
+/** Returns whether the run would be over by `endsBy`, if this stage began now and were its last. */
 const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], endsBy: number): boolean =>
-  endOf(faults) - faults[0]!.fault.stage!.atMs + ENDING_BLOCKS * testnet.blockIntervalMs <=
-  endsBy - Date.now() - ENDING_MS
+  endOf(faults) - laterStageOf(faults).atMs + ENDING_BLOCKS * testnet.blockIntervalMs <= endsBy - Date.now() - ENDING_MS
 
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()
-  // Further transactions would only bury the one that has caused a failure. So a stage that sends some ends with the failure.
+  // A stage that sends transactions ends as soon as the run has failed, because further transactions would only bury
+  // the one that caused the failure.
   const over = new AbortController()
   const watching =
     faults.some(onlySends) &&
@@ -100,7 +104,7 @@ async function injectNow(
 ): Promise<void> {
   const { experiment, recorder, now, signal, target, processes } = session
   const { name, atMs, when, select } = planned.fault
-  const compiled = session.compiled.find(({ fault }) => fault.name === name)!
+  const compiled = session.compiledFault(name)
   const { targets, sides } = aimOf(compiled, session.testnet.nodes)
   const plannedStart = when || select.pick ? now() : startedAt + atMs
   const window = recorder.window({

@@ -15,10 +15,11 @@ import { rowId } from '../../model/network/link-rules.ts'
 import { servicesOf } from '../../model/select.ts'
 import { writtenName } from '../../model/values.ts'
 import { reasonOf } from '../../target/reason.ts'
+import { requireCommands } from '../../target/target.ts'
 import { runProblems } from '../obstacles.ts'
 import type { Session } from '../session.ts'
 
-/** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
+/** The experiment cannot run on this testnet. This is a problem of usage or of the environment, and not a verdict. */
 export class PreflightFailed extends Error {
   readonly problems: readonly string[]
   constructor(problems: readonly string[]) {
@@ -29,8 +30,8 @@ export class PreflightFailed extends Error {
 }
 
 /**
- * Returns the refusal with the user's accounts from which the run has spent, because no verdict will name them. There is a record
- * for each chain, and the first has the bridges.
+ * Adds to the refusal the user's accounts from which the run has spent, because no verdict will name them. There is one
+ * record for each chain, and the first has the bridges.
  */
 export function withPayers(refusal: PreflightFailed, records: readonly RunRecord[]): PreflightFailed {
   const routes = records[0]?.routes ?? []
@@ -41,13 +42,17 @@ export function withPayers(refusal: PreflightFailed, records: readonly RunRecord
   return spent.length > 0 ? new PreflightFailed([...refusal.problems, ...spent]) : refusal
 }
 
-/** Nodes that the experiment before this one stopped or replaced may still be starting. */
+/**
+ * The preflight waits this long for silent nodes, because those that the previous experiment stopped or replaced may
+ * still be starting.
+ */
 const STARTING_MS = 20_000
 const RETRY_MS = 250
 
 /**
- * Also ends rows and faults of machines that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
- * PreflightFailed with all problems, among them the given gaps.
+ * Checks the nodes, and ends any link rules and host faults that an earlier run of the experiment has left. It resolves
+ * early if the signal aborts.
+ * @throws PreflightFailed with all problems, including the given `gaps`.
  */
 export async function preflight(session: Session, gaps: readonly string[]): Promise<void> {
   const { signal, now } = session
@@ -75,7 +80,7 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
     const once = commandsOf({ faults: experiment.faults, checks: checks.filter(({ everyMs }) => !everyMs) })
     await target.commands?.prepare(once, signal)
     for (const { node, request } of checks) {
-      if (request) target.commands!.sender(request, node ?? '')
+      if (request) requireCommands(target).sender(request, node ?? '')
     }
   } catch (error) {
     if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
@@ -84,9 +89,9 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
 
 interface Inspection {
   readonly problems: string[]
-  /** Nodes that should answer on both ports and do not. */
+  /** These nodes should answer on both ports, and do not. */
   readonly awaited: string[]
-  /** True when these nodes are the only problem. */
+  /** True if those nodes are the only problem, so that waiting may help. */
   readonly mayPass: boolean
 }
 
@@ -152,7 +157,7 @@ interface SilentNode {
   readonly reason: string
 }
 
-/** One sentence for all nodes that do not answer, with the reason of the first. */
+/** Returns one sentence for all nodes that do not answer, with the reason of the first. */
 export function silenceText(nodes: readonly Omit<SilentNode, 'joins'>[]): string {
   const [{ name, url, reason } = { name: '', url: '', reason: '' }] = nodes
   return nodes.length === 1

@@ -1,6 +1,7 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
 
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { historySince } from '../../faults/history-of.ts'
 import { type BoundaryWait, boundaryWaitOf } from '../../history/chain/boundaries.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
@@ -16,19 +17,28 @@ import { readHistory, targetsFirst, withinPhase } from '../observing/history.ts'
 import type { Session } from '../session.ts'
 import type { OwnWorkload } from '../user-commands/own-workload.ts'
 
-/** Shorter rounds while the network heals, to measure the time to one head. */
+/** Rounds are shorter while the network heals, to measure the time until all nodes have one head. */
 const HEAL_SAMPLE_MS = 250
-/** The judge looks at a healed network after so many rounds, and at one that has not healed half as often. */
+/**
+ * A look is one evaluation of the record by the judge. It looks at a healed network after this many rounds, and half as
+ * often at one that has not healed.
+ */
 const ROUNDS_PER_LOOK = 2
-/** Sending stops so many block intervals before the earliest end, so that the run need not wait for its last transactions. */
+/**
+ * Sending stops this many block intervals before the earliest end, so that the run need not wait for its last
+ * transactions.
+ */
 const DRAIN_BLOCKS = 2
-/** So many nodes get transactions until they have accepted one after the heal, beside those that refused their last. */
+/**
+ * After the heal, this many nodes get transactions until each has accepted one. So do the nodes that refused their last
+ * transaction.
+ */
 const PROBED_NODES = 8
 
 /** These findings need what the runner reads at the end, which takes many requests. */
 const readAtTheEnd: readonly OpenQuestion[] = ['transactions', 'reads', 'lookups', 'history']
 
-/** What the runner usually waits for while a finding is open. */
+/** These texts say what the runner usually waits for while a finding is open. */
 const awaited: Readonly<Partial<Record<OpenQuestion, string>>> = {
   fork: 'a final block',
   state: 'the state of every node',
@@ -51,12 +61,17 @@ function awaitedText(open: readonly OpenQuestion[], wait?: BoundaryWait): string
     .join(', and for ')
 }
 
-/** Between two stages the judge looks when the nodes have one head, and otherwise this often, because a long record takes time. */
+/**
+ * Between two stages, the judge looks when the nodes have one head. Otherwise it looks only this often, because a long
+ * record takes time.
+ */
 const UNHEALED_LOOK_MS = 5_000
-/** After a look at the whole run, the runner rests so many times as long as that took. */
+/** After a look at the whole run, the runner rests this many times as long as the look took. */
 const REST_FACTOR = 8
 
-/** Ends the run in order when the judge has thrown, so that its faults are lifted and its journal gets an end. */
+/**
+ * Ends the run in an orderly way when the judge has thrown, so that its faults are lifted and its journal gets an end.
+ */
 export function abortForJudge(session: Session, error: unknown): false {
   session.abort(`judging the run so far threw ${error}; please report that with the journal of this run`)
   return false
@@ -78,13 +93,17 @@ export async function untilFailed(session: Session, signal: AbortSignal): Promis
   }
 }
 
+/** Returns the stage of these faults, which must not be the first stage of the run. */
+export const laterStageOf = (faults: readonly CompiledFault[]) =>
+  required(faults[0]?.fault.stage, 'the stage of the next faults')
+
 /**
- * Waits for the heal after the stages so far, and watches the nodes until every rule holds. Returns whether the next stage may begin.
- * `next`: its faults.
+ * Waits for the heal after the stages so far, and watches the nodes until every rule holds. Returns whether the next
+ * stage, whose faults are `next`, may begin.
  */
 export async function healBeforeStage(session: Session, next: readonly CompiledFault[]): Promise<boolean> {
   const { experiment, testnet, sampler, signal, now } = session
-  const { number } = next[0]!.fault.stage!
+  const { number } = laterStageOf(next)
   const since = now()
   const earlier = sampler.rounds.length
   const isStable = (rounds: readonly SampleRound[]) =>
@@ -111,7 +130,10 @@ export async function healBeforeStage(session: Session, next: readonly CompiledF
   )
 }
 
-/** Returns whether all rules held by this time. A later fault must not cure a node that is unwell, so none begins until then. */
+/**
+ * Returns whether all rules hold by the time `latest`. No further fault begins until they do, because it could cure a
+ * node that has a problem and so hide it.
+ */
 async function watchUntilWell(session: Session, next: readonly CompiledFault[], latest: number): Promise<boolean> {
   const { sampler, recorder, signal, now } = session
   while (!signal.aborted) {
@@ -139,7 +161,9 @@ async function watchUntilWell(session: Session, next: readonly CompiledFault[], 
   return false
 }
 
-/** Reads the old blocks of one node that the next stage restarts or wipes, which might repair them. */
+/**
+ * Reads and judges the old blocks of one node that the next stage restarts or wipes, because that might repair them.
+ */
 async function judgeOldBlocks(session: Session, next: readonly CompiledFault[], latest: number) {
   const { record, recorder } = session
   const lastHit = (node: string): number => record.windows.findLastIndex(({ targets }) => targets.includes(node))
@@ -164,17 +188,24 @@ function readLatest(session: Session): { history: RunHistory; isWhole: boolean }
     : { history: session.history(), isWhole: true }
 }
 
-/** Returns whether the network has healed in time, the heal still has time, or the faults end here. */
+/**
+ * Returns `next` if the network has healed in time, `wait` if the heal still has time, and `end` if no further stage
+ * may begin.
+ */
 export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' => {
   const { faults, deadline, launches, lastRoundAt, record } = history
   const heal = healOf(history)
   if (hasFailedBeforeHeal(history)) return 'end'
-  // No fault may have begun so far.
+  // It may be that no fault has begun so far.
   if (heal || !faults) return (heal?.at ?? 0) <= deadline ? 'next' : 'end'
   const isLaunching = launches.some(({ to }) => to === Infinity)
   return lastRoundAt > deadline + (isLaunching ? record.experiment.heal.withinMs : 0) ? 'end' : 'wait'
 })
 
+/**
+ * Runs the phases `heal` and `observe`. It resolves when the judge has all its evidence, the time limits have passed,
+ * or the run is aborted.
+ */
 export async function recover(session: Session, own?: OwnWorkload): Promise<void> {
   const { experiment, testnet, sampler, signal, now } = session
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
@@ -195,11 +226,15 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
       continue
     }
     const { history, isWhole } = readLatest(session)
-    // It moves when Trellis needs time to start a client.
+    // The deadline moves if Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
     // A script may go on long after its last fault, and the last transactions are sent only then.
-    const healedAt = Math.max(Math.min(deadline, heal?.last.at ?? deadline), session.enteredAt('heal')!, settledAt)
+    const healedAt = Math.max(
+      Math.min(deadline, heal?.last.at ?? deadline),
+      required(session.enteredAt('heal'), 'the start of the heal'),
+      settledAt,
+    )
     // What goes wrong at a boundary gets as much time to show as what the faults have caused.
     const boundaries = boundaryWaitOf(history)
     const since = Math.max(healedAt, boundaries?.crossedBy ?? 0)
@@ -211,7 +246,8 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal && session.enteredAt('observe') === undefined) session.enter('observe', awaitedText(['healed']), null)
     const whole = isWhole ? history : now() >= enough && session.history()
-    const open = now() >= latest ? [] : whole ? openFindings(whole) : ['healed' as const]
+    let open: readonly OpenQuestion[] = []
+    if (now() < latest) open = whole ? openFindings(whole) : ['healed']
     const missing = open.filter(id => !readAtTheEnd.includes(id))
     const isNearlyOver = missing.length === 0
     // Few runs come near the limit of the observation, so it is shown only when they need more than the usual time.

@@ -2,6 +2,7 @@
 // is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 37).
 
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { durationOf, type FaultSpec } from '../../experiment/schema.ts'
 import type { ScriptState } from '../../experiment/script.ts'
@@ -21,7 +22,7 @@ const MIN_DURATION_MS = 100
 export interface ScriptSource {
   /** Returns the latest state that is known. Never rejects. */
   read(signal: AbortSignal): Promise<ScriptState>
-  /** Time between two reads. */
+  /** This is the time between two reads. */
   readonly everyMs: number
   /** Returns the values of the experiment with these faults for each chain, and the time limits of the bridges. */
   resolve(faults: FaultSpec[]): {
@@ -43,7 +44,7 @@ export interface ScriptedChain {
 }
 
 interface Step {
-  /** The fault with the time at which it began, and with its real duration once it is over. */
+  /** This is the fault with the time at which it began, and with its real duration once it is over. */
   spec: FaultSpec
   readonly lift: AbortController
   isOver: boolean
@@ -62,7 +63,7 @@ export async function injectScript(
   const sessions = chains.map(({ session }) => session)
   const startedAt = now()
   const limitMs = Math.max(...sessions.map(({ compiled }) => endOf(compiled)))
-  // It follows from the plan, which the record is about to lose.
+  // The interval follows from the planned experiment, which the record is about to lose, so it is stored by itself.
   for (const { recorder, sampler } of sessions) recorder.set({ sampleMs: sampler.intervalMs })
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
@@ -76,7 +77,8 @@ export async function injectScript(
   }
   const ownFault = ({ compiled }: Session, name: string) =>
     compiled.find(({ fault }) => fault.name === name && !fault.elsewhere)
-  const compiledOf = (name: string) => sessions.map(session => ownFault(session, name)).find(Boolean)!
+  const compiledOf = (name: string) =>
+    required(sessions.map(session => ownFault(session, name)).find(Boolean), 'compiled fault', name)
 
   async function play(written: FaultSpec): Promise<void> {
     const { name } = written
@@ -98,8 +100,8 @@ export async function injectScript(
     }
     await injectFault(session, compiledOf(name), startedAt, { lifted: step.lift.signal })
     const window = session.record.windows.find(({ fault }) => fault === name)
-    const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
-    if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)
+    const whyNotBegun = session.record.starts?.find(({ fault }) => fault === name)?.failure
+    if (whyNotBegun !== undefined) abort(`fault ${name} did not begin: ${whyNotBegun}`)
     const run = commandRunOf(session.record, name)
     if (run && run.exitCode !== 0) abort(`the step ${name} ${commandEndText(run)}`)
     const [failure] = window?.failures ?? []
@@ -121,7 +123,8 @@ export async function injectScript(
       if (signal.aborted) break
       // The targets of a staggered fault have their own times.
       const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
-      if (isDue && !staggerOf(compiledOf(fault.name))) steps.get(fault.name)!.lift.abort()
+      if (isDue && !staggerOf(compiledOf(fault.name)))
+        required(steps.get(fault.name), 'the step of fault', fault.name).lift.abort()
     }
     if (isComplete && steps.values().every(({ isOver }) => isOver)) break
     if (!isComplete && now() >= startedAt + limitMs)
@@ -131,7 +134,10 @@ export async function injectScript(
   await Promise.all(running)
 }
 
-/** Records the time limits of the bridges, which grow with the longest fault. The plan of a script has a longer one than its run. */
+/**
+ * Records the time limits of the bridges, which grow with the longest fault. The faults that a script plans are longer
+ * than those that it really injects.
+ */
 export function limitTransfers({ record, recorder }: Session, bridges: readonly BridgeLimit[]): void {
   for (const [route, { bridge, withinMs }] of (record.routes ?? []).entries()) {
     const limit = bridges.find(({ name }) => name === bridge)
@@ -142,7 +148,10 @@ export function limitTransfers({ record, recorder }: Session, bridges: readonly 
 /** Returns a time as a file states it. */
 export const asDuration = (ms: number): string => `${Math.round(ms)}ms`
 
-/** Returns the experiment for which the injector of a script is chosen: its later faults may cut the links of any node. */
+/**
+ * Returns the experiment with a placeholder partition. The injector of a script is chosen for this, because the
+ * script's later faults may cut the links of any node.
+ */
 export function withAnyCut(experiment: Experiment): Experiment {
   const action = { kind: 'partition', shape: 'halves', direction: 'both' } as const
   return { ...experiment, faults: [...experiment.faults, { name: '', atMs: 0, durationMs: 0, select: {}, action }] }

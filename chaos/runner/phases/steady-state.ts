@@ -2,6 +2,7 @@
 
 import { hasSlots } from '../../../api/testnet/promises.ts'
 import { median } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import {
@@ -30,20 +31,32 @@ import { needsFinalBlock } from '../obstacles.ts'
 import type { Session } from '../session.ts'
 import { PreflightFailed } from './preflight.ts'
 
-/** Where nothing is promised, the judge expects blocks of the validators that had one before the faults. They get so many intervals. */
+/**
+ * If the chain does not promise who makes blocks, the judge expects blocks from the validators that made one before the
+ * faults. The run waits up to this many block intervals for each to make one.
+ */
 const PRODUCER_BLOCKS = 32
-/** A limit such as `1.5x` depends on the figures of the steady state, which so many intervals show. */
+/**
+ * A relative limit such as `1.5x` depends on the figures of the steady state, which is then watched for this many block
+ * intervals.
+ */
 const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
 /** A measurement of the block interval ends at this standard error, or else after half of the time for the steady state. */
 const WANTED_ERROR = 0.08
-/** So many waits for a block must agree with a declared interval. */
+/** This many waits for a block must agree with a declared interval. */
 const CONFIRMING_WAITS = 3
-/** While they do not and chance may explain that, the run waits for this share of the time for the steady state. */
+/**
+ * While they disagree by no more than chance may explain, the run waits for up to this share of the time for the steady
+ * state.
+ */
 const COMPARING_SHARE = 0.8
 
-/** False when the steady state was not reached in time; a note then says why. Throws PreflightFailed for a wrong block interval. */
+/**
+ * Waits for the steady state. If it is not reached in time, this returns false and records a note that says why.
+ * @throws PreflightFailed if the chain contradicts its declared block interval.
+ */
 export async function reachSteadyState(session: Session): Promise<boolean> {
   const { experiment, now } = session
   const { withinMs, samples, finalizing } = experiment.steadyState
@@ -87,13 +100,17 @@ async function awaitFinalBlock({ sampler, signal }: Session, deadline: number): 
   await sampler.until(rounds => highestFinalized(rounds.slice(-1)) > 0 || undefined, deadline, signal)
 }
 
-/** Measures the block interval, or compares the declared one with the chain. False when too few blocks came for a measurement. */
+/**
+ * Measures the block interval, or compares the declared one with the chain. Returns false if too few blocks came for a
+ * measurement.
+ */
 async function settleInterval(session: Session, begun: number): Promise<boolean> {
   const { testnet, experiment, sampler, signal, now } = session
   const { withinMs } = experiment.steadyState
   const { previous } = session.record
   if (previous) {
-    // A chain that has become slower must be compared with its start.
+    // A later round of a soak keeps the first measurement, so that a chain that has become slower is compared with its
+    // start.
     if (previous.blockIntervalError !== undefined)
       session.setMeasuredInterval(previous.blockIntervalMs, previous.blockIntervalError)
     return true
@@ -131,14 +148,18 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
   return measured !== undefined
 }
 
-/** Returns the length of a slot by the times of the blocks, because empty slots are counted with it; undefined without slots. */
+/**
+ * Returns the length of a slot, or undefined if the chain has no slots. It uses the times in the blocks, because the
+ * judge counts empty slots with this length.
+ */
 function slotMsOf(session: Session, measured: MeasuredInterval): number | undefined {
   const { testnet } = session
   if (!hasSlots(testnet) || testnet.blockTimes === 'other') return undefined
   const { known } = session.history().blocks
-  const gaps = [...known.values()].flatMap(({ parent, stampedAt }) =>
-    known.has(parent) ? stampedAt - known.get(parent)!.stampedAt : [],
-  )
+  const gaps = [...known.values()].flatMap(({ parent, stampedAt }) => {
+    const parentBlock = known.get(parent)
+    return parentBlock ? stampedAt - parentBlock.stampedAt : []
+  })
   const slotMs = median(gaps)
   return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
 }
@@ -153,7 +174,7 @@ function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
 
 const finalizedOf = ({ digests }: RunRound, node: string): number => digests.get(node)?.finalized.height ?? 0
 
-/** Validators that have not produced a block according to the events. */
+/** Returns the validators that have not produced a block according to the events. */
 function withoutBlock(session: Session): string[] {
   const { record, recorder, testnet } = session
   const makers = new Set(
@@ -199,7 +220,7 @@ function whyUnsteady(session: Session): string {
   if (apart) return apart
   const { awaitedGenerator } = session.workload
   if (awaitedGenerator) return `the generator of transactions was not ready in time: ${awaitedGenerator}`
-  const last = sampler.rounds.at(-1)!
+  const last = required(sampler.rounds.at(-1), 'the last round')
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
   if (withinMs <= baselineMs)
     return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`

@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../../api/experiment/commands.ts'
 import type { CheckTry } from '../../../api/experiment/user-checks.ts'
 import { isProducer } from '../../../api/testnet/roles.ts'
+import { required } from '../../../foundation/required.ts'
 import { Redactor } from '../../../foundation/secrets/redaction.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { commandsOf } from '../../experiment/resolve.ts'
@@ -11,10 +12,10 @@ import { traitsOf } from '../../faults/table.ts'
 import type { FaultWindow } from '../../journal/record.ts'
 import type { Experiment } from '../../model/values.ts'
 import { reasonOf } from '../../target/reason.ts'
-import type { CommandEnd, Commands } from '../../target/target.ts'
+import { type CommandEnd, type Commands, requireCommands } from '../../target/target.ts'
 import type { Session } from '../session.ts'
 
-/** The limit for the output of all commands of a run together, because every report quotes it. */
+/** The output of all commands of a run together is limited to this, because every report quotes it. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
 const MAX_PROBLEM_CHARS = 1_000
 
@@ -23,13 +24,13 @@ export async function runStep(session: Session, command: UserCommand, window: Fa
   const { fault: name } = window
   const { recorder } = session
   const chosen = chooseNode(session, window.targets)
-  const node = chosen ?? window.targets[0]!
+  const node = chosen ?? required(window.targets[0], 'the first target of step', name)
   let run: CommandRun = { name, node, startedAt: null, endedAt: null, output: '' }
   const update = (news: Partial<CommandRun>): void => {
     run = { ...run, ...news }
     recorder.append({ kind: 'command', command: run })
   }
-  // A step holds nothing at its nodes.
+  // A step has no hits, because it does nothing to the processes of its nodes.
   recorder.evidence(name, { hits: [] })
   update({})
   const { to, exitCode, problem, output } = await tryCommand(session, command, `step-${name}`, chosen, at => {
@@ -38,7 +39,7 @@ export async function runStep(session: Session, command: UserCommand, window: Fa
   })
   update({
     endedAt: to,
-    output: recordedText(session.target.commands!, output, outputRoom(session.experiment)),
+    output: recordedText(requireCommands(session.target), output, outputRoom(session.experiment)),
     ...(exitCode === undefined ? { problem: problem ?? timeoutText(session, command) } : { exitCode }),
   })
   const times = window.injectedAt !== null && { liftedAt: to, endedAt: to, plannedEnd: to }
@@ -53,7 +54,7 @@ export async function tryCommand(
   node: string | undefined,
   onStart?: (at: number) => void,
 ): Promise<CheckTry> {
-  const commands = target.commands!
+  const commands = requireCommands(target)
   let from = now()
   let hasStarted = false
   const started = (): void => {
@@ -85,11 +86,14 @@ export async function tryCommand(
 
 /** Says that a command which runs once has reached its timeout, and what may explain that in this world. */
 export function timeoutText({ target }: Session, { timeoutMs }: Pick<UserCommand, 'timeoutMs'>): string {
-  const hint = target.commands!.timeoutHint
+  const hint = requireCommands(target).timeoutHint
   return `was killed after its timeout of ${span(timeoutMs)}${hint ? ` (${hint})` : ''}`
 }
 
-/** Chooses as `trellis env` does: the first node that works, and a seed only if there is no other. */
+/**
+ * Chooses a node as `trellis env` does. It takes the first that works, and a bootstrap or light node only if there is
+ * no other.
+ */
 export function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
   const { testnet, sampler } = session
   const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name))

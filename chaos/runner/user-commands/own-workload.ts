@@ -1,13 +1,16 @@
-// Runs the team's own workload from the steady state until the drain, and passes its operations on (ADR 111).
+// Runs the user's own workload, from before the steady state until sending winds down after the heal, and passes its
+// operations on to the record (ADR 111).
+
 import { MAX_OUTPUT_CHARS } from '../../../api/experiment/commands.ts'
 import type { Operation } from '../../../api/workload/operations.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { OutputTail } from '../../../foundation/text/output-tail.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 import { exitText } from '../../history/command-runs.ts'
 import { reasonOf } from '../../target/reason.ts'
-import type { WorkloadProgram } from '../../target/target.ts'
+import { requireCommands, type WorkloadProgram } from '../../target/target.ts'
 import type { Session } from '../session.ts'
 import { chooseNode, recordedText } from './commands.ts'
 import { ReportedOperations } from './reported-operations.ts'
@@ -24,7 +27,7 @@ export class OwnWorkload {
   readonly #otherOutput = new OutputTail()
   readonly #counts = { lines: 0, operations: 0 }
   #unfinished = ''
-  /** When its latest operation ended. */
+  /** The workload's latest operation ended at this time. */
   #lastAt = 0
   #problem: string | undefined
   #ended: Promise<void> | undefined
@@ -32,9 +35,12 @@ export class OwnWorkload {
   /** Returns the workload of the experiment or of the library; undefined without one. */
   static of(session: Session): OwnWorkload | undefined {
     const { workload: command } = session.experiment
-    const { commands, ownWorkload } = session.target
+    const { ownWorkload } = session.target
     if (!command) return ownWorkload && new OwnWorkload(session, ownWorkload)
-    return new OwnWorkload(session, { ...command, run: request => commands!.run(command, request) })
+    return new OwnWorkload(session, {
+      ...command,
+      run: request => requireCommands(session.target).run(command, request),
+    })
   }
 
   private constructor(session: Session, program: WorkloadProgram) {
@@ -42,7 +48,10 @@ export class OwnWorkload {
     this.#program = program
   }
 
-  /** Starts it, and resolves with its first operation. Without one it aborts the run, which could not pass. */
+  /**
+   * Starts the workload, and resolves when it has reported its first operation. If none comes, this aborts the run,
+   * which could not pass.
+   */
   async start(): Promise<void> {
     const session = this.#session
     const { target, testnet, recorder, sampler, experiment } = session
@@ -50,9 +59,9 @@ export class OwnWorkload {
     const sampledBy = session.now() + experiment.steadyState.withinMs
     await sampler.until(rounds => rounds.at(-1)?.views[0], sampledBy, session.signal)
     if (session.signal.aborted) return
-    const commands = target.commands!
+    const commands = requireCommands(target)
     const names = testnet.nodes.map(({ name }) => name)
-    const node = chooseNode(session, names)!
+    const node = required(chooseNode(session, names), 'a node for the workload')
     const urls = new Map(names.map(name => [name, commands.urlsOf(name)]))
     const reader = new ReportedOperations({ urls, node, launchedAt: Date.now(), delayMs: commands.outputDelayMs ?? 0 })
     const started = Promise.withResolvers<void>()
@@ -71,7 +80,7 @@ export class OwnWorkload {
     if (this.#problem) session.abort(`your workload ${this.#problem}`)
   }
 
-  /** Ends it once it has shown that it has outlived the faults. */
+  /** Ends the workload once it has reported an operation after the faults. */
   async finish(faultsEnd: number): Promise<void> {
     if (!this.#stopped.signal.aborted) await this.#expectOperation(faultsEnd, 'after the faults')
     await this.stop()
@@ -91,7 +100,7 @@ export class OwnWorkload {
     await session.showWait('an operation of your workload', session.now() + timeoutMs, wait())
   }
 
-  /** Ends it, and resolves when all its operations have been passed on. */
+  /** Ends the workload, and resolves when all its operations have been passed on. */
   async stop(): Promise<void> {
     this.#stopped.abort()
     await this.#ended
@@ -99,10 +108,10 @@ export class OwnWorkload {
 
   #read(text: string, reader: ReportedOperations): Operation[] {
     const lines = (this.#unfinished + text).split('\n')
-    this.#unfinished = lines.pop()!.slice(0, MAX_LINE_CHARS)
+    this.#unfinished = required(lines.pop(), 'the last line').slice(0, MAX_LINE_CHARS)
     const at = Date.now()
     const operations: Operation[] = []
-    // The operations after a wrong line could contradict the record only because that line is missing.
+    // Reading stops at a wrong line, because later operations could contradict the record only for lack of that line.
     for (const line of lines.values().filter(() => !this.#problem))
       try {
         this.#counts.lines++
@@ -131,6 +140,6 @@ export class OwnWorkload {
   }
 
   #recorded(text: string, maxChars = Infinity): string {
-    return recordedText(this.#session.target.commands!, text, maxChars)
+    return recordedText(requireCommands(this.#session.target), text, maxChars)
   }
 }

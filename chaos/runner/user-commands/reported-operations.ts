@@ -1,19 +1,25 @@
-// Reads the lines of the team's own workload as operations, with the runner's names and times. Pure.
+// Parses the lines that the user's own workload prints into operations, with the runner's names for nodes and the
+// runner's times. Pure.
+
 import { z } from 'zod'
 import { formatPath } from '../../../api/parsing/errors.ts'
 import { checkPlain } from '../../../api/parsing/parse.ts'
 import { MAX_OPERATIONS, type Operation, OWN_KEY_PREFIX, operationSchema } from '../../../api/workload/operations.ts'
 import { tryParseJson } from '../../../foundation/json/json.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 
 /** Lines that arrive within this time may have waited in one buffer. */
 const BURST_MS = 100
-/** An operation without `start` is taken to have begun so long before the program's previous output. */
+/** An operation without `start` is assumed to have begun this long before the program's previous output. */
 const ASSUMED_MS = 1_000
 /** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
 const LEAST_TIME_MS = 1e11
 const KIND = /"kind"\s*:\s*"(send|lookup|read|events)"/
-/** Many languages print null for a field without a value. In these it is an answer, or its default would be a guess. */
+/**
+ * Many languages print null for a field without a value, so null usually counts as absent. It is kept in these fields,
+ * where it is an answer or where a default would be a guess.
+ */
 const KEEPS_NULL = ['value', 'outcome', 'node']
 
 const text = z.union([z.string(), z.int().transform(String)], {
@@ -47,7 +53,7 @@ const lineSchema = z
   .required({ kind: true })
 type Line = z.infer<typeof lineSchema>
 
-/** Without this field, an answer could not be checked. */
+/** An operation of each kind needs this field, without which its answer could not be checked. */
 const answerFields = { send: 'id', lookup: 'found', read: 'value', events: 'events' } as const
 
 function inMilliseconds(time: number): number {
@@ -56,35 +62,43 @@ function inMilliseconds(time: number): number {
   return ms
 }
 
-/** @throws Error that names the field and the fix */
+/**
+ * Validates the value against the schema.
+ * @throws An `Error` that names the field and the fix.
+ */
 function checked<T>(schema: z.ZodType<T>, plain: unknown): T {
   const result = checkPlain({ kind: 'operation', schema }, plain)
   if ('value' in result) return result.value
-  const { path, message, fix } = result.violations[0]!
+  const { path, message, fix } = required(result.violations[0], 'the first violation')
   throw new Error(`\`${formatPath(path)}\`: ${message}; ${fix}`)
 }
 
 const hostOf = (url: string): string | undefined => URL.parse(url.includes('//') ? url : `http://${url}`)?.host
 
 export interface ReportingPlace {
-  /** The URLs of each node. */
+  /** This maps each node to its URLs. */
   readonly urls: ReadonlyMap<string, readonly string[]>
-  /** The node of a line that names none. */
+  /** A line that names no node is about this one. */
   readonly node: string
-  /** When the program was launched. This and all other times are on the runner's clock. */
+  /** The program was launched at this time. This and all other times are on the runner's clock. */
   readonly launchedAt: number
-  /** How long the fastest lines need to arrive from a machine with another clock; 0 on the runner's own. */
+  /**
+   * The fastest lines need this long to arrive from a machine with another clock. It is 0 on the runner's own machine.
+   */
   readonly delayMs: number
 }
 
 export class ReportedOperations {
   readonly #place: ReportingPlace
   readonly #writtenKeys = new Set<string>()
-  /** The nodes by their names, their URLs, and the hosts that only one of them has. */
+  /** Finds a node by its name, by one of its URLs, or by a host that no other node has. */
   readonly #nodes = new Map<string | undefined, string>()
-  /** The least difference so far between a line's arrival and its time. The program's clock is at most so far behind. */
+  /**
+   * This is the least difference so far between a line's arrival and its time. The program's clock is at most this far
+   * behind.
+   */
   #behindMs = Infinity
-  /** When the previous burst of lines began, and when the latest did. */
+  /** These are the times at which the previous and the latest burst of lines began. */
   #bursts: readonly [number, number]
 
   constructor(place: ReportingPlace) {
@@ -94,10 +108,13 @@ export class ReportedOperations {
       [...new Set([node, ...urls, ...urls.flatMap(url => hostOf(url) ?? [])])].map(name => ({ name, node })),
     )
     for (const [name, [first, other]] of Map.groupBy(all, ({ name }) => name))
-      if (!other) this.#nodes.set(name, first!.node)
+      if (first && !other) this.#nodes.set(name, first.node)
   }
 
-  /** Returns the operation in a line that arrived at this time; undefined for other output. @throws Error with the fix */
+  /**
+   * Returns the operation in a line that arrived at this time, or undefined if the line is other output.
+   * @throws An `Error` with the fix, if the line is meant as an operation and is wrong.
+   */
   read(printed: string, at: number): Operation | undefined {
     const json = printed.trimStart().startsWith('{') ? (tryParseJson(printed) as object | undefined) : undefined
     const isMeant = json && 'kind' in json && (Object.hasOwn(answerFields, `${json.kind}`) || 'outcome' in json)

@@ -9,22 +9,29 @@ import {
   type UserCheck,
 } from '../../../api/experiment/user-checks.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { onlySends } from '../../faults/transactions/action.ts'
 import { failedStep } from '../../history/command-runs.ts'
 import { COMMAND_START_MS } from '../../model/run-length.ts'
 import { reasonOf } from '../../target/reason.ts'
-import type { CommandEnd } from '../../target/target.ts'
+import { type CommandEnd, requireCommands } from '../../target/target.ts'
 import type { Session } from '../session.ts'
 import { chooseNode, recordedText, timeoutText, tryCommand } from './commands.ts'
 
 /** The output of a try that does not break its check is cut shorter, because a check may have many. */
 const MAX_MISS_CHARS = 1_000
-/** Of the tries in a row that miss in the same way, one is kept in this time. */
+/** Of consecutive tries that miss in the same way, the record keeps one in this time. */
 const KEPT_MISS_EVERY_MS = 1_000
-/** A try that has just begun before a fault says little about it, so the next one is kept too. */
+/**
+ * The record keeps this many passes after each start or end of a fault. The first may have begun just before that
+ * moment, and then says little about it.
+ */
 const KEPT_PASSES = 2
 
-/** Resolves when each repeated check has had its first try. The function in the result ends them, after the tries that have begun. */
+/**
+ * Starts the repeated checks, and resolves when each has had its first try. The result is a function that ends them,
+ * after the tries that have begun.
+ */
 export async function startRepeatedChecks(session: Session): Promise<() => Promise<void>> {
   const { experiment, now } = session
   const checks = (experiment.checks ?? []).filter(({ everyMs }) => everyMs)
@@ -32,26 +39,28 @@ export async function startRepeatedChecks(session: Session): Promise<() => Promi
   const longestMs = COMMAND_START_MS + Math.max(...checks.map(({ timeoutMs }) => timeoutMs))
   session.waitUntil(now() + longestMs, 'the first try of each check')
   const ending = new AbortController()
-  const firsts = checks.map(() => Promise.withResolvers<void>())
-  const running = checks.map((check, index) => {
-    const { resolve } = firsts[index]!
-    return runCheck(session, check, ending.signal, resolve).finally(resolve)
+  const started = checks.map(check => {
+    const { promise: firstTry, resolve } = Promise.withResolvers<void>()
+    return { firstTry, running: runCheck(session, check, ending.signal, resolve).finally(resolve) }
   })
-  await Promise.all(firsts.map(({ promise }) => promise))
+  await Promise.all(started.map(({ firstTry }) => firstTry))
   return async () => {
     ending.abort()
-    await Promise.all(running)
+    await Promise.all(started.map(({ running }) => running))
   }
 }
 
-/** Runs the other checks one after the other. After a failed step they would look for what never happened. */
+/**
+ * Runs the checks without `every`, one after the other. They are skipped after a failed step, because they would look
+ * for what never happened.
+ */
 export async function runFinalChecks(session: Session): Promise<void> {
   const { experiment, record, signal, now } = session
   if (!record.steady || failedStep(record)) return
   for (const check of experiment.checks ?? []) {
     if (check.everyMs || signal.aborted) continue
     session.waitUntil(now() + check.timeoutMs, `the check ${check.name}`)
-    // A check that is ending makes one try.
+    // With a signal that has already aborted, the check makes exactly one try.
     await runCheck(session, check, AbortSignal.abort(), () => {})
   }
 }
@@ -59,16 +68,20 @@ export async function runFinalChecks(session: Session): Promise<void> {
 /** Records the tries of a check. It stops at the first try if that does not succeed, and at any that breaks the check. Never rejects. */
 async function runCheck(session: Session, check: UserCheck, ending: AbortSignal, onTry: () => void) {
   const { record, signal, testnet } = session
-  const commands = session.target.commands!
+  const commands = requireCommands(session.target)
   const { name, command, everyMs } = check
   const names = testnet.nodes.map(each => each.name)
   const node = check.node ?? chooseNode(session, names) ?? ''
   const report = (news: Partial<CheckRun>): void => session.recorder.append({ kind: 'check', check: { ...news, name } })
   report({ node })
-  const run: Readonly<CheckRun> = record.checks!.find(each => each.name === name)!
+  const run: Readonly<CheckRun> = required(
+    record.checks?.find(each => each.name === name),
+    'the record of check',
+    name,
+  )
   let edges = 0
   let kept = 0
-  /** The last kept miss, unless a try has succeeded since. */
+  /** This is the last miss that was kept, unless a try has succeeded since. */
   let missed: CheckTry | undefined
   try {
     for await (const { from, to, exitCode, problem, isUnanswered, output } of makeTries(session, check, node, ending)) {
@@ -91,8 +104,8 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
       // Only the judge can say whether a fault explains the silence of a node.
       const mayBeDown = isUnanswered && check.node && wasHit(session, node)
       const isLast = run.tries === 0 || ((exitCode ?? CANNOT_TELL) < CANNOT_TELL && !mayBeDown)
-      const isSame = missed && missed.exitCode === exitCode
-      if (!isLast && isSame && (from < missed!.from + KEPT_MISS_EVERY_MS || (check.node && session.isDown(node)))) {
+      const sameMiss = missed && missed.exitCode === exitCode ? missed : undefined
+      if (!isLast && sameMiss && (from < sameMiss.from + KEPT_MISS_EVERY_MS || (check.node && session.isDown(node)))) {
         report(counted)
         continue
       }
@@ -119,7 +132,7 @@ async function* makeTries(
 ): AsyncGenerator<CheckTry> {
   const { signal } = session
   const { name, command = [], image, timeoutMs, everyMs = 0 } = check
-  const send = check.request && session.target.commands!.sender(check.request, node)
+  const send = check.request && requireCommands(session.target).sender(check.request, node)
   const over = AbortSignal.any([ending, signal])
   const aborted = new Promise<CommandEnd>(resolve => signal.addEventListener('abort', () => resolve({ output: '' })))
   do {
@@ -129,7 +142,7 @@ async function* makeTries(
   } while (!over.aborted)
 }
 
-/** Whether a fault that can silence a node has begun at this one. */
+/** Returns whether a fault that can silence a node has begun at this node. */
 const wasHit = ({ record, compiled }: Session, node: string): boolean =>
   record.windows.some(
     ({ fault, targets }) =>

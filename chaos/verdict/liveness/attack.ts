@@ -1,8 +1,8 @@
-// Finding: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
+// The finding `attack`: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
 
 import type { AttackTally } from '../../../api/control/attack.ts'
 import { byteText, plural, span } from '../../../foundation/text/format.ts'
-import { isAttack, tallied, talliesOf } from '../../faults/attack.ts'
+import { isAttack, sumOfTallies, talliesOf } from '../../faults/attack.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { isCutOff } from '../../history/history.ts'
@@ -36,6 +36,7 @@ export function checkAttack(history: RunHistory): CheckResult {
 /** A longer observation after the faults adds nothing to an attack that is over. */
 const tooShort = (text: string): Answer => doubts('too-short', `${text}: make the attack longer`, false)
 
+/** Checks that no victim was off the honest chain for longer than the attack allows. */
 function victimsView(history: RunHistory, { from, to, compiled, action }: AttackWindow): CheckResult {
   const { rounds, full } = history
   const { recoverWithinMs: limitMs } = action
@@ -68,8 +69,9 @@ function victimsView(history: RunHistory, { from, to, compiled, action }: Attack
 }
 
 /**
- * Counts only the time between successive rounds in which the node answered. `lastMs`: the stretch that had not ended.
- * `atMostMs`: the longest stretch if the node was also off the chain whenever it could run and was not seen.
+ * Measures for how long a node was off the honest chain. Only the time between successive rounds in which it answered
+ * counts. `lastMs` is the stretch that had not ended. `atMostMs` is the longest stretch, assuming that the node was
+ * also off the chain whenever it could run and was not seen.
  */
 function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline, witnesses: ReadonlySet<string>) {
   const time = { longestMs: 0, lastMs: 0, seenMs: 0, atMostMs: 0 }
@@ -90,7 +92,10 @@ function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline
   return time
 }
 
-/** Whether the node has none of the newest blocks of the highest other witness; undefined when there is nothing to compare. */
+/**
+ * Returns whether the node has none of the newest blocks of the highest other witness, or undefined if there is nothing
+ * to compare.
+ */
 function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<string>): boolean | undefined {
   const own = views.find(({ name }) => name === node)
   const others = views.filter(view => view !== own && witnesses.has(view.name))
@@ -99,7 +104,7 @@ function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<st
   return !newest.some(hash => own.recent.includes(hash))
 }
 
-/** It decides a verdict only when the attack has `dropWithin`. */
+/** Checks how soon the victims dropped their attackers. That affects the result only if the attack has `dropWithin`. */
 function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResult {
   const { from, to, action, tallies, record } = attack
   const changes = history.events('peer').filter(({ event }) => event.at >= record.plannedStart && event.at <= to)
@@ -117,7 +122,9 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
   const lastDropMs = dropped.reduce((most, { afterMs }) => Math.max(most, afterMs), 0)
   const text = `victims dropped ${dropped.length} of ${plural(pairs.length, 'attacking peer')}${dropped.length > 0 ? `, the last after ${span(lastDropMs)}` : ''}`
   const figures = { attacking: pairs.length, dropped: dropped.length }
-  const evidence = dropped.map(({ node, peerId, drop }) => `${node} dropped ${peerId}: ${drop!.reason}`)
+  const evidence = dropped.flatMap(({ node, peerId, drop }) =>
+    drop ? `${node} dropped ${peerId}: ${drop.reason}` : [],
+  )
   const { dropWithinMs } = action
   if (dropWithinMs === undefined) return { answers: [], remarks: [text], figures, evidence }
   const answers = pairs.flatMap(({ node, peerId, drop, metAt, afterMs }): Answer[] => {
@@ -131,7 +138,10 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
   return { answers: orPasses(answers, text), limit, figures, evidence }
 }
 
-/** An attack on others can keep a node from joining. */
+/**
+ * Checks that the nodes which joined during the attack caught up in time. An attack on other nodes can keep them from
+ * joining.
+ */
 function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): CheckResult {
   const joining = [...history.newcomers].flatMap(([node, { answeredAt = Infinity, followsAt = Infinity }]) => {
     const { stops, slowed } = timelineOf(history, node)
@@ -149,6 +159,7 @@ function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): 
   return { answers, figures: joining.length > 0 ? { waitedMs } : {} }
 }
 
+/** Checks that every victim found the proof that the attacker signed twice. */
 function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckResult {
   const { events, full, nodes } = history
   if (attack.action.tactic !== 'double-sign') return { answers: [] }
@@ -172,8 +183,8 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
 /** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
 function attackCost(tallies: readonly AttackTally[]): CheckResult {
   if (tallies.length === 0) return { answers: [] }
-  const sentBytes = tallied(tallies, 'sentBytes')
-  const servedBytes = tallied(tallies, 'servedBytes')
+  const sentBytes = sumOfTallies(tallies, 'sentBytes')
+  const servedBytes = sumOfTallies(tallies, 'servedBytes')
   const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
   const text = `${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`
   return { answers: [], figures: { sentBytes, servedBytes }, remarks: [text] }

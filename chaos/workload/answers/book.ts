@@ -1,19 +1,20 @@
-// Compares each whole answer with an earlier one about the same subject, and picks what the record needs to know. Pure.
+// Compares each whole answer of a client with an earlier answer about the same subject, such as a block, and picks the
+// differences that the record needs. Pure.
 
 import type { AnswerCheck, AnswerPair, CollectedAnswer, GivenAnswer } from '../../../api/observing/answers.ts'
 import { differencesOf, fieldOf, isAllowed } from '../../model/chain/answer-differences.ts'
 
 /** The answers from the start of a run are kept to its end, so that a late change of an old block shows. */
 const MAX_CHARS = { earliest: 8 * 1_024 * 1_024, latest: 24 * 1_024 * 1_024 }
-/** What an entry takes beside its texts. */
+/** An entry counts as this many characters besides its texts. */
 const ENTRY_CHARS = 256
-/** The record gets so many examples of a difference in one field between two nodes, and this much text in all. */
+/** The record gets `each` examples of a difference in one field between two nodes, and at most `chars` of text. */
 const EXAMPLES = { each: 2, chars: 8 * 1_024 * 1_024 }
 
 type Giver = Pick<GivenAnswer, 'node' | 'build' | 'at'>
 
 export class AnswerBook {
-  /** For each subject, the first answer of each build to each kind of request. */
+  /** For each subject, these two maps hold the first answer of each build to each kind of request. */
   readonly #earliest = new Map<string, GivenAnswer[]>()
   readonly #latest = new Map<string, GivenAnswer[]>()
   readonly #chars = { earliest: 0, latest: 0, allowed: 0, wrong: 0 }
@@ -62,7 +63,10 @@ export class AnswerBook {
     return known
   }
 
-  /** Allowed differences have room of their own, so that they cannot crowd out a wrong one. */
+  /**
+   * Returns whether the record gets this difference as an example. Allowed differences have their own room, so that
+   * they cannot crowd out a wrong one.
+   */
   #takesExample(first: GivenAnswer, second: GivenAnswer, fields: string[], outcome: 'allowed' | 'wrong'): boolean {
     if (this.#chars[outcome] >= EXAMPLES.chars) return false
     const between = outcome === 'wrong' ? `${first.node} ${second.node}` : ''

@@ -1,36 +1,39 @@
-// Decides about which blocks one node is asked next, and which outcomes of the questions the record needs. Pure.
+// Decides which blocks one node is asked about next, and which outcomes of the questions the record needs. Pure.
 
 import { MAX_SURVEYED_BLOCKS, type QuestionTry, type SurveyResult } from '../../../api/observing/answers.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../../foundation/math/random.ts'
 import { blocksAbove, hashAt, heightAtDepth, type NodeChain } from '../../model/chain/convergence.ts'
 
-/** A call asks about so many new blocks at most. A node that has caught up gets the newest ones first. */
+/** A call asks about at most this many new blocks. A node that has caught up is asked about the newest ones first. */
 const NEW_BLOCKS = 4
-/** After a restart, a node is asked again about so many of its newest blocks, and about as many older ones. */
+/** After a restart, a node is asked again about this many of its newest blocks, and about as many older ones. */
 const AFTER_RESTART = 4
-/** After the faults, a node that has restarted is asked about all earlier blocks, so many in each call. */
+/** After the faults, a node that has restarted is asked about all earlier blocks, this many in each call. */
 const REVIEWED_BLOCKS = 8
-/** Every few calls repeat the questions about one older block. */
+/** One in this many calls repeats the questions about an older block. */
 const REPEATS_EVERY = 8
-/** So many blocks with a failed question are asked about again at a time. */
+/** At most this many blocks with a failed question are retried at a time. */
 const RETRIED_BLOCKS = 2
 const MAX_REMEMBERED = 1_024
 
 /** What all nodes share. */
 export interface SurveyScope {
-  /** One block of so many is asked about, the same at every node. */
+  /** The survey asks about one in this many blocks, and about the same ones at every node. */
   readonly stride: number
   /** No block below this height is new. */
   readonly fromHeight: number
-  /** The first and the latest heights that any node was asked about. */
+  /** These are the first and the latest heights that any node was asked about. */
   readonly heights: readonly number[]
-  /** Whether the faults are over. */
+  /** True once the faults are over. */
   readonly isHealing: boolean
   readonly rng: Rng
 }
 
-/** A node's chain now, and from so long ago that the node must have indexed those blocks. One process has shown both. */
+/**
+ * A node's chain as it is `now`, and as it was so long ago that the node must have indexed those blocks (`settled`).
+ * The same process has shown both.
+ */
 export interface SettledChain {
   readonly now: NodeChain
   readonly settled: NodeChain
@@ -38,23 +41,23 @@ export interface SettledChain {
 }
 
 export class SurveyPlan {
-  /** The hash that each height had when the node was asked about it. */
+  /** Maps each height to the hash that it had when the node was asked about it. */
   readonly #asked = new Map<number, string>()
   readonly #retries = new Map<number, number>()
-  /** For each build and kind of question, the greatest depth at which the present process has answered it. */
+  /** For each build and kind of question, this has the greatest depth at which the present process has answered it. */
   readonly #deepest = new Map<string, number>()
   readonly #offered: Set<string>
-  /** The same keys, if the last try has failed. */
+  /** These are the builds and kinds whose last try has failed. */
   readonly #failing = new Set<string>()
   readonly #retryCalls: number
   #startedAt: number | undefined
-  /** The heights from before its last restart that it has not been asked about since. */
+  /** The node was not asked about these earlier heights since its last restart. */
   #unreviewed = new Set<number>()
   #calls = 0
 
   /**
-   * `offered`: the builds and kinds that any node has answered. All plans add to it.
-   * `retryCalls`: the number of calls that repeat a failed question.
+   * @param offered The builds and kinds of questions that any node has answered. The plans of all nodes add to it.
+   * @param retryCalls The number of calls that repeat a failed question.
    */
   constructor(offered: Set<string>, retryCalls: number) {
     this.#retryCalls = retryCalls
@@ -106,7 +109,10 @@ export class SurveyPlan {
       this.#startedAt = chain.startedAt
       this.#deepest.clear()
     }
-    for (const { height } of blocks) if (fresh.has(height)) this.#asked.set(height, fresh.get(height)!)
+    for (const { height } of blocks) {
+      const hash = fresh.get(height)
+      if (hash !== undefined) this.#asked.set(height, hash)
+    }
     for (const { height } of blocks) this.#unreviewed.delete(height)
     dropOldest(this.#asked, MAX_REMEMBERED)
     const retried = new Set(this.#retries.keys())
@@ -127,7 +133,10 @@ export class SurveyPlan {
     })
   }
 
-  /** An answer is news if it follows an error, or is the deepest of its process. Errors are, but only one for a kind that no node of the build has answered. */
+  /**
+   * Returns whether the record needs this try. It needs an answer that follows an error, or is the deepest of its
+   * process. It needs every error, but only the first for a kind that no node of the build has answered.
+   */
   #isNews(key: string, { depth, error }: QuestionTry): boolean {
     if (error !== undefined) {
       const isNews = this.#offered.has(key) || !this.#failing.has(key)

@@ -1,5 +1,5 @@
-// Asks every node about the same blocks, collects all that it has said about blocks, and records how its answers compare
-// with the earlier ones. It needs no transactions, and decides no verdict (ADR 142).
+// The survey of answers asks every node about the same blocks, collects all that the node has said about blocks, and
+// records how its answers compare with the earlier ones. It needs no transactions, and decides no verdict (ADR 142).
 
 import { MAX_ANSWER_CHECKS } from '../../../api/observing/answers.ts'
 import type { Wallet } from '../../../api/workload/wallet.ts'
@@ -15,17 +15,20 @@ import { reasonOf } from '../../target/reason.ts'
 import { AnswerBook } from './book.ts'
 import { type SettledChain, SurveyPlan, type SurveyScope } from './plan.ts'
 
-/** The time between two calls to one node. */
+/** Two calls to one node are at least `least` apart, and `perNode` for each node of the testnet. */
 const CALL_MS = { least: 1_000, perNode: 100 }
-/** Each call asks about so many new blocks on average. A faster chain is sampled. */
+/** Each call asks about this many new blocks on average. On a faster chain, the survey takes a sample of the blocks. */
 const BLOCKS_PER_CALL = 2
-/** After a call, a node is left alone for so many times as long as that took, so that large blocks do not slow it. */
+/**
+ * After a call, a node is left alone for `factor` times as long as the call took, so that large blocks do not slow it
+ * down.
+ */
 const REST = { factor: 4, mostMs: 5_000 }
-/** The text that all nodes together may collect between two calls. */
+/** All nodes together may collect this much text between two calls. */
 const COLLECTED_CHARS = 4 * 1_024 * 1_024
-/** The survey begins so many blocks below the head. */
+/** The survey begins this many blocks below the head. */
 const EARLIER_BLOCKS = 8
-/** The heights that are kept for repetitions. Half of them are those from the start. */
+/** This many heights are kept for repeated questions. Half of them are the first heights of the run. */
 const MAX_HEIGHTS = 128
 const LAST_CALL_MS = 2_000
 
@@ -33,11 +36,11 @@ export interface AnswerSurveyParts {
   readonly record: Readonly<RunRecord>
   readonly append: (entry: JournalEntry) => void
   readonly now: () => number
-  /** The longest time that the run can take. */
+  /** The run takes at most this long. */
   readonly lengthMs: number
   readonly wallet: (node: string) => Wallet | undefined
   readonly rounds: () => readonly RunRound[]
-  /** Whether a node is known not to answer now, even if it did in the last round. */
+  /** Returns whether a node is known not to answer now, even if it did in the last round. */
   readonly isStopped: (node: string) => boolean
 }
 
@@ -90,10 +93,10 @@ export class AnswerSurvey {
         if (blocks === undefined) return over.abort()
         wasAsked ||= blocks > 0
       } catch (error) {
-        // The samples show a node that is silent.
+        // The samples already show a silent node, so only an error of a node that answers counts.
         if (chain) problem = reasonOf(error)
       }
-      // The time of a question that hangs is no work of the node.
+      // A retry needs no rest, because the time in which a question hangs is no work for the node.
       const restMs = plan.isRetrying ? 0 : Math.min(REST.mostMs, REST.factor * (now() - start))
       if (!isLast) await pause(Math.max(this.#everyMs, restMs), signal)
     }
@@ -103,8 +106,8 @@ export class AnswerSurvey {
   }
 
   /**
-   * Makes one call, which without a chain only collects. Returns the number of blocks that the node was asked about,
-   * or undefined if its API has no questions.
+   * Makes one call. Without a `chain` it asks nothing and only collects. Returns the number of blocks that the node was
+   * asked about, or undefined if its API has no questions.
    */
   async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined) {
     const { record, append, now } = this.#parts
@@ -143,7 +146,10 @@ export class AnswerSurvey {
     if (this.#heights.push(height) > MAX_HEIGHTS) this.#heights.splice(MAX_HEIGHTS / 2, 1)
   }
 
-  /** Returns undefined unless the node answers, and its process did so `indexWithin` ago. */
+  /**
+   * Returns the node's chain now and `indexWithin` ago. Returns undefined unless the same process answered at both
+   * times.
+   */
   #settledChainOf(node: string): SettledChain | undefined {
     const { record, rounds, now } = this.#parts
     const before = now() - indexWithinMs(record.testnet)

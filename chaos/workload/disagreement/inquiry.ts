@@ -1,5 +1,5 @@
-// Asks the nodes what they made of a block as soon as they seem to disagree, because a later fault may restart or wipe them.
-// It records the lowest block on which they do, and decides no verdict (ADR 166).
+// Asks the nodes how they executed a block as soon as they seem to disagree, because a later fault may restart or wipe
+// them. It records the lowest block on which they disagree, and decides no verdict (ADR 166).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
@@ -10,9 +10,9 @@ import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts
 const LOOK_MS = 250
 /** A node that is paused must not hold up the comparison of the others for long. */
 const ANSWER_WITHIN_MS = 3_000
-/** The end of a run waits no longer for the answers that are still open. */
+/** The end of a run waits at most this long for the answers that are still open. */
 const LAST_ANSWERS_MS = 1_500
-/** From a block on which nodes disagree, the inquiry goes back by at most so many. */
+/** From a block on which nodes disagree, the inquiry goes back at most this many blocks. */
 const MAX_STEPS_BACK = 16
 const MAX_WAITING_SIGNS = 64
 
@@ -81,7 +81,7 @@ export class DisagreementInquiry {
     }
   }
 
-  /** Returns nothing for a node that does not answer in time. */
+  /** Asks the node how it executed a block. Returns an empty list if the node does not answer in time. */
   async #ask(node: string, height?: number): Promise<ExecutionAtNode[]> {
     const executed = this.#parts.wallet(node)?.executed
     if (!executed || this.#over.signal.aborted) return []

@@ -7,12 +7,15 @@ import { DEEP_BLOCKS } from '../../history/constants.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { differencesOf, isAllowed } from '../../model/chain/answer-differences.ts'
 
-/** The state roots of so many blocks are kept, which is enough for a node that syncs the chain of a run again. */
+/** The state roots of this many blocks are kept, which is enough for a node that syncs the chain of a run again. */
 const MAX_ROOTS = 4_096
-/** A node gives at most so many signs of each kind, so that harmless ones cannot keep the runner asking. */
+/** A node gives at most this many signs of each kind, so that harmless signs cannot keep the runner asking. */
 const MAX_SIGNS = 8
 
-/** Without a height, it is about the last block that the node has executed. */
+/**
+ * A sign that a node may have executed a block differently. Without a height, it is about the node's last executed
+ * block.
+ */
 export interface DisagreementSign {
   readonly node: string
   readonly height?: number | undefined
@@ -24,16 +27,16 @@ type Observed = Pick<RunRecord, 'samples' | 'events' | 'statusErrors' | 'answerC
 export class DisagreementSigns {
   readonly #read = { samples: 0, events: 0, answerChecks: 0 }
   readonly #roots = new RecentMap<string, string>(MAX_ROOTS)
-  /** What has been a sign so far, by node and kind. */
-  readonly #given = new Map<string, Set<string | number>>()
+  /** Holds the signs that were already reported, by node and kind. */
+  readonly #reported = new Map<string, Set<string | number>>()
 
   /** Returns the signs that are new since the last call. */
   take({ samples, events, statusErrors = [], answerChecks = [] }: Observed): DisagreementSign[] {
     const signs: DisagreementSign[] = []
     const add = (kind: SignKind, node: string, what: string | number): void => {
-      const given = this.#given.getOrInsert(`${node} ${kind}`, new Set())
-      if (given.has(what) || given.size >= MAX_SIGNS) return
-      given.add(what)
+      const reported = this.#reported.getOrInsert(`${node} ${kind}`, new Set())
+      if (reported.has(what) || reported.size >= MAX_SIGNS) return
+      reported.add(what)
       signs.push(typeof what === 'number' ? { node, height: what } : { node })
     }
     for (const { node, status } of samples.slice(this.#read.samples)) {
@@ -56,7 +59,10 @@ export class DisagreementSigns {
   }
 }
 
-/** Returns a sign for each node that was far behind in the last round. Its client may have refused a block without a word. */
+/**
+ * Returns a sign for each node that was far behind in the last round. Its client may have refused a block without
+ * reporting that.
+ */
 export function signsAtEnd({ samples }: Pick<RunRecord, 'samples'>): DisagreementSign[] {
   const lastRound = samples.at(-1)?.round
   const heads = samples

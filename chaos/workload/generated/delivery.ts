@@ -4,7 +4,7 @@ import type { SendResult } from '../../../api/workload/operations.ts'
 
 /** What is known of a draft when the answer comes. */
 export interface DeliveryState {
-  /** It is from a list in the experiment, and not generated. */
+  /** True if the draft is from a list in the experiment, and was not generated. */
   readonly isWritten: boolean
   /** An earlier try may have reached a node, so a refusal may only mean that the chain has it already. */
   readonly mayHaveArrived: boolean
@@ -13,15 +13,17 @@ export interface DeliveryState {
 }
 
 /**
+ * What the answer means for the draft:
  * - `pending`: the chain may execute it, and the generator finds out.
  * - `refused`: the chain will not execute it.
- * - `owed`: it must be sent again. A written draft is owed until a node has taken it, or has turned it down for what it is.
+ * - `owed`: it must be sent again. A written draft is owed until a node has accepted it, or has rejected it for its
+ * content.
  */
 type Delivery =
   | { readonly kind: 'pending' | 'refused' }
   | ({ readonly kind: 'owed' } & Pick<DeliveryState, 'mayHaveArrived'>)
 
-/** Returns what follows from the answer, which is undefined if none came. */
+/** Returns what follows from the node's answer. `answer` is undefined if none came. */
 export function deliveryOf(
   answer: Pick<SendResult, 'outcome' | 'isPoolFull' | 'isUnjudged'> | undefined,
   state: DeliveryState,

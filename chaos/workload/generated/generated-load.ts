@@ -1,8 +1,10 @@
-// Sends the drafts of the fault `transactions`, and records them with their results (ADR 161).
+// Sends the drafts of the fault `transactions`, and records them with their results (ADR 161). A draft is one
+// transaction or query that a generator has proposed, or that the experiment lists.
 //
-// A run stays with the generator of one node, because only that one knows what its drafts have shown and which sequences
-// are taken. Nothing is generated while that node is down or behind. After any failed call the generator is prepared
-// again, which gives a node that has lost its sidecar a new one, and does nothing otherwise.
+// A run stays with the generator of one node, because only that generator knows what its drafts have shown and which
+// sequence numbers are taken. Nothing is generated while that node is down or behind. After any failed call the
+// generator is prepared again. That creates a new generator if the node has lost its sidecar, and does nothing
+// otherwise.
 
 import type {
   Draft,
@@ -32,14 +34,14 @@ import { deliveryOf } from './delivery.ts'
 import { DraftSupply } from './supply.ts'
 
 const STEP_MS = 250
-/** No new drafts are taken while so many wait. */
+/** No new drafts are taken while this many wait. */
 const MAX_WAITING = 200
 /**
- * A draft that has waited for so many blocks is given up. While the chain stands still, it waits on. So does a written one
- * while others are carried out, because it may be the last of a long sequence.
+ * A draft that has waited for this many blocks is given up, so it keeps waiting while the chain stands still. A written
+ * draft also keeps waiting while others are carried out, because it may be the last of a long sequence.
  */
 const PATIENCE_BLOCKS = 20
-/** The most filler of one call. */
+/** One call sends at most this many filler transactions. */
 const MAX_FILLER = 1_000
 
 export interface GeneratingNode extends SendingNode {
@@ -47,7 +49,7 @@ export interface GeneratingNode extends SendingNode {
 }
 
 export interface GeneratedLoadParts {
-  /** The node whose generator this is. It is ready. */
+  /** The generator belongs to this node, and is ready. */
   readonly node: string
   readonly generator: TransactionGenerator
   readonly types: GeneratorFacts['types']
@@ -85,22 +87,22 @@ export class GeneratedLoad {
   readonly #parts: GeneratedLoadParts
   readonly #supplies = new Set<DraftSupply>()
   #waiting: WaitingDraft[] = []
-  /** The labels of the drafts that a node may have taken, and that have no outcome yet. */
+  /** These are the labels of the drafts that a node may have accepted, and that have no outcome yet. */
   readonly #pending = new Set<number>()
-  /** Written drafts that no node has taken or turned down yet. They are sent again while they are pending. */
+  /** No node has accepted or rejected these written drafts yet. They are sent again while they are pending. */
   #undelivered: SignedDraft[] = []
-  /** The drafts whose sequences the generator has yet to take back. */
+  /** The generator has yet to take back the sequence numbers of these drafts. */
   #refused: OutcomeRequest['refused'][number][] = []
   /** An account stays with its node, so that no node gets a transaction without the one before it. */
   readonly #nodeOfAccount = new Map<Draft['from'], string>()
   readonly #recorded = { drafts: 0, chars: 0, fillings: 0 }
   #turn = 0
-  /** The height at which a draft was last carried out. */
+  /** A draft was last carried out at this height. */
   #advancedAt = 0
   #nextLabel: number
   #isPrepared = true
   #obstacle: string | undefined
-  /** Which limit has ended the sending for good. */
+  /** This names the limit that has ended the sending for good. */
   #whyStopped: string | undefined
 
   constructor(parts: GeneratedLoadParts) {
@@ -110,7 +112,10 @@ export class GeneratedLoad {
     parts.append({ kind: 'facts', facts: { generator } })
   }
 
-  /** Begins to send what the fault orders. Returns a function that ends it. Drafts that still wait then are never sent. */
+  /**
+   * Begins to send what the fault orders. Returns a function that ends the sending, after which the drafts that still
+   * wait are never sent.
+   */
   begin(order: DraftOrder): () => void {
     const supply = new DraftSupply(order, this.#parts.now())
     this.#supplies.add(supply)
@@ -138,8 +143,8 @@ export class GeneratedLoad {
 
   async #step(signal: AbortSignal): Promise<void> {
     const { node, nodes, prepare } = this.#parts
-    const own = nodes().find(({ name }) => name === node)
-    if (!own) return this.#noteObstacle(`${node}, which has the generator, was down or behind`)
+    const generatorNode = nodes().find(({ name }) => name === node)
+    if (!generatorNode) return this.#noteObstacle(`${node}, which has the generator, was down or behind`)
     if (!this.#isPrepared) {
       const { state, reason = 'it had to begin anew' } = await prepare()
       if (state !== 'ready') return this.#noteObstacle(`the generator was not ready: ${reason}`)
@@ -148,9 +153,9 @@ export class GeneratedLoad {
     if (!this.#parts.isSilent()) await this.#sendAgain()
     await this.#readOutcomes()
     if (this.#parts.isSilent()) return
-    for (const supply of this.#supplies) await this.#takeDue(supply, own.chain.height)
+    for (const supply of this.#supplies) await this.#takeDue(supply, generatorNode.chain.height)
     if (signal.aborted) return
-    const signed = await this.#carryOut(own.chain.height)
+    const signed = await this.#carryOut(generatorNode.chain.height)
     if (signal.aborted) return
     const byNode = Map.groupBy(signed, each => (this.#charge() ? this.#chooseNode(each) : undefined))
     await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
@@ -292,7 +297,7 @@ export class GeneratedLoad {
     // Without an answer the node may have them, and the generator finds out.
     const answers = await wallet.submit(signed.map(({ raw }) => raw)).catch((): SendResult[] => [])
     const results: DraftResult[] = []
-    /** The accounts with a draft that must be sent again. */
+    /** These accounts have a draft that must be sent again. */
     const withGap = new Set<Draft['from']>()
     for (const [index, each] of signed.entries()) {
       const { draft, mayHaveArrived = false, hasMetFullPool = false } = each

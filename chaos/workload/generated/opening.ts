@@ -7,9 +7,12 @@ import type { GeneratorPlan } from '../../model/drafts.ts'
 import type { SendingNode } from '../sender.ts'
 import type { GeneratedLoadParts } from './generated-load.ts'
 
-/** After so many failures the next node is tried. */
+/** The next node is tried after this many failures. */
 const TRIES_PER_NODE = 3
-/** So it is after so many steps in a row in which the node was down or behind. They take at least ten seconds. */
+/**
+ * The next node is also tried after this many steps in a row in which the node was down or behind. They take at least
+ * ten seconds.
+ */
 const MAX_ABSENT_STEPS = 35
 
 interface OpeningParts {
@@ -27,10 +30,10 @@ interface OpeningParts {
 export type ReadyGenerator = Pick<GeneratedLoadParts, 'node' | 'generator' | 'types' | 'prepare'>
 
 export class GeneratorOpening {
-  /** Why no generator is ready yet; undefined until one was asked. */
+  /** This says why no generator is ready yet. It is undefined until one was asked. */
   reason: string | undefined
   readonly #parts: OpeningParts
-  /** The failures of the nodes that may still be able, the best node first. */
+  /** Counts the failures of each node that may still provide the generator. The best node comes first. */
   readonly #failures: Map<string, number>
   #absentSteps = 0
 
@@ -39,7 +42,7 @@ export class GeneratorOpening {
     this.#failures = new Map(parts.plan.nodes.map(name => [name, 0]))
   }
 
-  /** Whether no node is left to try. */
+  /** True if no node is left to try. */
   get isHopeless(): boolean {
     return this.#failures.size === 0
   }

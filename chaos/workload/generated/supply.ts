@@ -1,4 +1,4 @@
-// Says what is due of one fault's order. Pure.
+// Works out which drafts of one `transactions` fault are due. Pure.
 
 import type { Draft } from '../../../api/workload/generator.ts'
 import type { DraftOrder } from '../../model/drafts.ts'
@@ -7,7 +7,7 @@ import type { DraftOrder } from '../../model/drafts.ts'
 const MAX_BACKLOG_MS = 1_000
 
 interface WrittenOrder {
-  /** Whether the draft with this label has yet to be sent, or to get its outcome. */
+  /** Returns whether the draft with this label has yet to be sent, or to get its outcome. */
   isOpen(label: number): boolean
   readonly patienceMs: number
 }
@@ -19,7 +19,7 @@ export class DraftSupply {
   /** The first transaction does not wait, however low the rate is. */
   #due = 1
   #taken = 0
-  /** The written drafts of the latest time that has had its turn. */
+  /** These are the written drafts of the latest time that has been taken. */
   #last = { atMs: -1, takenAt: -Infinity, labels: [] as number[] }
 
   constructor(order: DraftOrder, now: number) {
@@ -42,9 +42,11 @@ export class DraftSupply {
   }
 
   /**
-   * Returns the next written drafts whose time has come. None is skipped, however late it is. Those of one time wait while one of the
-   * time before `isOpen`, so that they find it executed. They do so until they are `patienceMs` late. After a stall
-   * they still keep half of their written distance, so that the list catches up without landing in one block.
+   * Returns the next written drafts whose time has come. None is skipped, however late it is.
+   *
+   * The drafts of one time wait while a draft of the time before is still open, so that they find it executed. They
+   * wait until they are `patienceMs` late. After a stall they still keep half of their written distance, so that the
+   * list catches up without landing in one block.
    */
   takeWritten(now: number, most: number, { isOpen, patienceMs }: WrittenOrder): Draft[] {
     const { source } = this.order

@@ -1,4 +1,4 @@
-// Two halves and one node in between that still hears both (Jepsen's bridge).
+// The shape `bridge`: two halves, and one node in between that still hears both (Jepsen's bridge).
 
 import { type Rng, shuffled } from '../../../../foundation/math/random.ts'
 import { type Grudge, grudgeBetween } from '../../../model/network/grudge.ts'

@@ -1,8 +1,8 @@
-// Two sides that differ by at most one node.
+// The shapes `halves` and `random-halves`: two sides that differ by at most one node.
 import { type Rng, shuffled } from '../../../../foundation/math/random.ts'
 
 /** Deals the nodes out in turn, so that every group and role is divided as evenly as the whole. */
-export function halves(nodes: readonly string[]): string[][] {
+export function halves(nodes: readonly string[]): [string[], string[]] {
   return [nodes.filter((_, index) => index % 2 === 0), nodes.filter((_, index) => index % 2 === 1)]
 }
 

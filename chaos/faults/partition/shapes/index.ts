@@ -1,4 +1,5 @@
-// The shapes of partitions by name: selected nodes -> grudge.
+// Turns the shape of a partition and its selected nodes into a cut. The cut's `grudge`, a term from Jepsen, maps each
+// node to the nodes that it cannot hear.
 
 import { type Rng, sampleInOrder } from '../../../../foundation/math/random.ts'
 import type { Cut, Direction } from '../../../model/network/grudge.ts'
@@ -22,7 +23,10 @@ export type Shape = (typeof shapes)[number]
 export const togetherness = ['together', 'alone'] as const
 type Together = (typeof togetherness)[number]
 
-/** Fewest selected nodes with which a shape cuts anything; `isolate` and `minority-third` cut from the rest of the testnet. */
+/**
+ * A shape needs at least this many selected nodes to cut anything. `isolate` and `minority-third` need only one,
+ * because they cut it from the rest of the testnet.
+ */
 export const fewestNodes: Readonly<Record<PartitionAction['shape'], number>> = {
   halves: 2,
   'random-halves': 2,
@@ -34,9 +38,9 @@ export const fewestNodes: Readonly<Record<PartitionAction['shape'], number>> = {
 }
 
 /**
- * Nodes that are not selected keep all their links, except with `isolate` and `minority-third`, where they are the other
- * side. `isolate` of all nodes isolates one of them, chosen by the seed. With two selected nodes only the link between them is
- * cut.
+ * Returns the links that the partition cuts. Nodes that are not selected keep all their links, except with `isolate`
+ * and `minority-third`, where they form the other side. If `isolate` selects all nodes, the seed chooses one to
+ * isolate. If halves are made of only two nodes, just the link between them is cut.
  */
 export function cutOf(
   action: Omit<PartitionAction, 'kind'>,
@@ -70,14 +74,14 @@ export function cutOf(
     case 'groups': {
       const named = action.groups ?? []
       const sides = named.map(list => namedNodes(list, all))
-      // Two nodes by name: only their link is cut, and the others still hear both.
+      // If two single nodes are named, only their link is cut, and the others still hear both.
       const isPair = named.length === 2 && named.every(([name, more]) => !more && everyone.includes(name ?? ''))
       return isPair ? { grudge: grudgeBetween(sides, action.direction) } : between(sides)
     }
   }
 }
 
-/** Nodes that are named themselves or by their group. */
+/** Returns the nodes that are named in the list, by their own name or by their group. */
 export const namedNodes = (names: readonly string[], all: readonly SelectableNode[]): string[] =>
   all.filter(({ name, group }) => names.includes(group) || names.includes(name)).map(({ name }) => name)
 

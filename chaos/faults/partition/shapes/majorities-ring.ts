@@ -6,7 +6,10 @@ import type { Grudge } from '../../../model/network/grudge.ts'
 /** With fewer nodes the neighbours of each node are all the others and nothing is cut. */
 export const MIN_RING_NODES = 4
 
-/** Nodes in a random ring; each keeps `reach` neighbours on either side, so the cut is symmetric, and drops the rest. */
+/**
+ * Puts the nodes in a random ring. Each keeps the same number of neighbours on either side, so that the cut is
+ * symmetric, and drops the rest.
+ */
 export function majoritiesRing(nodes: readonly string[], rng: Rng): Grudge {
   const ring = shuffled(nodes, rng)
   const majority = Math.floor(ring.length / 2) + 1

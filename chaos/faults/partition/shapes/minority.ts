@@ -1,11 +1,16 @@
-// A few nodes against all the others.
+// The shapes `isolate` and `minority-third`, which cut a few nodes from all the others.
 
 import { type Rng, sampleInOrder } from '../../../../foundation/math/random.ts'
 
-/** The largest number of nodes strictly below a third: what Byzantine fault tolerance survives. */
+/**
+ * Returns the largest number of nodes that is strictly below a third, which is what Byzantine fault tolerance survives.
+ */
 export const minoritySize = (count: number): number => Math.ceil(count / 3) - 1
 
-/** The given nodes on one side, or each on a separate side, and all other nodes of the testnet on the last side. */
+/**
+ * Returns the sides of an isolation. The isolated nodes share one side, or each has its own. All other nodes form the
+ * last side.
+ */
 export function isolate(
   isolated: readonly string[],
   all: readonly string[],
@@ -16,7 +21,10 @@ export function isolate(
   return [...(each === 'alone' ? isolated.map(name => [name]) : [[...isolated]]), ...(rest.length > 0 ? [rest] : [])]
 }
 
-/** A seeded minority of the candidates, below a third of the testnet, cut from every other node. */
+/**
+ * Returns the sides that cut a random minority of the candidates from every other node. The minority is below a third
+ * of the testnet.
+ */
 export function minorityThird(candidates: readonly string[], all: readonly string[], rng: Rng): string[][] {
   return isolate(sampleInOrder(candidates, minoritySize(all.length), rng), all)
 }
