@@ -23,7 +23,7 @@ const files: Record<string, string> = {
   'dashboards/alerts/trellis.rules.yaml': rules,
   'charts/trellis/files/alerts/trellis.rules.yaml': rules,
   'charts/trellis/files/privileged-fields.cel': privilegedFieldsInCel(),
-  'chaos/report/html/timeline-script.ts': reportScript(),
+  'chaos/report/html/timeline/script.ts': reportScript(),
   ...finishPages({
     'docs/adr/README.md': decisionIndex(),
     'docs/reference/chart.md': chartPage(),

@@ -16,7 +16,6 @@ const notInDemo = [
   'ink',
   'jsonata',
   'node-datachannel',
-  'preact',
   'protobufjs',
   'react',
   'tar',

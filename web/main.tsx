@@ -1,8 +1,8 @@
-// Connects with the token of the address, and draws the page whenever its state changes.
+// The entry point of the page. It connects to the command with the token in the page's address, and draws the page whenever its state changes.
 import { render } from 'preact'
 import { testnetNameOf } from '../sdk/watch/state.ts'
-import { openSocket, type PageSocket } from './socket.ts'
-import { PageStore } from './store.ts'
+import { openSocket, type PageSocket } from './command/socket.ts'
+import { PageStore } from './state/store.ts'
 import { NoAccess, TestnetPage } from './views/page.tsx'
 
 const root = document.body.appendChild(document.createElement('div'))

@@ -1,9 +1,9 @@
-// The finding of an attack as numbers.
+// Reads the figures of an attack from the finding `attack`.
 import { type AttackFigures, attackFiguresSchema } from '../../api/control/attack.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import { figureOf } from './outcome.ts'
 
-/** Undefined for a run without an attack. */
+/** Returns the figures as whole numbers, or undefined for a run without an attack. */
 export function attackFiguresOf(verdict: Pick<Verdict, 'findings'>): AttackFigures | undefined {
   const entries = Object.keys(attackFiguresSchema.shape).flatMap(name => {
     const value = figureOf(verdict, 'attack', name)

@@ -3,9 +3,9 @@ import type { ComparedRun, Comparison, Result } from '../../api/results/verdict.
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../verdict/judge.ts'
 import { compare, comparisonTable, shortNames } from './comparison.ts'
-import { comparisonText } from './comparison-text.ts'
+import { runsJunit } from './formats/junit.ts'
 import { comparisonHtml } from './html/comparison-page.ts'
-import { runsJunit } from './junit.ts'
+import { comparisonText } from './terminal/comparison-text.ts'
 
 /** Passes with a limit of 40 blocks, fails with 2, and is inconclusive without counters. */
 function run(number: number, atMost: number, counted = true): ComparedRun {

@@ -1,17 +1,18 @@
-// The runs of a matrix side by side: their figures as texts that every report shows.
+// Compares the runs of a suite, and words the table that every report of a suite shows. A suite runs several experiments, or one
+// experiment with several combinations of values.
 
 import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/results/verdict.ts'
 import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
 
-/** `combinations`: how many there are, also of those that were not run. */
-export function compare(given: Omit<Comparison, 'result' | 'runs'>, runs: readonly ComparedRun[]): Comparison {
-  const incomplete: Result[] = runs.length < given.combinations ? ['inconclusive'] : []
-  return { ...given, result: worst(...incomplete, ...runs.map(({ verdict }) => verdict.result)), runs }
+/** Returns the runs with the worst of their results. If there are fewer runs than `suite.combinations`, the suite cannot pass. */
+export function compare(suite: Omit<Comparison, 'result' | 'runs'>, runs: readonly ComparedRun[]): Comparison {
+  const incomplete: Result[] = runs.length < suite.combinations ? ['inconclusive'] : []
+  return { ...suite, result: worst(...incomplete, ...runs.map(({ verdict }) => verdict.result)), runs }
 }
 
-/** `3 of 10 runs passed, 1 failed, 2 were not run` */
+/** Returns a text such as `3 of 6 runs passed, 1 failed, 2 not run`. */
 export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: Comparison): string {
   const count = (result: Result): number => runs.filter(({ verdict }) => verdict.result === result).length
   const others = [
@@ -28,10 +29,10 @@ export function tallyText({ combinations, runs, unfit = [], passedBefore = [], s
   ].join(', ')
 }
 
-/** Explanation of the columns after the values and the result. */
-export const FIGURES = 'Reorg depth and lag in blocks; block rate and lag during the faults.'
+/** This note explains the last columns of `comparisonTable`. */
+export const COMPARISON_NOTE = 'Reorg depth and lag in blocks; block rate and lag during the faults.'
 
-/** A head row and one row a run: its number, its values, how it ended, and its figures. */
+/** Returns a head row, and for each run a row with its number, its values, its result and its figures. */
 export function comparisonTable({ runs }: Comparison): string[][] {
   const fields = [...new Set(runs.flatMap(({ values }) => Object.keys(values)))]
   return [
@@ -57,7 +58,7 @@ function figuresOf({ verdict }: ComparedRun): string[] {
   ]
 }
 
-/** The shortest ends of paths that differ: `percent`, or `far.duration` and `near.duration`. */
+/** Shortens the paths of fields to the shortest ends that still differ, such as `percent`, or `far.duration` and `near.duration`. */
 export function shortNames(fields: readonly string[]): string[] {
   const end = (field: string, parts: number): string => field.split('.').slice(-parts).join('.')
   return fields.map(field => {
@@ -68,7 +69,7 @@ export function shortNames(fields: readonly string[]): string[] {
   })
 }
 
-/** `percent 34%, duration 10s` */
+/** Returns a text such as `percent 34%, duration 10s`. */
 export function valuesText(values: ComparedRun['values']): string {
   const names = shortNames(Object.keys(values))
   return Object.values(values)
@@ -76,7 +77,7 @@ export function valuesText(values: ComparedRun['values']): string {
     .join(', ')
 }
 
-/** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
+/** Returns a line if any run was simulated, so that nobody takes its times for measurements. Otherwise it returns no line. */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
   runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []
 

@@ -1,4 +1,4 @@
-// How much of the clients' own code has run, for all reports.
+// Words how much of the clients' own code has run. All formats of reports use these texts.
 
 import type { CoverageCounts, CoverageSummary } from '../../api/observing/coverage.ts'
 import type { SearchKind } from '../../api/results/search.ts'
@@ -8,9 +8,10 @@ import { percentText } from '../../foundation/text/format.ts'
 const LOW_SHARE = 0.25
 /** A package with a smaller share of its program is not worth a line. */
 const LEAST_SIZE = 0.005
+/** At most this many hardly tested packages of a program are named. */
 const LISTED_PACKAGES = 6
 
-/** What runs the packages with these words in their names. `kinds`: the faults that do, of which a search may have tried some. */
+/** Each row suggests a way to reach the packages whose names match. It is not suggested if the search has tried one of its `kinds`. */
 const WAYS: readonly { readonly names: RegExp; readonly way: string; readonly kinds?: readonly SearchKind[] }[] = [
   { names: /state_?sync|snapshots?$|\/snap$/, way: 'a group with `joins` and `sync: snapshot`' },
   { names: /evidence|equivocation|slasher/, way: 'the fault `twins`', kinds: ['twins'] },
@@ -20,6 +21,7 @@ const WAYS: readonly { readonly names: RegExp; readonly way: string; readonly ki
   { names: /staking|slashing/, way: 'the fault `validator`', kinds: ['join', 'leave', 'weight'] },
 ]
 
+const unreachedIn = ({ all, ran }: CoverageCounts): number => all - ran
 const numberText = (count: number): string => count.toLocaleString('en-US')
 
 /** Returns `31 % of cometbft ran: 12,044 of 38,710 lines, 1,031 of them only under faults`, and then what is missing. */
@@ -50,7 +52,7 @@ export const coverageTables = (coverage: CoverageSummary | undefined, most = Num
 
 /**
  * Returns a sentence for each large package of which little has run, such as `4 % of statesync was reached`. Those come first for which
- * Trellis knows a fault or a setting. `tried`: the faults that took effect.
+ * Trellis knows a fault or a setting. `tried` has the kinds of faults that took effect.
  */
 export function hardlyReached(coverage: CoverageSummary | undefined, tried: readonly SearchKind[]): string[] {
   return (coverage?.programs ?? []).flatMap(program => {
@@ -59,7 +61,7 @@ export function hardlyReached(coverage: CoverageSummary | undefined, tried: read
     return program.packages
       .filter(({ all, ran }) => ran < LOW_SHARE * all && all >= LEAST_SIZE * program.all)
       .map(each => ({ ...each, way: wayTo(each.name) }))
-      .sort((a, b) => Number(b.way !== undefined) - Number(a.way !== undefined) || b.all - b.ran - (a.all - a.ran))
+      .sort((a, b) => Number(b.way !== undefined) - Number(a.way !== undefined) || unreachedIn(b) - unreachedIn(a))
       .slice(0, LISTED_PACKAGES)
       .map(({ name, all, ran, way }) => `${percentText(ran / all)} of ${name} was reached${way ? `; try ${way}` : ''}`)
   })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { type Coverage, mergeCoverage, NEVER_RAN, summarizeCoverage } from '../../api/observing/coverage.ts'
 import { coverageTexts, hardlyReached } from './coverage-text.ts'
-import { lcovOf } from './lcov.ts'
+import { lcovOf } from './formats/lcov.ts'
 
 /** Each package has one file and one function, which begins at its first line. */
 const coverageWith = (packages: Record<string, number[]>): Coverage => ({

@@ -1,13 +1,16 @@
-// The words and the table for what drifts in a soak.
+// Words the result of a soak test for all formats of reports. A "drift" is how one figure, such as a node's memory, changed over the rounds.
 
 import type { Drift, DriftFigure, SoakSummary } from '../../api/experiment/soak.ts'
 import { age, byteText, span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 
-const fineSpan = (ms: number): string =>
-  ms < 10 ? `${ms.toFixed(1)} ms` : ms < 10_000 ? `${Math.round(ms)} ms` : span(ms)
+/** Formats a duration more precisely than `span`, so that a small change shows. */
+function fineSpan(ms: number): string {
+  if (ms < 10) return `${ms.toFixed(1)} ms`
+  return ms < 10_000 ? `${Math.round(ms)} ms` : span(ms)
+}
 
-/** `format` takes a value that is not negative. A chart shows the figure in `unit`, of which one is `unitSize`. */
+/** This says how each figure is shown. `format` takes a value that is not negative. A chart divides the values by `unitSize` to get `unit`. */
 export const driftFigures: Readonly<
   Record<DriftFigure, { title: string; format: (value: number) => string; unit: string; unitSize: number }>
 > = {
@@ -19,6 +22,7 @@ export const driftFigures: Readonly<
   syncPerBlock: { title: 'time to sync a block', format: fineSpan, unit: 'ms', unitSize: 1 },
 }
 
+/** The courses are in the order of how much attention they need. */
 const courseWords: Readonly<Record<Drift['course'], string>> = {
   grows: '▲ keeps growing',
   rose: 'rose',
@@ -49,18 +53,13 @@ export const growthTexts = (drift: readonly Drift[]): string[] =>
   byFigure(drift.filter(({ course }) => course === 'grows')).flatMap(([worst, ...others]) => {
     if (!worst?.perHour) return []
     const { figure, first, last, perHour } = worst
-    const also =
-      others.length > 0
-        ? ` (also on ${listed(
-            others.flatMap(({ node }) => node ?? []),
-            3,
-          )})`
-        : ''
+    const otherNodes = others.flatMap(({ node }) => node ?? [])
+    const also = others.length > 0 ? ` (also on ${listed(otherNodes, 3)})` : ''
     const range = `from ${valueText(figure, first)} to ${valueText(figure, last)}`
     return `the ${nameOf(worst)} ${figure === 'openFiles' ? 'keep' : 'keeps'} growing: ${range}, by ${valueText(figure, perHour.slope)} an hour${also}`
   })
 
-/** Returns the head and the rows of the table; nothing without a figure. Unless `isWhole`, each figure has only its worst node. */
+/** Returns the head and the rows of the table, or nothing if there is no figure. Unless `isWhole`, each figure has only its worst node. */
 export function driftTable(drift: readonly Drift[], isWhole: boolean): string[][] {
   const rows = byFigure(drift)
     .flatMap(own => (isWhole ? own : own.slice(0, 1)))
@@ -81,7 +80,7 @@ export function soakFacts(soak: SoakSummary): (readonly [label: string, text: st
   const { rounds, faults, spareNode, elapsedMs, plannedMs } = soak
   const results = Object.entries(rounds).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
   const made = Object.entries(faults).map(([fault, count]) => `${count} x ${fault}`)
-  // The last verdict of a process that was killed says for ever that it runs.
+  // If the soak's process is killed, its last verdict keeps saying that it runs. The time shows the reader how old that is.
   const asOf = soak.isRunning ? `, as of ${dateText(soak.startedAt + elapsedMs)} UTC` : ''
   return [
     ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}${asOf}`],

@@ -1,4 +1,4 @@
-// The types of transactions that a run has generated, for all reports.
+// Words which types of generated transactions succeeded in a run ("were exercised"). All formats of reports use these texts.
 
 import type { ExercisedType, Verdict } from '../../api/results/verdict.ts'
 import { plural } from '../../foundation/text/format.ts'
@@ -8,7 +8,7 @@ type Exercising = Pick<Verdict, 'exercised'>
 
 const isLeftOut = ({ whyLeftOut }: ExercisedType): boolean => whyLeftOut !== undefined
 
-/** Returns `31 of 38 types of transactions succeeded, and 9 more were left out`; nothing for a run that generated none. */
+/** Returns `31 of 38 types of transactions succeeded, and 9 more were left out`, or no text for a run that generated none. */
 export function exercisedSummary({ exercised }: Exercising): string[] {
   if (!exercised) return []
   const leftOut = exercised.filter(isLeftOut).length
@@ -26,12 +26,9 @@ export function unexercisedTexts({ exercised = [] }: Exercising): string[] {
       const what = sent > 0 ? `never succeeded in ${sent} ${sent === 1 ? 'try' : 'tries'}` : 'was never sent'
       return `${name} ${what}${usualError === undefined ? '' : `: ${usualError}`}`
     }),
-    ...[...leftOut].map(
-      ([why, types]) =>
-        `left out (${why}): ${listed(
-          types.map(({ name }) => name),
-          Infinity,
-        )}`,
-    ),
+    ...[...leftOut].map(([why, types]) => {
+      const names = types.map(({ name }) => name)
+      return `left out (${why}): ${listed(names, Infinity)}`
+    }),
   ]
 }

@@ -1,4 +1,4 @@
-// How reports say what made the faults of a run, and in which time it ran.
+// Words the fidelity of a run, which is how its network faults were injected.
 import type { Verdict } from '../../api/results/verdict.ts'
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
@@ -8,6 +8,6 @@ export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   simulated: 'The code of the nodes ran in virtual time (fidelity: simulated)',
 }
 
-/** What follows the fidelity of a simulated run; empty for other runs. */
+/** Returns the seed and the hash of a simulated run, to append to its fidelity. For other runs it returns the empty string. */
 export const fidelityDetails = ({ simulation }: Pick<Verdict, 'simulation'>): string =>
   simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

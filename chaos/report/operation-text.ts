@@ -1,4 +1,4 @@
-// The operations that prove a finding, as text for all reports.
+// Words the operations of the workload that prove a finding. All formats of reports use these texts.
 
 import type { Finding } from '../../api/results/verdict.ts'
 import type { Operation } from '../../api/workload/operations.ts'
@@ -13,7 +13,7 @@ export function operationText(operation: Operation): string {
   return `${request}: ${result}${reason ? ` (${reason})` : ''}, after ${span(end - start)}`
 }
 
-/** Returns a line with time and node for each operation of the finding. */
+/** Returns a line with time and node for each operation of the finding, or for `most` of them. */
 export function proofLines({ operations = [], at = 0 }: Pick<Finding, 'operations' | 'at'>, most = Infinity): string[] {
   // A short list must not end before the operation that went wrong.
   const end = Math.max(most, operations.findLastIndex(({ start }) => start <= at) + 1)

@@ -3,6 +3,7 @@
 import type { Finding, FindingCause, FindingGroup, FindingId, Result, Verdict } from '../../api/results/verdict.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
+import { blindSpotSentence } from '../verdict/blind-spots/table.ts'
 import { gapNames, gapSentence } from '../verdict/gaps.ts'
 import { knownSentence } from '../verdict/known-bugs.ts'
 import { releaseSentence } from '../verdict/releases.ts'
@@ -17,7 +18,7 @@ export const resultWords: Readonly<Record<Result, string>> = {
 export const resultText = ({ result, soak }: Pick<Verdict, 'result' | 'soak'>): string =>
   soak?.isRunning ? '○ Running' : resultWords[result]
 
-/** In the order of the reports. */
+/** The reports show the groups in this order. */
 const groupTitles: Readonly<Record<FindingGroup, string>> = {
   safety: 'Safety',
   durability: 'Durability',
@@ -50,24 +51,28 @@ const causeWords: Readonly<Record<FindingCause, string>> = {
   'internal-error': 'a bug in Trellis',
 }
 
+/** Returns the finding that decided the result. A verdict that has passed has none. */
+export const decidingFindingOf = ({ findings, cause }: Pick<Verdict, 'findings' | 'cause'>): Finding | undefined =>
+  findings.find(({ id }) => id === cause?.finding)
+
 export type FindingOutcome = 'passed' | 'failed' | 'unknown'
 
-export const findingOutcome = ({ passed }: Finding): FindingOutcome =>
-  passed === null ? 'unknown' : passed ? 'passed' : 'failed'
+export function findingOutcome({ passed }: Finding): FindingOutcome {
+  if (passed === null) return 'unknown'
+  return passed ? 'passed' : 'failed'
+}
 
-/** Returns `, 12 not judged`, or nothing if all answers were. */
+/** Returns `, 12 not judged`, or the empty string if the finding has judged all answers. */
 export const unjudgedClause = ({ unjudged }: NonNullable<Finding['checked']>): string =>
   unjudged ? `, ${unjudged} not judged` : ''
 
 /** Returns what a finding rests on, to append to a word: ` (broken promise)`, or ` (4 restarts checked)`. */
-export const causeSuffix = ({ cause, checked }: Finding): string =>
-  cause
-    ? ` (${causeWords[cause]})`
-    : checked
-      ? ` (${plural(checked.count, checked.unit)} checked${unjudgedClause(checked)})`
-      : ''
+export function causeSuffix({ cause, checked }: Finding): string {
+  if (cause) return ` (${causeWords[cause]})`
+  return checked ? ` (${plural(checked.count, checked.unit)} checked${unjudgedClause(checked)})` : ''
+}
 
-/** Returns the groups that have findings. Ticks stand under "Safety" only if every chain was checked for forks. */
+/** Returns the groups that have findings. If all safety findings passed but a chain was not checked for forks, their title is only "Consistency". */
 export function groupedFindings({
   findings,
   gaps = [],
@@ -83,10 +88,10 @@ export function groupedFindings({
 
 /** What a run has not tested: a rule or a part of it, or nodes. */
 export interface UntestedPart {
-  /** The check that would have tested it. */
+  /** This check would have tested it. */
   readonly id: Finding['id']
   readonly of: 'rule' | 'nodes'
-  /** The reason for a rule; for nodes, their names with the reason. */
+  /** For a rule, this is the reason. For nodes, it has their names and the reason. */
   readonly text: string
 }
 
@@ -102,7 +107,7 @@ export function untestedParts({
   if (untestedNodes.length === 0) return rules
   const nodes = listed(untestedNodes.map(({ node }) => node))
   const text = `${nodes}, which would join only after this run; lengthen \`heal.observe\``
-  // That a node which joins late catches up is a part of `healed`.
+  // The check `healed` tests whether a node that joins late catches up.
   return [{ id: 'healed', of: 'nodes', text }, ...rules]
 }
 
@@ -115,11 +120,16 @@ export const remarkTexts = ({
   calendar = [],
   releases = [],
   payers = [],
-}: Pick<Verdict, 'known' | 'remarks' | 'gaps' | 'untestedNodes' | 'calendar' | 'releases' | 'payers'>): string[] => [
+  blindSpots = [],
+}: Pick<
+  Verdict,
+  'known' | 'remarks' | 'gaps' | 'untestedNodes' | 'calendar' | 'releases' | 'payers' | 'blindSpots'
+>): string[] => [
   ...known.map(knownSentence),
   ...remarks.map(({ text }) => text),
   ...gaps.filter(({ status }) => status !== 'blocking').map(gapSentence),
   ...untestedNodes.map(({ text }) => text),
+  ...blindSpots.map(blindSpotSentence),
   ...crossedTexts({ calendar }).map(text => `the chain crossed ${text}`),
   ...calendar.flatMap(({ unreached }) => (unreached ? `the run did not reach ${unreached}` : [])),
   ...releases.map(releaseSentence),
@@ -132,6 +142,6 @@ export const crossedTexts = ({ calendar = [] }: Pick<Verdict, 'calendar'>): stri
     last ? `${last}${crossings > 1 ? ` (${crossings} times in all)` : ''}` : [],
   )
 
-/** Returns a figure of a finding; undefined when the run did not measure it. */
+/** Returns a figure of a finding, or undefined if the run did not measure it. */
 export const figureOf = ({ findings }: Pick<Verdict, 'findings'>, id: FindingId, name: string): number | undefined =>
   findings.find(finding => finding.id === id)?.figures[name]

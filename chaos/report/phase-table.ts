@@ -2,23 +2,25 @@
 
 import { waitAt, waitStages, waitText } from '../../api/results/traffic.ts'
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/results/verdict.ts'
+import { required } from '../../foundation/required.ts'
 import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { countedFigures, type UsageFigure, usersOf } from '../history/nodes/usage-figures.ts'
 import { figures } from '../model/limits.ts'
 
-/** Nodes that are named of one fault, or of one side. */
+/** At most this many nodes of one fault, or of one side, are named. */
 const MAX_NAMED = 12
 
 export const PHASES_NOTE =
   '"after" begins when the last fault ends, so its lags and pauses include those that the faults left behind.'
 
-/** A header row and one row for each figure, with its name in the first cell. `each`: adds a row for each producer. */
-export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): string[][] {
+/** Returns a head row and a row for each figure, with its name in the first cell. `listsProducers` adds rows for each producer. */
+export function phaseTable({ phases }: Pick<Verdict, 'phases'>, listsProducers: boolean): string[][] {
+  const listedProducers = listsProducers ? producersOf(phases) : []
   const row = (title: string, text: (phase: PhaseFigures) => string): string[] => [title, ...phases.map(text)]
   const unless = <T>(value: T | null, text: (value: T) => string): string =>
     value === null ? 'not measured' : text(value)
-  /** No row for a figure that no phase has. */
+  /** Returns no row if no phase has the figure. */
   const optional = <T>(
     title: string,
     value: (phase: PhaseFigures) => T | null | undefined,
@@ -66,10 +68,10 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
       ),
     ),
     ...(['memory', 'cpu', 'disk', ...countedFigures] as const).flatMap(most),
-    ...(each ? producersOf(phases) : []).map(node =>
+    ...listedProducers.map(node =>
       row(`blocks of ${node}`, ({ producers }) => String(producers?.find(other => other.node === node)?.blocks ?? '')),
     ),
-    ...(each ? producersOf(phases) : []).flatMap(node =>
+    ...listedProducers.flatMap(node =>
       optional(
         `tx/block of ${node}`,
         ({ producers }) => producers?.find(other => other.node === node)?.transactions,
@@ -82,21 +84,26 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
 type Producers = NonNullable<PhaseFigures['producers']>
 const active = (producers: Producers): Producers => producers.filter(({ blocks }) => blocks > 0)
 
-/** Returns the producers that have a mean of transactions in a block, the highest first. */
-const byTransactions = ({ producers }: PhaseFigures): Producers =>
-  (producers ?? [])
-    .filter(({ transactions }) => typeof transactions === 'number')
-    .sort((a, b) => b.transactions! - a.transactions!)
-const transactionsText = ({ node, transactions }: Producers[number]): string => `${node} ${transactions!.toFixed(1)} tx`
+interface MeanTransactions {
+  readonly node: string
+  readonly transactions: number
+}
 
-/** The producer at this place, by the blocks it made, and its part of all. */
+/** Returns the producers for which the mean number of transactions in a block is known, the highest first. */
+const byTransactions = ({ producers }: PhaseFigures): MeanTransactions[] =>
+  (producers ?? [])
+    .flatMap(({ node, transactions }) => (typeof transactions === 'number' ? { node, transactions } : []))
+    .sort((a, b) => b.transactions - a.transactions)
+const transactionsText = ({ node, transactions }: MeanTransactions): string => `${node} ${transactions.toFixed(1)} tx`
+
+/** Names a producer with its share of the blocks. The place 0 is the producer with the most blocks, and -1 that with the fewest. */
 function shareOf(producers: Producers, place: number): string {
   const total = producers.reduce((sum, { blocks }) => sum + blocks, 0)
   const one = [...producers].sort((a, b) => b.blocks - a.blocks).at(place)
   return one && total > 0 ? `${one.node} ${percentText(one.blocks / total)}` : 'none'
 }
 
-/** Producers with their own row. */
+/** At most this many producers get their own rows. */
 const MAX_PRODUCERS = 24
 const producersOf = (phases: readonly PhaseFigures[]): string[] =>
   [...new Set(phases.flatMap(({ producers }) => producers?.map(({ node }) => node) ?? []))].slice(0, MAX_PRODUCERS)
@@ -107,13 +114,10 @@ export const targetTexts = ({ targets }: Pick<Verdict, 'targets'>): string[] =>
     const [first, other] = new Set(all.map(nodesText))
     if (all.length === 1) return `${name}: ${first}`
     if (other === undefined) return `${name}, ${all.length} times: ${first}`
-    if (all[0]!.sides.length > 1) return `${name}, ${all.length} times with changing sides, first: ${first}`
-    const hits = [
-      ...Map.groupBy(
-        all.flatMap(({ nodes }) => nodes),
-        node => node,
-      ),
-    ]
+    const { sides } = required(all[0], 'the targets of fault', name)
+    if (sides.length > 1) return `${name}, ${all.length} times with changing sides, first: ${first}`
+    const hitNodes = all.flatMap(({ nodes }) => nodes)
+    const hits = [...Map.groupBy(hitNodes, node => node)]
     const counts = hits.sort(([, a], [, b]) => b.length - a.length).map(([node, { length }]) => `${node} (${length})`)
     return `${name}, ${all.length} times: ${listed(counts, MAX_NAMED)}`
   })

@@ -6,9 +6,9 @@ import { unlike } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { parseRunRecord } from '../journal/record-file.ts'
 import { judge } from '../verdict/judge.ts'
-import { runJson, verdictJson } from './json.ts'
-import { verdictJunit } from './junit.ts'
-import { verdictText } from './text.ts'
+import { runJson, verdictJson } from './formats/json.ts'
+import { verdictJunit } from './formats/junit.ts'
+import { verdictText } from './terminal/text.ts'
 
 const judged = (change: (run: RunRecord) => void = () => {}) => {
   const run = healthyRun()

@@ -1,4 +1,4 @@
-// What a soak keeps of the record of one round: a value for each figure, and what the next round has to find.
+// Reads from the record of one round what a soak test keeps: a value for each figure, and the state that the next round must continue.
 
 import type { DriftFigure } from '../../api/experiment/soak.ts'
 import { median } from '../../foundation/math/statistics.ts'
@@ -14,7 +14,7 @@ import { highestHead, MAX_LAG_BLOCKS } from '../model/chain/convergence.ts'
 import type { TimeSpan } from '../model/network/connectivity.ts'
 import { hadLoad } from '../verdict/liveness/continuity.ts'
 
-/** The usage of so many nodes is followed. */
+/** The usage of at most this many nodes is followed. */
 const MAX_SOAKED_NODES = 16
 
 /** `ownBlockTime` is the block time without the part that a late machine may have caused. */
@@ -23,9 +23,9 @@ export type SoakFigure = DriftFigure | 'ownBlockTime'
 export interface RoundMeasure {
   readonly figure: SoakFigure
   readonly node?: string | undefined
-  /** For the usage of a node: when its process started. Only values of one process are comparable. */
+  /** For the usage of a node, this is when its process started. Only values of one process are comparable. */
   readonly startedAt?: number | undefined
-  /** In bytes, milliseconds or files. */
+  /** Depending on the figure, the unit is bytes, milliseconds or files. */
   readonly value: number
 }
 
@@ -37,14 +37,14 @@ export function measureRound(history: RunHistory, spare: string | undefined): Ro
   return [...usageIn(history, calm, spare), ...blockTimeIn(history, calm), ...returnTimes(history)]
 }
 
-/** Returns what the next round has to find. */
+/** Returns the state that the next round must continue, such as the process and the final block of each node. */
 export function endOfRound(history: RunHistory): PreviousRound {
   const { record, ended, names } = history
   const { blockIntervalMs, blockIntervalError } = record.testnet
   const nodes = names.flatMap(node => {
     const { answers, stops, crashes } = timelineOf(history, node)
     const last = answers.at(-1)
-    // The round has judged the end of that process.
+    // If the node's process has ended, this round has judged that already, and the next one must not expect the process.
     if (!last || stops.some(({ to }) => to > last.at) || crashes.length > 0) return []
     const { startedAt, finalized } = last.status
     const hasFinalBlock = finalized.height > 0 && chainContains(history, last.chain, finalized) === true
@@ -64,7 +64,7 @@ export function endOfRound(history: RunHistory): PreviousRound {
   }
 }
 
-/** The groups take turns, so that each is among the first. */
+/** Returns the nodes whose usage is followed. The groups take turns, so that each is among the first. */
 function soakedNodes({ record: { testnet } }: RunHistory, spare: string | undefined): string[] {
   const others = testnet.nodes.filter(({ name }) => name !== spare)
   return [...Map.groupBy(others, ({ group }) => group).values()]
@@ -86,7 +86,7 @@ function usageIn(history: RunHistory, calm: TimeSpan, spare: string | undefined)
     const blocks = history.blocksBetween(heightAt(rounds, first.at), heightAt(rounds, last.at))
     if (blocks > 0 && last.diskBytes > 0) disks.push((last.diskBytes - first.diskBytes) / blocks)
     const startedAt = timelineOf(history, node).processes.at(-1)?.startedAt
-    // The median lies in the middle of the teeth that a garbage collector makes.
+    // The median evens out the sawtooth that a garbage collector makes.
     return [
       ...measured('memory', median(own.map(({ memoryBytes }) => memoryBytes))),
       ...measured('openFiles', median(own.flatMap(({ openFiles }) => openFiles ?? []))),
@@ -95,7 +95,7 @@ function usageIn(history: RunHistory, calm: TimeSpan, spare: string | undefined)
   return [...measures, ...measured('diskPerBlock', median(disks))]
 }
 
-/** Measures from the first new block to the last, by the runner's clock. */
+/** Measures the block time from the first new block to the last, by the runner's clock. */
 function blockTimeIn(history: RunHistory, calm: TimeSpan): RoundMeasure[] {
   const seen = history.rounds.filter(({ at, views }) => views.length > 0 && at >= calm.from)
   const rises = seen.filter((round, index) => index > 0 && highestHead(round) > highestHead(seen[index - 1]))
@@ -108,7 +108,7 @@ function blockTimeIn(history: RunHistory, calm: TimeSpan): RoundMeasure[] {
   return [...measured('blockTime', ms / blocks), ...measured('ownBlockTime', (ms - lostMs) / blocks)]
 }
 
-/** Measures from the start of a client until it answers, or without its data until it has the newest blocks. */
+/** Measures how long a restarted client took until it answered. If its data was wiped, it measures until the client had the newest blocks. */
 function returnTimes(history: RunHistory): RoundMeasure[] {
   const { stops, launches, rounds } = history
   return stops.flatMap(({ node, fault, how, data, from, to }) => {

@@ -10,9 +10,9 @@ import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import { entryBeyond } from './calendar.ts'
 import { countRounds, type SoakState } from './state.ts'
 
-/** A pause, a cut and a wipe last so many block intervals. */
+/** A pause, a cut and a wipe last this many block intervals. */
 const FAULT_BLOCKS = { least: 4, most: 6 }
-/** Until a sync has been measured, it is expected to be so many times as fast as the chain. */
+/** Until a sync has been measured, it is expected to be this many times as fast as the chain. */
 const ASSUMED_SYNC_SPEED = 4
 
 export type MildFaultName = 'restart' | 'wipe' | 'pause' | 'cut' | 'change of validators' | 'unjail' | 'jump'
@@ -25,7 +25,7 @@ export interface RoundDraft {
 
 /**
  * Returns the node that the faults hit: the last full node, or else the last of the lightest validators. So the other nodes keep
- * their processes and their leaks, and the times of its restarts and syncs are comparable. Undefined for a single node.
+ * their processes and their leaks, and the times of its restarts and syncs are comparable. It returns undefined for a single node.
  */
 export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
   const present = nodes.filter(({ joins }) => !joins)
@@ -46,14 +46,18 @@ export const regularFaults = ({ validatorChanges = [] }: TestnetFacts): MildFaul
   'cut',
 ]
 
-/** The first round is calm. Two of three later ones restart and wipe the spare node, and the other faults share the third. */
+/**
+ * Returns the fault of the next round, or undefined for a round without one. The first round has none. Of each three later rounds,
+ * the first restarts the spare node, the second wipes it, and the third has one of the other faults.
+ */
 export function faultDueIn(state: SoakState, leftMs: number): MildFaultName | undefined {
   const { testnet, way, skipped } = state
-  const faulty = countRounds(state) - 1
-  if (faulty < 0) return undefined
+  const roundsAfterFirst = countRounds(state) - 1
+  if (roundsAfterFirst < 0) return undefined
   const [restart, wipe, ...others] = regularFaults(testnet)
-  if (faulty % 3 < 2) return faulty % 3 === 0 ? restart : wipe
-  const turn = Math.floor(faulty / 3)
+  if (roundsAfterFirst % 3 === 0) return restart
+  if (roundsAfterFirst % 3 === 1) return wipe
+  const turn = Math.floor(roundsAfterFirst / 3)
   const mayJump = !skipped.jump && way !== undefined && entryBeyond(testnet.calendar ?? [], way, leftMs) !== undefined
   if (mayJump && turn % 2 === 0) return 'jump'
   if (isOutOfSet(state) && testnet.validatorChanges?.includes('unjail') && !skipped.unjail) return 'unjail'
@@ -69,7 +73,7 @@ export const writtenWeightOf = ({ testnet, spareNode }: SoakState): number =>
 
 const isOutOfSet = (state: SoakState): boolean => writtenWeightOf(state) > 0 && state.spareWeight === 0
 
-/** Returns the faults of the next round, or why this one cannot be made. The seed chooses their lengths. */
+/** Returns the faults of the next round, or a text that says why the fault cannot be made. The seed chooses their lengths. */
 export function draftRound(name: MildFaultName, state: SoakState, seed: string, leftMs: number): RoundDraft | string {
   const { testnet, spareNode, way } = state
   if (name === 'jump') {
@@ -101,7 +105,10 @@ export function draftRound(name: MildFaultName, state: SoakState, seed: string, 
   }
 }
 
-/** Returns changes in stages, after which the set is as in the file again. Nothing is changed while it is not. */
+/**
+ * Returns changes of the validator set in stages, after which the set is as in the file again. It returns none if the spare node
+ * has joined or left the set since the start.
+ */
 function changesOf(state: SoakState, node: string): WrittenFault[] {
   const { testnet, spareWeight } = state
   const written = writtenWeightOf(state)

@@ -10,39 +10,39 @@ import { extendWay, type SoakedWay } from './calendar.ts'
 import { type SoakSeries, withMeasures } from './drift.ts'
 import { endOfRound, measureRound } from './measure.ts'
 
-/** Of each list that rounds add to, so many different entries are kept. */
+/** Each list that rounds add to keeps this many different entries. */
 const MAX_KEPT = 8
 
 export interface JudgedRound {
-  /** From 1. */
+  /** The first round has the number 1. */
   readonly number: number
   readonly verdict: Verdict
-  /** Relative to the folder of the soak. */
+  /** The path is relative to the folder of the soak. */
   readonly folder?: string | undefined
 }
 
 export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' | 'rounds' | 'spareNode' | 'faults'> {
   readonly experiment: string
-  /** With the block interval that the first round has measured. */
+  /** These facts have the block interval that the first round has measured. */
   readonly testnet: TestnetFacts
-  /** Whether the experiment lets any validator leave the set. Otherwise only the spare node may. */
+  /** This is true if the experiment lets any validator leave the set. Otherwise only the spare node may. */
   readonly allowsLeaving?: boolean
   readonly last?: JudgedRound | undefined
-  /** The latest rounds that were inconclusive. */
+  /** These are the latest rounds that were inconclusive. */
   readonly doubted: readonly JudgedRound[]
-  /** The time of all inconclusive rounds, and that between the rounds. */
+  /** This is the time of all inconclusive rounds, plus the time between the rounds. */
   readonly unjudgedMs: number
-  /** For each check its latest pass, with the number of rounds in which it has passed. */
+  /** This has the latest pass of each check, with the number of rounds in which it has passed. */
   readonly passes: readonly Finding[]
-  readonly kept: Required<Pick<Verdict, 'remarks' | 'gaps' | 'known' | 'payers'>>
-  /** Why a fault is not made, by its name. */
+  readonly kept: Required<Pick<Verdict, 'remarks' | 'gaps' | 'known' | 'payers' | 'blindSpots'>>
+  /** This says why a fault is not made, by the name of the fault. */
   readonly skipped: Readonly<Record<string, string>>
   readonly series: readonly SoakSeries[]
   readonly previous?: PreviousRound | undefined
-  /** The weight of the spare node at the end of the last round. */
+  /** The spare node had this weight at the end of the last round. */
   readonly spareWeight?: number | undefined
   readonly way?: SoakedWay | undefined
-  /** Why it has ended before its time, if not because of a failure. */
+  /** This says why the soak has ended early, unless the reason was a failure. */
   readonly aborted?: string | undefined
 }
 
@@ -55,7 +55,7 @@ export const startOfSoak = (
   doubted: [],
   unjudgedMs: 0,
   passes: [],
-  kept: { remarks: [], gaps: [], known: [], payers: [] },
+  kept: { remarks: [], gaps: [], known: [], payers: [], blindSpots: [] },
   skipped: {},
   series: [],
 })
@@ -71,6 +71,7 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
   const { kept } = state
   const faults = record.experiment.faults.map(({ name }) => name)
   const remarks = verdict.remarks.map(({ id, text }): Remark => ({ id, text: `round ${number}: ${text}` }))
+  const blindSpots = (verdict.blindSpots ?? []).map(spot => ({ ...spot, text: `in round ${number}, ${spot.text}` }))
   return {
     ...state,
     testnet: record.testnet,
@@ -85,6 +86,7 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
       remarks: different([...kept.remarks, ...remarks], ({ text }) => text),
       gaps: different([...(kept.gaps ?? []), ...(verdict.gaps ?? [])], ({ id, status }) => `${id} ${status}`, Infinity),
       known: different([...(kept.known ?? []), ...(verdict.known ?? [])], ({ symptom }) => symptom),
+      blindSpots: different([...(kept.blindSpots ?? []), ...blindSpots], ({ id }) => id, Infinity),
       payers: [...new Set([...(kept.payers ?? []), ...(verdict.payers ?? [])])].slice(0, MAX_KEPT),
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
@@ -94,7 +96,7 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
   }
 }
 
-/** Returns the validators that the next round has to find in the set. */
+/** Returns the validators that must still be in the set in the next round. */
 function stayingValidators(state: SoakState, { eras, names, rounds }: RunHistory): string[] {
   const sets = eras.filter(({ toHeight }) => toHeight >= highestHead(rounds.at(-1)))
   if (state.allowsLeaving || sets.length === 0) return []
@@ -117,7 +119,7 @@ function different<Item>(items: readonly Item[], textOf: (item: Item) => string,
   return [...byText.values()].slice(-most)
 }
 
-/** Rounds check the same nodes and old blocks again, so a sum of those would mislead. */
+/** Adds the passes of a round. They are counted in rounds, because each round checks the same nodes and old blocks again. */
 function withPasses(before: readonly Finding[], findings: readonly Finding[]): Finding[] {
   const byId = new Map(before.map(finding => [finding.id, finding]))
   for (const finding of findings.filter(({ passed }) => passed)) {

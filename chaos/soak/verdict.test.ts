@@ -6,7 +6,7 @@ import { grows, validatorsFrom } from '../../test/fixtures/chaos/growing-runs.ts
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../faults/history-of.ts'
 import { soakHtml } from '../report/html/soak-page.ts'
-import { verdictText } from '../report/text.ts'
+import { verdictText } from '../report/terminal/text.ts'
 import { judge } from '../verdict/judge.ts'
 import { entryBeyond, extendWay, reportWay } from './calendar.ts'
 import { withMeasures } from './drift.ts'
@@ -41,6 +41,14 @@ const stateAfter = (letters: string): SoakState =>
     const verdict = verdicts[letter === 'p' ? 'passed' : letter === 'i' ? 'inconclusive' : 'failed']
     return afterRound(state, { number: index + 1, verdict, folder: `rounds/${index + 1}` }, history)
   }, start)
+
+test('the verdict names each blind spot of the rounds once', () => {
+  const verdict = judge({ ...record, testnet: { ...record.testnet, readsRootFromHeader: true } })
+  const state = [1, 2].reduce((before, number) => afterRound(before, { number, verdict }, history), start)
+  expect(judgeSoak(state, HOUR_MS, false).blindSpots).toMatchObject([
+    { id: 'state-root-from-the-header', text: expect.stringMatching(/^in round 2, /) },
+  ])
+})
 
 describe('the rounds', () => {
   test.each([

@@ -16,15 +16,15 @@ import { countRounds, type SoakState } from './state.ts'
 
 /** A soak can pass if at most this share of its rounds was inconclusive. */
 const DOUBTED_SHARE = 1 / 4
-/** Nor may more of its time be unjudged. One round can take hours, as when the machine sleeps. */
+/** At most this share of its time may be unjudged. Counting rounds is not enough, because one round can take hours when the machine sleeps. */
 const UNJUDGED_SHARE = 1 / 2
 
-/** Returns whether another round is to begin. `closing` counts those that have begun after the planned time. */
+/** Returns whether another round is to begin. `closing` counts the rounds that have begun after the planned time. */
 export function goesOn(state: SoakState, now: number, closing: number): boolean {
   const { last, aborted, startedAt, plannedMs } = state
   if (aborted !== undefined || last?.verdict.result === 'failed' || checkBlockTime(state)?.passed === false)
     return false
-  // There is no start with which later rounds could be compared.
+  // If the first round has no steady state, there is no start with which later rounds could be compared.
   if (last?.number === 1 && last.verdict.cause?.kind === 'no-steady-state') return false
   if (now < startedAt + plannedMs) return true
   return last?.verdict.result !== 'passed' && closing < CLOSING_ROUNDS
@@ -38,8 +38,12 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
   const failed = last?.verdict.result === 'failed' ? last : undefined
   const failures = failed?.verdict.findings.filter(({ passed }) => passed === false) ?? []
   const ofRounds = failed ? undefined : checkRounds(state, elapsedMs, isRunning)
-  const own = [checkBlockTime(state), ofRounds].flatMap(finding => finding ?? [])
-  const findings = [...state.passes.filter(({ id }) => failures.every(other => other.id !== id)), ...failures, ...own]
+  const ofSoak = [checkBlockTime(state), ofRounds].flatMap(finding => finding ?? [])
+  const findings = [
+    ...state.passes.filter(({ id }) => failures.every(other => other.id !== id)),
+    ...failures,
+    ...ofSoak,
+  ]
   const growth = growthTexts(drift)
   const gaps = kept.gaps?.filter(({ id, status }) => status === 'accepted' || findings.every(other => other.id !== id))
   const remarks = [
@@ -47,8 +51,8 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
     ...Object.entries(state.skipped).map(([fault, why]) => ({ id: 'rounds' as const, text: `no ${fault}: ${why}` })),
     ...kept.remarks,
   ]
-  const deciding =
-    failed ?? (ofRounds?.passed === null && !isRunning && !state.aborted ? state.doubted.at(-1) : undefined)
+  const hasEndedInDoubt = ofRounds?.passed === null && !isRunning && !state.aborted
+  const deciding = failed ?? (hasEndedInDoubt ? state.doubted.at(-1) : undefined)
   const about = { isRunning, startedAt, elapsedMs, plannedMs, rounds, spareNode, faults }
   const soak: SoakSummary = { ...about, drift, decidingRound: deciding?.folder }
   const { fidelity = 'userspace', images } = last?.verdict ?? {}
@@ -60,7 +64,7 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
     return { ...whole, result: 'failed', reason, cause: failed.verdict.cause, ...rest }
   }
   const but = growth[0] ? `, but ${growth[0]}` : ''
-  const lead = own.find(({ passed }) => passed === false) ?? own.findLast(({ passed }) => passed === null)
+  const lead = ofSoak.find(({ passed }) => passed === false) ?? ofSoak.findLast(({ passed }) => passed === null)
   if (!lead?.cause) {
     const count = Object.values(faults).reduce((sum, each) => sum + each, 0)
     const reason = `the chain ran for ${age(elapsedMs)} with ${plural(count, 'mild fault')} and no failure${but}`
@@ -71,7 +75,7 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
   return { ...whole, result: 'inconclusive', reason: lead.value + (lead.id === 'rounds' ? but : ''), cause, ...rest }
 }
 
-/** A doubt in one round is local: a later round that passes shows that the chain was well, or has recovered. */
+/** Checks that enough rounds had a result. A few may be inconclusive, because a later pass shows that the chain was healthy or has recovered. */
 function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): Finding {
   const { rounds, doubted, unjudgedMs, aborted, last, plannedMs } = state
   const count = countRounds(state)

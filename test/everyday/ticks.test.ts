@@ -4,14 +4,16 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { h } from 'preact'
+import { renderToString } from 'preact-render-to-string'
 import { expect, test } from 'vitest'
 import type { FindingId, Verdict } from '../../api/results/verdict.ts'
 import { compile } from '../../chaos/faults/compile.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import { findingsSection } from '../../chaos/report/html/findings.ts'
-import { verdictJunit } from '../../chaos/report/junit.ts'
+import { verdictJunit } from '../../chaos/report/formats/junit.ts'
+import { FindingsSection } from '../../chaos/report/html/sections/findings.ts'
 import { foreseeGaps } from '../../chaos/verdict/foresight.ts'
 import { gapNames } from '../../chaos/verdict/gaps.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -25,7 +27,7 @@ const harms = ['conflicts', 'withoutQuorum', 'lostBlocks', 'lost', 'changed', 'c
 function expectConsistent(verdict: Verdict): void {
   const { result, reason, findings, gaps = [], remarks, cause } = verdict
   const screen = expectOneScreen(verdict).replace(/\s+/g, ' ')
-  const reports = [verdictJunit(verdict, 1), findingsSection(verdict)]
+  const reports = [verdictJunit(verdict, 1), renderToString(h(FindingsSection, { verdict }))]
   for (const { id, group, title, checked, figures } of findings.filter(({ passed }) => passed)) {
     expect(checked?.count, id).toBeGreaterThan(0)
     const basis = plural(checked!.count, checked!.unit)

@@ -1,4 +1,5 @@
-// The light node of node/light with the syncer of every node, over the sources and the store of a browser.
+// The light node in the browser. It joins the ledger of node/light and the syncer that every node has, and gives them a browser's
+// connections (sources.ts) and IndexedDB.
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { genesisBlock } from '../../node/chain/index.ts'
 import { FullPeers } from '../../node/light/full-peers.ts'
@@ -21,7 +22,7 @@ export class BrowserNode implements WorkerEnd {
   readonly #peers: FullPeers
   readonly #restoredHeight: number
 
-  /** Continues from IndexedDB. `onError` gets defects and later failures of the store. Throws StoreError. */
+  /** Starts the node from what IndexedDB has stored. `onError` gets bugs and later failures of the store. @throws StoreError */
   static async open(genesis: Genesis, page: PageEnd, onError: (error: unknown) => void): Promise<BrowserNode> {
     const { hash } = genesisBlock(genesis).record
     const store = await Store.open(await claimDatabase(hash), hash, onError)
@@ -75,7 +76,7 @@ export class BrowserNode implements WorkerEnd {
     await this.#ledger.runMaintenance()
   }
 
-  /** Asks the nodes for their heads: they cannot notify a browser through the relay. */
+  /** Asks the nodes for their heads, because they cannot notify a browser through the relay. */
   poll(): void {
     for (const { id } of this.#sources.peers()) this.#syncer.compare(id)
   }
@@ -88,7 +89,7 @@ export class BrowserNode implements WorkerEnd {
     return this.#sources.disconnect(node)
   }
 
-  /** `blocks`: hashes to look for among the verified headers. */
+  /** Returns the node's status. It also says which of the `blocks`, given by their hashes, have a verified header. */
   async status(blocks: readonly string[]): Promise<LightStatus> {
     const headers = await Promise.all(blocks.map(hash => acceptedHeader(this.#ledger, hash)))
     const { chain, finalized } = this.#ledger

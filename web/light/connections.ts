@@ -1,11 +1,11 @@
 // The connections of the light node. The page keeps them for it, because workers have no WebRTC.
 import type { BrowserConnection, ConnectionEnd } from '../../node/browsers/connection.ts'
 import { type Method, type RequestFailed, RequestRefused } from '../../node/port/stack.ts'
-import type { PageSocket } from '../socket.ts'
+import type { PageSocket } from '../command/socket.ts'
 import type { FollowedChain, WholeAnswer, WorkerEnd } from './messages.ts'
 import { relayedConnection } from './relay.ts'
 
-/** Twice the largest block: a light node asks for one body at a time. */
+/** This is twice the largest block, which is enough because a light node asks for one body at a time. */
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024
 
 /** The connections, by the names of nodes. The light node limits their number (sources.ts). */
@@ -18,7 +18,7 @@ export class NodeConnections {
     this.#socket = socket
   }
 
-  /** Rejects with the reason. */
+  /** Connects to a node. If that fails, it rejects with an error that gives the reason. */
   async connect(node: string, chain: FollowedChain, worker: WorkerEnd): Promise<void> {
     const connection = await this.#dial(node, {
       ...chain,
@@ -47,7 +47,7 @@ export class NodeConnections {
       }
       return { frames }
     } catch (error) {
-      // The class of the error may be that of the other bundle.
+      // `instanceof` would not work, because the error may come from the bundle that dials, which has its own copy of the class.
       const { name, code, message } = error as RequestFailed
       return { code: name === 'RequestFailed' ? code : 'closed', message }
     }

@@ -1,12 +1,12 @@
 // Chooses the IndexedDB database of a light node. A store has one writer, so each open page gets its own.
 import { BrowserLevel } from 'browser-level'
 
-/** What browser-level puts before the names of its databases. */
+/** browser-level puts this before the names of its databases. */
 const PREFIX = 'level-js-'
 /** Above this number of databases, those of other chains are deleted: every new testnet has a new genesis. */
 const MAX_DATABASES = 8
 
-/** The name of a database for this chain that no other page uses, until this worker ends. */
+/** Returns the name of a database for this chain, and keeps other pages from using it until this worker ends. */
 export async function claimDatabase(genesisHash: string): Promise<string> {
   await deleteOthers(genesisHash)
   // The command's limit on open pages ends the loop.
@@ -16,6 +16,7 @@ export async function claimDatabase(genesisHash: string): Promise<string> {
   }
 }
 
+/** Takes the lock with this name for good. It resolves with false if another page has it. */
 const lock = (name: string): Promise<boolean> =>
   new Promise((resolve, reject) => {
     const hold = (granted: Lock | null): unknown => {

@@ -1,8 +1,8 @@
-// The page's end of the worker that runs the light node.
+// Starts the worker that runs the light node, and serves the worker's calls in the page.
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { webWorkerChannel } from '../../foundation/rpc/web-channels.ts'
+import type { PageSocket } from '../command/socket.ts'
 import type { LookupItem } from '../model/lookup.ts'
-import type { PageSocket } from '../socket.ts'
 import { NodeConnections } from './connections.ts'
 import type { LightState, PageEnd, ShownTestnet, WorkerEnd } from './messages.ts'
 
@@ -31,7 +31,7 @@ export class LightHandle {
     this.#node = connectRpc(webWorkerChannel(worker), page)
   }
 
-  /** Undefined without a proof, as when the light node does not run. */
+  /** Resolves with the proven item. It resolves with undefined if there is no proof, as when the light node does not run. */
   prove(query: string | number): Promise<LookupItem | undefined> {
     return this.#node.call
       .prove(query)

@@ -10,28 +10,28 @@ import type { LookupItem } from '../model/lookup.ts'
 export interface LightStatus {
   readonly head: BlockRef
   readonly finalized: BlockRef
-  /** Height of the head that it found in IndexedDB. */
+  /** The light node found a head of this height in IndexedDB when it started. */
   readonly restoredHeight: number
-  /** The nodes that it follows. */
+  /** The light node follows these nodes. */
   readonly sources: readonly string[]
-  /** Nodes that sent something that it could refute. */
+  /** These nodes sent something that the light node could refute. */
   readonly liars: readonly { readonly node: string; readonly offence: SyncOffence }[]
-  /** Why the last request failed; empty if it was answered. */
+  /** This says why the last request failed. It is empty if it was answered. */
   readonly failure: string
-  /** The blocks on the page whose headers the light node has verified. */
+  /** The light node has verified the headers of these blocks on the page. */
   readonly verified: readonly HeaderView[]
 }
 
 export interface ShownTestnet {
-  /** The nodes that the light node may follow, the preferred first. */
+  /** The light node may follow these nodes. The preferred ones come first. */
   readonly nodes: readonly string[]
-  /** Hashes. */
+  /** These are the hashes of the blocks that the page lists. */
   readonly blocks: readonly string[]
 }
 
 export type LightState =
   | { readonly kind: 'starting' }
-  /** It cannot follow this kind of chain. */
+  /** The light node cannot follow this kind of chain. */
   | { readonly kind: 'absent' }
   | { readonly kind: 'running'; readonly status: LightStatus }
   | { readonly kind: 'stopped'; readonly reason: string }
@@ -41,7 +41,7 @@ export type FollowedChain = Omit<ConnectionEnd, 'onRequest'>
 /** All frames of an answer, or why there is none. */
 export type WholeAnswer = { readonly frames: readonly Uint8Array[] } | Pick<RequestFailed, 'code' | 'message'>
 
-/** What the worker calls. */
+/** The functions of the page that the worker calls. */
 export interface PageEnd {
   genesis(): Promise<Genesis | null>
   isRelayed(): Promise<boolean>
@@ -55,7 +55,7 @@ export interface PageEnd {
   disconnect(node: string): void
 }
 
-/** What the page calls. */
+/** The functions of the worker that the page calls. */
 export interface WorkerEnd {
   prove(query: string | number): Promise<LookupItem | undefined>
   /** Takes the status of a node, and returns the frames of the answer. */

@@ -1,8 +1,8 @@
-// Requests through the command to the HTTP port of a node, for nodes that a browser cannot connect to (ADR 28).
+// Sends requests through the command to the HTTP port of a node. This is for nodes that a browser cannot connect to (ADR 28).
 import type { BrowserConnection } from '../../node/browsers/connection.ts'
 import { RequestFailed } from '../../node/port/stack.ts'
 import { type MethodLimits, methodLimits } from '../../node/stacks/limits.ts'
-import type { AskCommand } from '../socket.ts'
+import type { AskCommand } from '../command/socket.ts'
 
 export function relayedConnection(ask: AskCommand, node: string, maxBlockBytes: number): BrowserConnection {
   const { promise: closed, resolve: close } = Promise.withResolvers<void>()

@@ -1,24 +1,25 @@
-// The full nodes that the light node follows. To the syncer this is a stack; the page keeps its connections.
+// Chooses the full nodes that the light node follows, its "sources". The syncer uses this in the place of a network stack.
+// The connections themselves are in the page (connections.ts).
 import { type Method, type PeerInfo, RequestFailed, type RequestOptions } from '../../node/port/stack.ts'
 import type { SyncOffence } from '../../node/sync/offences.ts'
 import type { Syncer } from '../../node/syncer/syncer.ts'
 import type { FollowedChain, PageEnd } from './messages.ts'
 
 const MAX_SOURCES = 4
-/** How long a node is not asked after it was silent or disconnected. */
+/** A node is not asked for this long after it was silent or disconnected. */
 const BACKOFF_MS = 5_000
 /** A node that was late is kept if it has answered within this time: the page itself may be the slow one. */
 const PATIENCE_MS = 15_000
-/** Offences that neither a fault nor a reorg can explain. */
+/** Neither a fault nor a reorg can explain these offences. */
 const lies: ReadonlySet<SyncOffence> = new Set(['sync-invalid-headers', 'sync-wrong-body', 'sync-wrong-proof'])
 
 type SourceEvents = Pick<Syncer, 'onConnected' | 'onDisconnected'>
 
-/** Its tables have at most one entry for each node of the testnet. */
+/** The tables of this class have at most one entry for each node of the testnet. */
 export class LightSources {
-  /** They are not asked again. */
+  /** These nodes have lied, and are not asked again. */
   readonly liars = new Map<string, SyncOffence>()
-  /** Why the last request failed; empty if it was answered. */
+  /** This says why the last request failed. It is empty if it was answered. */
   failure = ''
   readonly #page: PageEnd
   readonly #chain: FollowedChain
@@ -67,7 +68,7 @@ export class LightSources {
       this.#answeredAt.set(node, performance.now())
       return yield* answer.frames
     }
-    // WebRTC does not report at once that a node was killed.
+    // WebRTC does not report immediately that a node was killed.
     if (this.#isSilent(node)) await this.disconnect(node)
     throw new RequestFailed(answer.code, answer.message)
   }

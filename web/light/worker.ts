@@ -1,4 +1,5 @@
-// Runs the light node beside the page, so that a long sync does not stop the picture.
+// Runs the light node beside the page, so that a long sync does not freeze the page.
+import { required } from '../../foundation/required.ts'
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { webWorkerChannel } from '../../foundation/rpc/web-channels.ts'
 import { BrowserNode } from './browser-node.ts'
@@ -9,9 +10,9 @@ const ROUND_MS = 500
 let node: BrowserNode | undefined
 const served: WorkerEnd = {
   prove: async query => await node?.prove(query),
-  // These two are about connections that the node has asked for.
-  answerStatus: (peer, bytes) => node!.answerStatus(peer, bytes),
-  disconnected: peer => node!.disconnected(peer),
+  // The node exists by the time of these two calls, because they are about connections that it has asked for.
+  answerStatus: (peer, bytes) => required(node, 'the light node').answerStatus(peer, bytes),
+  disconnected: peer => required(node, 'the light node').disconnected(peer),
 }
 const page: PageEnd = connectRpc<PageEnd>(webWorkerChannel(self), served).call
 const fail = (error: unknown): void => page.failed((error as Error).message)

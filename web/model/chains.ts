@@ -1,28 +1,30 @@
-// The chains of a testnet over the last minutes, in the shapes that the charts of the report draw. Pure.
+// Keeps the chains of a testnet over the last minutes, in the shapes that the charts of the report draw. This file is pure.
 import type { Branch } from '../../api/observing/branch.ts'
 import type { BranchSample } from '../../chaos/model/chain/branch-history.ts'
 import { branchByNode } from '../../chaos/model/chain/branches.ts'
+import { required } from '../../foundation/required.ts'
 import { faultsInForce, type TestnetPicture, type WatchedNode } from '../../sdk/watch/picture.ts'
 import { finalityStillMs } from './finality.ts'
 
 export const HISTORY_MS = 300_000
-/** Nodes with a row; of more nodes, an even selection. */
+/** A testnet with more nodes gets rows for an even selection of them. */
 const MAX_ROWS = 16
 
-/** Its `nodes` are those with a row. */
+/** The chains at one moment. `nodes` has only the nodes that get a row. */
 export interface ChainSample extends BranchSample {
   readonly finalized: number | null
-  /** The time for which finality had stood still; undefined while it advanced as usual. */
+  /** Finality had stood still for this long. It is undefined while it advanced as usual. */
   readonly stillMs: number | undefined
   readonly hasFault: boolean
 }
 
+/** Returns at most `most` items, evenly spaced over the list. */
 export const evenSelection = <T>(all: readonly T[], most: number): T[] =>
-  Array.from(
-    { length: Math.min(all.length, most) },
-    (_, index) => all[Math.floor(index * Math.max(1, all.length / most))]!,
+  Array.from({ length: Math.min(all.length, most) }, (_, index) =>
+    required(all[Math.floor(index * Math.max(1, all.length / most))], 'item', index),
   )
 
+/** Returns the history with a sample of this picture, and without the samples that are too old. */
 export function withSample(history: readonly ChainSample[], picture: TestnetPicture): ChainSample[] {
   const { at, nodes, report } = picture
   const { heads, finalized, conditions } = report
@@ -52,7 +54,7 @@ export function periodsOf<T>(history: readonly ChainSample[], read: (sample: Cha
   return periods
 }
 
-/** The nodes that are ready and have whole blocks, one of each chain in turn. */
+/** Returns the nodes that are ready and have whole blocks. The chains take turns, so that each is among the first. */
 export function nodesToAsk(nodes: readonly WatchedNode[], branches: readonly Branch[]): string[] {
   const branchOf = branchByNode(branches)
   const full = nodes.filter(({ state, role }) => state === 'ready' && role !== 'light')

@@ -1,27 +1,30 @@
-// How the picture of the network shows the partitions that are in force, whether links still cross them or not. Pure.
+// Decides how the drawing of the network shows the partitions that are in force, whether links still cross them or not. This file is pure.
 import { MAX_SHOWN_SIDES, type WatchedFault } from '../../sdk/watch/picture.ts'
 
 export interface CutInForce {
-  /** Whether a partition has two nodes on different sides. Sides may overlap, and need not contain all nodes. */
+  /** Returns whether a partition has the two nodes on different sides. Sides may overlap, and need not contain all nodes. */
   readonly areSeparated: (a: string, b: string) => boolean
-  /** The title of each node's side, when the picture can group nodes by it: for one partition whose sides do not overlap. */
+  /** This has the title of each node's side. It is set only for a single partition with few sides that do not overlap. */
   readonly sides: ReadonlyMap<string, string> | undefined
 }
 
-/** Undefined without a partition. */
+/** Combines the partitions among the faults. Returns undefined if there is none. */
 export function cutInForce(faults: readonly Pick<WatchedFault, 'members'>[]): CutInForce | undefined {
   const partitions = faults.flatMap(({ members = [] }) => (members.length > 1 ? [members.map(it => new Set(it))] : []))
   const [first, second] = partitions
   if (!first) return undefined
   const entries = first.flatMap((side, index) => [...side].map(node => [node, `side ${index + 1}`] as const))
   const sides = new Map(entries)
+  const canGroupBySide = !second && sides.size === entries.length && first.length <= MAX_SHOWN_SIDES
   return {
-    areSeparated: (a, b) =>
-      partitions.some(
-        all => [a, b].every(node => all.some(side => side.has(node))) && !all.some(side => side.has(a) && side.has(b)),
-      ),
-    sides: !second && sides.size === entries.length && first.length <= MAX_SHOWN_SIDES ? sides : undefined,
+    areSeparated: (a, b) => partitions.some(partition => separates(partition, a, b)),
+    sides: canGroupBySide ? sides : undefined,
   }
+}
+
+function separates(sides: readonly ReadonlySet<string>[], a: string, b: string): boolean {
+  const areBothOnSides = [a, b].every(node => sides.some(side => side.has(node)))
+  return areBothOnSides && !sides.some(side => side.has(a) && side.has(b))
 }
 
 /** Returns the nodes for `networkLayout`: by side where the cut allows it, otherwise by region. */

@@ -4,7 +4,7 @@ import type { NodeResponse } from '../../sdk/driver.ts'
 
 const hex = z.string().check(z.maxLength(256))
 const count = z.number()
-/** What is shown of the answers in runtime/http/view.ts. */
+/** The page shows these fields of the answers in runtime/http/view.ts. */
 const itemSchema = z.union([
   z.object({
     kind: z.literal('block'),
@@ -40,7 +40,7 @@ export type LookupItem = z.infer<typeof itemSchema>
 
 export interface LookupResult {
   readonly item: LookupItem
-  /** The node whose word it is; null when the light node verified it. */
+  /** This node reported the item without a proof. It is null if the light node verified the item. */
   readonly reportedBy: string | null
 }
 
@@ -50,10 +50,13 @@ export interface LookupParts {
   readonly read: (node: string, path: string) => Promise<NodeResponse>
 }
 
-/** Nodes that are asked without proofs. Only those that were on an abandoned branch have its blocks. */
+/** Up to this many nodes are asked without proofs. One is not enough, because only those that were on an abandoned branch have its blocks. */
 const MAX_ASKED = 8
 
-/** A height gives the block of each chain. Empty when nothing is found. @throws Error for bad input, or when no node answers */
+/**
+ * Returns what was found for the text, which may be nothing. For a height, it returns the block of each chain.
+ * @throws Error for bad input, or when no node answers
+ */
 export async function lookUp(text: string, parts: LookupParts): Promise<LookupResult[]> {
   const query = queryOf(text)
   const item = await parts.prove(query)
@@ -92,6 +95,6 @@ async function reports(
   return answers.flatMap(answer => (answer.status === 'fulfilled' ? answer.value : []))
 }
 
-/** The first result for each block. */
+/** Keeps the first result for each block. */
 const distinct = (results: readonly LookupResult[]): LookupResult[] =>
-  [...Map.groupBy(results, ({ item }) => item.kind === 'block' && item.hash).values()].map(([first]) => first!)
+  [...Map.groupBy(results, ({ item }) => item.kind === 'block' && item.hash).values()].flatMap(same => same.slice(0, 1))

@@ -1,15 +1,17 @@
 // The script of the HTML report. It filters the timeline, and draws only the rows around the place that the reader looks at.
-// `npm run generate` bundles it into chaos/report/html/timeline-script.ts.
+// `npm run generate` bundles it into chaos/report/html/timeline/script.ts.
 
-import { LEFT, RIGHT, scale, WIDTH } from '../../chaos/report/html/axes.ts'
-import { groupOfKind, rowHtml, type TimelineData, type TimelineRow } from '../../chaos/report/html/timeline-rows.ts'
+import { LEFT, RIGHT, scale, WIDTH } from '../../chaos/report/charts/scale.ts'
+import { groupOfKind, layOutRow, type TimelineData, type TimelineRow } from '../../chaos/report/html/timeline/rows.ts'
+import { printableInHtml } from '../../chaos/report/printable.ts'
+import { required } from '../../foundation/required.ts'
 
-/** So many rows are drawn on each side of the centre. They are drawn anew when the reader has scrolled through half of them. */
+/** This many rows are drawn on each side of the centre. They are drawn again when the reader has scrolled through half of them. */
 const AROUND = 200
-/** The place that the reader looks at, as a share of the list's height. */
+/** The reader is assumed to look at this share of the list's height, from its top. */
 const EYE = 0.4
 
-const byId = (id: string): HTMLElement => document.getElementById(id)!
+const byId = (id: string): HTMLElement => required(document.getElementById(id), 'element', id)
 const near = await unpack('near-rows')
 const { from, to, zero, opening } = near
 const list = byId('entries')
@@ -17,38 +19,42 @@ const chart = byId('heads')
 const nodeFilter = document.querySelector('[name=node]') as HTMLSelectElement
 const filters = byId('filters') as HTMLFormElement
 
-/** Until all are read, it has holes around the rows near the opening. */
+/** Until all rows are read, this has only the rows near the opening, with holes before them. */
 let rows: readonly TimelineRow[] = new Array(near.first).concat(near.rows)
 let isComplete = false
-/** The indexes of the rows that pass the filters. A position is an index of this list. */
+/** These are the indexes of the rows that pass the filters. A "position" is an index into this list. */
 let shown: number[] = []
+/** The drawn rows lie around this position. */
 let centre = 0
+/** This is the index of the marked row. */
 let chosen = opening
 
+const rowAt = (index: number): TimelineRow => required(rows[index], 'row', index)
 const firstDrawn = (): number => Math.max(0, centre - AROUND)
 const drawnRows = (): HTMLElement[] => [...list.children] as HTMLElement[]
 
 function unpack(id: string): Promise<TimelineData> {
   const text = atob(byId(id).textContent)
   const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))
-  return new Response(new Response(bytes).body!.pipeThrough(new DecompressionStream('gzip'))).json()
+  const packed = required(new Response(bytes).body, 'the body of', id)
+  return new Response(packed.pipeThrough(new DecompressionStream('gzip'))).json()
 }
 
-/** Faults and findings pass every filter but their checkboxes, so that the reader does not lose them. */
+/** Returns the test that a row must pass. Only their checkboxes hide faults and findings, so that the reader does not lose them. */
 function readFilters(): (row: TimelineRow) => boolean {
   const form = new FormData(filters)
   const groups = new Set(form.getAll('group'))
-  const wanted = form.get('node')
+  const wantedNode = form.get('node')
   const lines = form.get('lines')
   const words = String(form.get('text')).toLowerCase()
-  return ([, node, kind, level, isNew, text]) =>
-    groups.has(groupOfKind(kind)) &&
-    (kind === 'fault' ||
-      kind === 'finding' ||
-      ((!wanted || node === wanted) &&
-        (lines !== 'new' || isNew === 1) &&
-        (lines !== 'problems' || level !== 'info') &&
-        (!words || text.toLowerCase().includes(words))))
+  return ([, node, kind, level, isNew, text]) => {
+    if (!groups.has(groupOfKind(kind))) return false
+    if (kind === 'fault' || kind === 'finding') return true
+    if (wantedNode && node !== wantedNode) return false
+    if (lines === 'new' && isNew !== 1) return false
+    if (lines === 'problems' && level === 'info') return false
+    return !words || text.toLowerCase().includes(words)
+  }
 }
 
 function applyFilters(): void {
@@ -58,17 +64,31 @@ function applyFilters(): void {
   moveTo(index => index >= chosen)
 }
 
-/** Scrolls to the first row that is shown and has been reached, or to the last one. */
+/** Scrolls to the first shown row for which `isReached` is true, or else to the last shown row. */
 function moveTo(isReached: (index: number) => boolean): void {
   const position = shown.findIndex(isReached)
   draw(position < 0 ? shown.length - 1 : position, list.clientHeight * EYE)
 }
 
-/** Draws the rows around that position, whose own row begins `top` pixels below the top of the list. */
+/** Creates the elements of a row. Its texts come from the nodes, so they only ever become text nodes. */
+function createRow(row: TimelineRow): HTMLElement {
+  const { className, cells } = layOutRow(row, zero)
+  const spans = cells.map(({ text, className = '', mark }) => {
+    const span = Object.assign(document.createElement('span'), { className })
+    if (mark) span.append(Object.assign(document.createElement('mark'), { textContent: mark }), ' ')
+    span.append(printableInHtml(text))
+    return span
+  })
+  const element = Object.assign(document.createElement('div'), { className })
+  element.append(...spans)
+  return element
+}
+
+/** Draws the rows around the position, and scrolls so that its own row begins `top` pixels below the top of the list. */
 function draw(position: number, top: number): void {
   centre = position
   const indexes = shown.slice(firstDrawn(), centre + AROUND)
-  list.innerHTML = indexes.map(index => rowHtml(rows[index]!, zero)).join('')
+  list.replaceChildren(...indexes.map(index => createRow(rowAt(index))))
   choose(chosen)
   const row = drawnRows()[centre - firstDrawn()]
   if (row) list.scrollTop = row.offsetTop - top
@@ -88,7 +108,8 @@ list.addEventListener('scroll', () => {
   const drawn = drawnRows()
   const place = drawn.findLastIndex(row => row.offsetTop <= list.scrollTop + list.clientHeight * EYE)
   const position = firstDrawn() + place
-  if (place >= 0 && Math.abs(position - centre) > AROUND / 2) draw(position, drawn[place]!.offsetTop - list.scrollTop)
+  const row = drawn[place]
+  if (row && Math.abs(position - centre) > AROUND / 2) draw(position, row.offsetTop - list.scrollTop)
 })
 
 list.addEventListener('click', ({ target }) => {
@@ -97,9 +118,9 @@ list.addEventListener('click', ({ target }) => {
 })
 
 chart.addEventListener('click', ({ clientX }) => {
-  const { left, width } = chart.firstElementChild!.getBoundingClientRect()
+  const { left, width } = required(chart.firstElementChild, 'the chart of heads').getBoundingClientRect()
   const at = scale(LEFT, WIDTH - RIGHT, from, to)(((clientX - left) / width) * WIDTH)
-  moveTo(index => rows[index]![0] >= at)
+  moveTo(index => rowAt(index)[0] >= at)
   choose(shown[centre])
   list.scrollIntoView({ block: 'nearest' })
 })

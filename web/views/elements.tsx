@@ -1,13 +1,15 @@
-// Small parts that several views use.
+// The small components and hooks that several cards use.
 
 import type { ComponentChildren, RefObject } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { Branch } from '../../api/observing/branch.ts'
 import { shortHash } from '../../api/values/hash.ts'
+import { required } from '../../foundation/required.ts'
 
 export type OnLookUp = (query: string) => void
 
-export const grouped = (value: number | null | undefined): string => value?.toLocaleString('en') ?? '–'
+/** Formats a number with commas between the thousands. A missing number becomes a dash. */
+export const groupedDigits = (value: number | null | undefined): string => value?.toLocaleString('en') ?? '–'
 
 export const Card = (props: { id: string; title: string; beside?: ComponentChildren; children: ComponentChildren }) => (
   <section class="card" id={props.id} aria-labelledby={`${props.id}-title`}>
@@ -58,12 +60,16 @@ export const HashLink = ({ hash, onLookUp }: { hash: string; onLookUp: OnLookUp 
 /** Marks values that come from the light node, and no others. */
 export const Verified = () => <span class="badge verified">✓ verified in this browser</span>
 
-/** Returns the size in pixels; 0 before the first layout. */
+/** Returns the element of a ref. Call it only in an effect or a handler, when the element has been rendered. */
+export const mounted = <Target extends Element>(ref: RefObject<Target | null>): Target =>
+  required(ref.current, 'the element')
+
+/** Returns the size of an element in pixels. Before the first layout it is 0. */
 export function useSize(element: RefObject<HTMLElement | null>): { width: number; height: number } {
   const [size, setSize] = useState({ width: 0, height: 0 })
   useEffect(() => {
-    const observer = new ResizeObserver(([entry]) => setSize(entry!.contentRect))
-    observer.observe(element.current!)
+    const observer = new ResizeObserver(([entry]) => entry && setSize(entry.contentRect))
+    observer.observe(mounted(element))
     return () => observer.disconnect()
   }, [element])
   return size

@@ -8,11 +8,11 @@ import {
   type TestnetPicture,
   type WatchedExperiment,
 } from '../../sdk/watch/picture.ts'
-import type { AskCommand, PageSocket } from '../socket.ts'
-import { Card } from './elements.tsx'
+import type { AskCommand, PageSocket } from '../command/socket.ts'
+import { Card, mounted } from './elements.tsx'
 import { VerdictCard } from './verdict.tsx'
 
-/** The command reads no longer documents (api/parsing/parse.ts). */
+/** The command refuses larger documents (api/parsing/parse.ts). */
 const MAX_FILE_BYTES = 1024 * 1024
 const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad' }
 const endings: Readonly<Record<string, string>> = { inconclusive: 'was inconclusive', aborted: 'was aborted' }
@@ -60,7 +60,7 @@ export function ExperimentCard({ socket, picture }: { socket: PageSocket; pictur
 
 function Controls({ ask, running }: { ask: AskCommand; running: string | undefined }) {
   const [library, setLibrary] = useState<readonly LibraryEntry[]>([])
-  const [wanted, setChosen] = useState('halves')
+  const [wanted, setWanted] = useState('halves')
   const entry = library.find(({ name }) => name === wanted) ?? library[0]
   const chosen = entry?.name ?? wanted
   const [isBusy, setBusy] = useState(false)
@@ -85,7 +85,7 @@ function Controls({ ask, running }: { ask: AskCommand; running: string | undefin
           aria-label="Experiment of the library"
           disabled={!!running}
           value={running ?? chosen}
-          onChange={event => setChosen(event.currentTarget.value)}
+          onChange={event => setWanted(event.currentTarget.value)}
         >
           {(running ? [{ name: running }] : library).map(({ name }) => (
             <option key={name}>{name}</option>
@@ -107,7 +107,7 @@ function Controls({ ask, running }: { ask: AskCommand; running: string | undefin
           hidden
           type="file"
           accept=".yaml,.yml,.json"
-          onChange={() => act(() => startFile(ask, picker.current!))}
+          onChange={() => act(() => startFile(ask, mounted(picker)))}
         />
       </div>
       {!running && <p class="note">{entry?.summary}</p>}

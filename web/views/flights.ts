@@ -1,18 +1,18 @@
 // Animates blocks: a ring around the node that produced one, and a dot along each link that carried it.
-import type { Spot } from '../../chaos/report/html/network-layout.ts'
+import type { Spot } from '../../chaos/report/charts/network-layout.ts'
 import { circle, clearedPen, coloursOf } from './network-drawing.ts'
 
-/** Far longer than a real delivery, which nobody could see. */
+/** A flight takes far longer than a real delivery, which would be too fast to see. */
 const FLIGHT_MS = 650
-/** Further ones are not shown, as during a sync. */
+/** Further flights are not shown. A node that syncs would start too many. */
 const MAX_FLIGHTS = 256
-/** After so slow a frame the animation rests, and leaves the thread to the connections of the light node. */
+/** After a frame that is this slow, the animation pauses for REST_MS. That leaves the thread to the connections of the light node. */
 const SLOW_FRAME_MS = 250
 const REST_MS = 5_000
 const RING_PIXELS = 22
 
 interface Flight {
-  /** The same as `to` for a block of the node itself. */
+  /** This equals `to` if the node produced the block itself. */
   readonly from: Spot
   readonly to: Spot
   readonly branch: number
@@ -56,7 +56,7 @@ export class BlockFlights {
       pen.globalAlpha = from === to ? 1 - done : 1
       if (from === to) circle(pen, to, nodeRadius + done * RING_PIXELS)
       else {
-        // From edge to edge, so that the dot does not cover a letter.
+        // The dot flies from edge to edge, so that it does not cover a letter.
         const edge = nodeRadius / Math.hypot(to.x - from.x, to.y - from.y)
         const share = edge + done * (1 - 2 * edge)
         circle(pen, { x: from.x + share * (to.x - from.x), y: from.y + share * (to.y - from.y) }, 1 + nodeRadius / 8)

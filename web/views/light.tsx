@@ -1,8 +1,8 @@
-// What the light node of this page knows.
+// The card that shows what the page's own light node has verified, and which nodes it follows.
 import type { SyncOffence } from '../../node/sync/offences.ts'
 import type { PageTransport } from '../../sdk/watch/page-transport.ts'
 import type { LightState, LightStatus } from '../light/messages.ts'
-import { Card, Fact, grouped, HashLink, type OnLookUp, Verified } from './elements.tsx'
+import { Card, Fact, groupedDigits, HashLink, type OnLookUp, Verified } from './elements.tsx'
 
 const lies: Partial<Record<SyncOffence, string>> = {
   'sync-invalid-headers': 'invalid headers',
@@ -36,7 +36,7 @@ function Following({ status, transport, onLookUp }: LightProps & { status: Light
       <dl class="facts halves">
         {Object.entries({ Head: head, Finalized: finalized }).map(([name, { hash, height }]) => (
           <Fact key={name} name={name}>
-            <b>{grouped(height)}</b> {height > 0 && <HashLink hash={hash} onLookUp={onLookUp} />}
+            <b>{groupedDigits(height)}</b> {height > 0 && <HashLink hash={hash} onLookUp={onLookUp} />}
           </Fact>
         ))}
       </dl>
@@ -63,7 +63,7 @@ function Following({ status, transport, onLookUp }: LightProps & { status: Light
       )}
       <p class="note">
         This page checks headers and finality votes itself.
-        {restoredHeight > 0 && ` It continued from height ${grouped(restoredHeight)} of an earlier visit.`}
+        {restoredHeight > 0 && ` It continued from height ${groupedDigits(restoredHeight)} of an earlier visit.`}
       </p>
       <div role="alert">
         {liars.map(({ node, offence }) => (

@@ -1,7 +1,7 @@
 // The testnets that belong together, each with a link to its page, and the transfers between them.
 import { activeFaultsText, latestRoutes, transferCounts } from '../../sdk/watch/linked.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
-import { Card, grouped, Table } from './elements.tsx'
+import { Card, groupedDigits, Table } from './elements.tsx'
 
 export function LinkedCard({ dashboard: { linked, testnet, picture } }: { dashboard: WatchState }) {
   const experiments = picture?.experiments ?? []
@@ -18,8 +18,8 @@ export function LinkedCard({ dashboard: { linked, testnet, picture } }: { dashbo
             </td>
             <td class={tone}>{state}</td>
             <td>{figures ? `${figures.ready} of ${figures.nodes}` : '–'}</td>
-            <td>{grouped(figures?.height?.max)}</td>
-            <td>{grouped(figures?.finalized)}</td>
+            <td>{groupedDigits(figures?.height?.max)}</td>
+            <td>{groupedDigits(figures?.finalized)}</td>
             <td class="warn">{activeFaultsText(testnetNameOf(key), experiments)}</td>
           </tr>
         ))}
@@ -32,7 +32,7 @@ export function LinkedCard({ dashboard: { linked, testnet, picture } }: { dashbo
                 {route.bridge}: {route.from} → {route.to} {route.isStale && <span class="warn">stale</span>}
               </td>
               {transferCounts.map(count => (
-                <td key={count}>{grouped(route[count])}</td>
+                <td key={count}>{groupedDigits(route[count])}</td>
               ))}
             </tr>
           ))}

@@ -1,16 +1,18 @@
 // The search field, and the dialog with the block, transaction or account that was found.
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { required } from '../../foundation/required.ts'
 import type { LookupItem, LookupResult } from '../model/lookup.ts'
-import type { PageStore } from '../store.ts'
-import { Fact, grouped, HashLink, type OnLookUp, Verified } from './elements.tsx'
+import type { PageStore } from '../state/store.ts'
+import { Fact, groupedDigits, HashLink, mounted, type OnLookUp, Verified } from './elements.tsx'
 
+/** The dialog links at most this many parents or transactions of a block. */
 const MAX_LINKS = 96
 
 export function LookupForm({ onLookUp }: { onLookUp: OnLookUp }) {
   const field = useRef<HTMLInputElement>(null)
   const submit = (event: Event): void => {
     event.preventDefault()
-    onLookUp(field.current!.value.trim())
+    onLookUp(mounted(field).value.trim())
   }
   return (
     <search>
@@ -28,15 +30,15 @@ export function LookupForm({ onLookUp }: { onLookUp: OnLookUp }) {
   )
 }
 
-/** Looks up the empty query when it is closed. */
+/** Shows the results for a query. When the reader closes it, it calls `onLookUp` with the empty query. */
 export function LookupDialog({ store, query, onLookUp }: { store: PageStore; query: string; onLookUp: OnLookUp }) {
   const dialog = useRef<HTMLDialogElement>(null)
   const [found, setFound] = useState<readonly LookupResult[] | string>([])
   useEffect(() => {
     let isCurrent = true
-    dialog.current!.showModal()
+    mounted(dialog).showModal()
     // The link that had the focus is about to disappear.
-    dialog.current!.querySelector('button')!.focus()
+    required(mounted(dialog).querySelector('button'), 'the button that closes the dialog').focus()
     setFound('Searching…')
     void store
       .lookUp(query)
@@ -95,12 +97,12 @@ function factsOf(item: LookupItem, onLookUp: OnLookUp) {
     case 'block':
       return {
         Hash: whole(item.hash),
-        Height: grouped(item.height),
+        Height: groupedDigits(item.height),
         State: item.canonical ? finality(item.finalized) : 'not on the main chain',
         Time: new Date(item.timestamp).toLocaleString(),
         Producer: link(item.producer),
         Parents: links(item.parents),
-        Transactions: [grouped(item.transactions.length), links(item.transactions)],
+        Transactions: [groupedDigits(item.transactions.length), links(item.transactions)],
       }
     case 'transaction': {
       if (item.state === 'pending') return { Id: whole(item.id), State: 'waiting in the pool' }
@@ -108,20 +110,20 @@ function factsOf(item: LookupItem, onLookUp: OnLookUp) {
       return {
         Id: whole(item.id),
         State: finality(item.finalized),
-        Block: [grouped(item.height), link(item.block)],
+        Block: [groupedDigits(item.height), link(item.block)],
         ...(transfer && {
           Sender: link(transfer.sender),
           Recipient: link(transfer.recipient),
-          Amount: grouped(transfer.amount),
+          Amount: groupedDigits(transfer.amount),
         }),
       }
     }
     case 'account':
       return {
         Address: whole(item.address),
-        Balance: item.balance === 0 && item.nonce === 0 ? '0; the account was never used' : grouped(item.balance),
-        Nonce: grouped(item.nonce),
-        'At block': [grouped(item.head.height), link(item.head.hash)],
+        Balance: item.balance === 0 && item.nonce === 0 ? '0; the account was never used' : groupedDigits(item.balance),
+        Nonce: groupedDigits(item.nonce),
+        'At block': [groupedDigits(item.head.height), link(item.head.hash)],
       }
   }
 }

@@ -1,22 +1,24 @@
 // Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
 import type { Branch } from '../../api/observing/branch.ts'
 import { TRUNK } from '../../chaos/model/chain/branches.ts'
-import type { NetworkLayout, Spot } from '../../chaos/report/html/network-layout.ts'
+import type { NetworkLayout, Spot } from '../../chaos/report/charts/network-layout.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import type { CutInForce } from '../model/cut.ts'
 
 export interface NetworkScene {
   readonly layout: NetworkLayout
-  /** The branch of each node that answers. */
+  /** This has the branch of each node that answers. */
   readonly branchOf: ReadonlyMap<string, Branch>
   readonly links: ReadonlyMap<string, readonly string[]>
   readonly cut: CutInForce | undefined
-  /** Empty for none. */
+  /** This is the name of the selected node, or empty if none is selected. */
   readonly selected: string
 }
 
-/** Pixels that a node needs for the name of its branch, and between nodes for their names. */
+/** A node needs this radius in pixels to hold the name of its branch. */
 const BRANCH_RADIUS = 13
+/** Nodes need this many pixels between them for their own names. */
 const NAME_SPACING = 64
 /** More links are drawn fainter and thinner. */
 const FEW_LINKS = 60
@@ -28,16 +30,16 @@ type Colours = (name: string) => string
 export function clearedPen(canvas: HTMLCanvasElement): Pen {
   const [width, height] = [canvas.clientWidth, canvas.clientHeight].map(size => Math.round(size * devicePixelRatio))
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height })
-  const pen = canvas.getContext('2d')!
+  const pen = required(canvas.getContext('2d'), 'the context of the canvas')
   pen.reset()
   pen.scale(devicePixelRatio, devicePixelRatio)
   return pen
 }
 
-/** The custom properties of the style sheet, in the present theme. */
+/** Returns a function that reads a colour of the style sheet by its name, in the present theme. */
 export function coloursOf(canvas: HTMLCanvasElement): Colours {
   const style = getComputedStyle(canvas)
-  // Each read checks whether styles have changed, and a frame has hundreds of them.
+  // The colours are cached, because each read checks whether styles have changed, and a frame needs hundreds of reads.
   const known: Record<string, string> = {}
   return name => (known[name] ??= style.getPropertyValue(`--${name}`))
 }
@@ -72,7 +74,7 @@ function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadiu
   }
 }
 
-/** Where the nodes cannot be grouped by side: a line for each pair that is separated, among the nodes whose links are shown. */
+/** If the nodes cannot be grouped by side, this draws a line between each two that are separated. Only nodes whose links are shown count. */
 function drawCut(pen: Pen, colour: Colours, { layout, links, cut }: NetworkScene): void {
   if (!cut || cut.sides) return
   const names = [...links.keys()]
@@ -98,6 +100,7 @@ function drawLinks(pen: Pen, colour: Colours, { layout, links, branchOf, selecte
   const pairs = [...links].flatMap(([a, peers]) =>
     peers.filter(b => a < b || !links.get(b)?.includes(a)).map(b => [a, b] as const),
   )
+  const usualWidth = pairs.length > FEW_LINKS ? 1 : 1.25
   const alpha = (selected ? 0.25 : 0.55) * Math.min(1, Math.sqrt(FEW_LINKS / pairs.length))
   for (const [a, b] of pairs) {
     // A connection across the cut carries nothing, even while it is open.
@@ -108,7 +111,7 @@ function drawLinks(pen: Pen, colour: Colours, { layout, links, branchOf, selecte
     pen.strokeStyle = colour(isOneChain ? `b${branch.colour}` : 'soft')
     pen.setLineDash(isOneChain ? [] : [3, 5])
     pen.globalAlpha = isSelected ? 0.9 : alpha
-    pen.lineWidth = isSelected ? 2 : pairs.length > FEW_LINKS ? 1 : 1.25
+    pen.lineWidth = isSelected ? 2 : usualWidth
     strokeLine(pen, layout.nodes.get(a), layout.nodes.get(b))
   }
 }
@@ -129,7 +132,7 @@ function drawNodes(pen: Pen, colour: Colours, { layout: { nodes, nodeRadius }, b
   }
 }
 
-/** Disc, square and diamond in turn, so that nodes without room for a name differ by more than colour. */
+/** Traces a disc, a square or a diamond, depending on the colour, so that nodes without room for a name differ by more than colour. */
 function outline(pen: Pen, spot: Spot, radius: number, colour: number): void {
   if (colour % 3 === 0) {
     circle(pen, spot, radius)

@@ -1,19 +1,19 @@
-// The picture of the network. The list of nodes above it and the key below it give the same to keyboards and screen readers.
+// The card with the drawing of the network. The list of nodes above it and the key below it offer the same to keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { isService } from '../../api/testnet/roles.ts'
 import { branchByNode, chainsOf } from '../../chaos/model/chain/branches.ts'
-import { type NetworkLayout, networkLayout } from '../../chaos/report/html/network-layout.ts'
+import { type NetworkLayout, networkLayout } from '../../chaos/report/charts/network-layout.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { type CutInForce, cutInForce, groupedNodes } from '../model/cut.ts'
-import { MAX_LINKED_NODES, type PageState, type PageStore } from '../store.ts'
-import { BranchName, Card, grouped, useSize } from './elements.tsx'
+import { MAX_LINKED_NODES, type PageState, type PageStore } from '../state/store.ts'
+import { BranchName, Card, groupedDigits, mounted, useSize } from './elements.tsx'
 import { BlockFlights } from './flights.ts'
 import { drawNetwork } from './network-drawing.ts'
 
-/** How far from the middle of a node a finger may land, in pixels. */
+/** A click selects a node if it is at most this many pixels from the node's middle. */
 const REACH = 24
-/** Branches in the key. */
+/** The key lists at most this many branches. */
 const MAX_LISTED = 8
 
 interface NetworkProps {
@@ -49,7 +49,7 @@ export function NetworkCard(props: NetworkProps) {
       <ul class="key">
         {branches.slice(0, MAX_LISTED).map(branch => (
           <li key={branch.hash}>
-            <BranchName branch={branch} /> {plural(branch.count, 'node')} at height {grouped(branch.height)}
+            <BranchName branch={branch} /> {plural(branch.count, 'node')} at height {groupedDigits(branch.height)}
             {branch.isBehind && ', before the fork'}
           </li>
         ))}
@@ -91,7 +91,7 @@ function NetworkCanvas({
   const layout = useMemo(() => networkLayout(groupedNodes(nodes, cut), width, height), [nodes, cut, width, height])
 
   useEffect(() => {
-    if (width === 0 || still.current!.clientWidth === 0) return
+    if (width === 0 || mounted(still).clientWidth === 0) return
     const branchOf = branchByNode(branches)
     const names = new Map(nodes.map(({ peerId, name }) => [peerId, name]))
     const shown = new Map(links)
@@ -100,8 +100,8 @@ function NetworkCanvas({
         detail.node,
         detail.peers.map(({ id, name }) => names.get(id) ?? name),
       )
-    drawNetwork(still.current!, { layout, branchOf, links: shown, selected, cut })
-    flights.current ??= new BlockFlights(moving.current!)
+    drawNetwork(mounted(still), { layout, branchOf, links: shown, selected, cut })
+    flights.current ??= new BlockFlights(mounted(moving))
     store.onBlock = (sender, node) => {
       const to = layout.nodes.get(node)
       const branch = branchOf.get(node)
@@ -126,7 +126,7 @@ function NetworkCanvas({
   )
 }
 
-/** The nearest node within reach of the pointer; empty for none. */
+/** Returns the name of the nearest node within reach of the pointer, or the empty string. */
 function nodeAt({ nodes }: NetworkLayout, { offsetX, offsetY }: MouseEvent): string {
   let nearest = { name: '', distance: REACH }
   for (const [name, { x, y }] of nodes) {

@@ -2,7 +2,7 @@
 import { useEffect } from 'preact/hooks'
 import type { NodeDetail } from '../../sdk/watch/picture.ts'
 import type { WatchState } from '../../sdk/watch/state.ts'
-import { Card, Fact, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
+import { Card, Fact, groupedDigits, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 type OnSelect = (node: string) => void
 /** Returns the height that the node itself reports. What its peers know may be a minute old. */
@@ -44,9 +44,9 @@ export function NodeCard({
         <Fact name="Role">{node.role}</Fact>
         <Fact name="Region">{node.region}</Fact>
         <Fact name="Reported head">
-          {grouped(node.height)} {node.head && <HashLink hash={node.head} onLookUp={onLookUp} />}
+          {groupedDigits(node.height)} {node.head && <HashLink hash={node.head} onLookUp={onLookUp} />}
         </Fact>
-        <Fact name="Finalized">{grouped(node.finalized)}</Fact>
+        <Fact name="Finalized">{groupedDigits(node.finalized)}</Fact>
         <Fact name="Restarts">{node.restarts}</Fact>
         <Fact name="Mesh peers">{meshes.join(', ') || '–'}</Fact>
       </dl>
@@ -83,7 +83,7 @@ const PeersAndLog = ({
             <td>{reachable === false ? `${direction}, behind NAT` : direction}</td>
             <td>{score.toFixed(1)}</td>
             <td>{latencyMs === null ? '–' : `${Math.round(latencyMs)} ms`}</td>
-            <td>{grouped(heightOf(name) ?? head?.height)}</td>
+            <td>{groupedDigits(heightOf(name) ?? head?.height)}</td>
           </tr>
         ))}
       </Table>

@@ -4,10 +4,10 @@ import { FAR_APART_BLOCKS } from '../../chaos/model/chain/branches.ts'
 import { age } from '../../foundation/text/format.ts'
 import { faultsInForce, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
-import type { PageState, PageStore } from '../store.ts'
+import type { PageState, PageStore } from '../state/store.ts'
 import { BlocksCard } from './blocks.tsx'
 import { ChainsCard } from './chains.tsx'
-import { Fact, grouped } from './elements.tsx'
+import { Fact, groupedDigits } from './elements.tsx'
 import { EventsCard } from './events.tsx'
 import { ExperimentCard } from './experiment.tsx'
 import { LightCard } from './light.tsx'
@@ -46,7 +46,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
             {picture.progress && <ProgressCard progress={picture.progress} height={picture.report.height?.max} />}
             <NetworkCard store={store} state={state} picture={picture} />
             <NodeCard dashboard={dashboard} onSelect={node => store.select(node)} onLookUp={setQuery} />
-            <ChainsCard history={history} nodes={picture.nodes.length} />
+            <ChainsCard history={history} nodeCount={picture.nodes.length} />
           </div>
           <div class="column side">
             <ExperimentCard socket={store.socket} picture={picture} />
@@ -63,13 +63,13 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
   )
 }
 
-/** Screen readers announce every change of it, so it has no heights and no countdown. */
+/** Returns the badge at the top. Screen readers announce every change of it, so it has no heights and no countdown. */
 function summaryOf({ picture, lost, linked }: WatchState): readonly [tone: string, text: string] {
   if (lost) return ['bad', 'Out of date']
   if (!picture) return ['', 'Connecting']
   const { headCount, height } = picture.report
   const spread = height ? height.max - height.min : 0
-  const lag = headCount === 1 && spread >= FAR_APART_BLOCKS ? [`heads are ${grouped(spread)} blocks apart`] : []
+  const lag = headCount === 1 && spread >= FAR_APART_BLOCKS ? [`heads are ${groupedDigits(spread)} blocks apart`] : []
   const faults = faultsInForce(picture).map(({ name, sides }) =>
     sides.length > 1 ? `a partition cuts ${sides.join(' from ')} nodes` : `fault “${name}” in force`,
   )
@@ -89,14 +89,15 @@ const KeyFigures = ({
 }) => (
   <dl class="key-figures">
     <Fact name="Nodes ready">
-      {grouped(report.ready)} <small>of {grouped(report.nodes)}</small>
+      {groupedDigits(report.ready)} <small>of {groupedDigits(report.nodes)}</small>
     </Fact>
-    <Fact name="Height">{grouped(report.height?.max)}</Fact>
+    <Fact name="Height">{groupedDigits(report.height?.max)}</Fact>
     <Fact name="Last block">
       <BlockAge ms={progress?.blockAgeMs} isHalted={Boolean(progress?.halt)} />
     </Fact>
     <Fact name="Finalized">
-      {grouped(report.finalized)} {stillMs !== undefined && <small class="warn">▲ still for {age(stillMs)}</small>}
+      {groupedDigits(report.finalized)}{' '}
+      {stillMs !== undefined && <small class="warn">▲ still for {age(stillMs)}</small>}
     </Fact>
     {progress?.calendar?.next && (
       <Fact name="Next boundary">
@@ -127,7 +128,7 @@ function Largest({ values, unit }: { values: readonly (number | null)[]; unit: s
   if (known.length === 0) return '–'
   return (
     <>
-      {grouped(most)} <small class="unit">{most === 1 ? unit : `${unit}s`}</small>
+      {groupedDigits(most)} <small class="unit">{most === 1 ? unit : `${unit}s`}</small>
     </>
   )
 }

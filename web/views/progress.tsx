@@ -1,8 +1,8 @@
-// A halt, the sides of a cut with their voting power, and what the nodes wait for.
+// The card that appears during a halt or a partition. It shows the voting power of each side, and what the nodes wait for.
 import { age, percentText } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { ChainProgress, CutSide } from '../../sdk/watch/picture.ts'
-import { Card, grouped } from './elements.tsx'
+import { Card, groupedDigits } from './elements.tsx'
 
 const MAX_ROUND_LINES = 8
 
@@ -10,7 +10,7 @@ export function ProgressCard({ progress, height }: { progress: ChainProgress; he
   const { halt, sides, rounds } = progress
   if (!halt && sides.length === 0) return null
   return (
-    <Card id="progress" title={halt ? `The chain has halted at height ${grouped(height)}` : 'Sides of the cut'}>
+    <Card id="progress" title={halt ? `The chain has halted at height ${groupedDigits(height)}` : 'Sides of the cut'}>
       {halt && <p class="banner">There has been {halt}.</p>}
       <ul class="sides">
         {sides.map((side, index) => (

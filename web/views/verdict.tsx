@@ -9,7 +9,7 @@ const looks: Readonly<Record<VerdictLine['outcome'], readonly [tone: string, mar
   remark: ['soft', '-'],
 }
 
-/** `reports`: the path below which the command serves reports. */
+/** `reports` is the path below which the command serves the reports. */
 export function VerdictCard({ experiment, reports }: { experiment: WatchedExperiment; reports: string }) {
   const { name, message, verdict } = experiment
   return (

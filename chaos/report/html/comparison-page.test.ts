@@ -3,7 +3,7 @@ import { type FindingId, findingIds, type Verdict } from '../../../api/results/v
 import { judgeWith, type RecordChange } from '../../../test/fixtures/chaos/record-changes.ts'
 import { combineVerdicts } from '../../verdict/chains/combine.ts'
 import { compare } from '../comparison.ts'
-import { verdictText } from '../text.ts'
+import { verdictText } from '../terminal/text.ts'
 import { comparisonHtml } from './comparison-page.ts'
 
 /** Returns the markup of a cell in the table of checks, for a suite of this one run. */

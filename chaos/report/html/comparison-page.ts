@@ -1,5 +1,7 @@
-// The runs of a suite as one HTML file: the table, the checks that each run has tested, and then the findings of each run.
+// The report of a suite as one HTML file. It has a table of the runs, a table of the checks that each run has tested, and then the
+// findings of each run.
 
+import { type ComponentChildren, h } from 'preact'
 import {
   type ComparedRun,
   type Comparison,
@@ -7,48 +9,47 @@ import {
   findingIds,
   type Verdict,
 } from '../../../api/results/verdict.ts'
-import { comparisonTable, FIGURES, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
+import { COMPARISON_NOTE, comparisonTable, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { resultWords, untestedParts } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
-import { findingsSection } from './findings.ts'
-import { element, escaped, tableOfMarkup, textElement } from './markup.ts'
-import { phasesSection } from './phases.ts'
-import { note, section } from './sections.ts'
+import { Folded, Note, ReportTable, Section } from './sections/elements.ts'
+import { FindingsSection } from './sections/findings.ts'
+import { PhasesSection } from './sections/phases.ts'
+
+const MARKS_NOTE =
+  '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown, – could not be tested. An empty cell means that the run did not test this.'
 
 export function comparisonHtml(comparison: Comparison): string {
   const { result, experiment, testnet, runs } = comparison
   return htmlDocument(
     comparison,
-    element(
+    h(
       'header',
-      {},
-      textElement('p', { class: `result ${result}` }, resultWords[result]),
-      textElement('h1', {}, `${experiment} on ${testnet}`),
-      textElement('p', { class: 'reason' }, tallyText(comparison)),
-      ...fidelityNote(comparison).map(note => textElement('p', { class: 'note' }, note)),
+      null,
+      h('p', { class: `result ${result}` }, resultWords[result]),
+      h('h1', null, `${experiment} on ${testnet}`),
+      h('p', { class: 'reason' }, tallyText(comparison)),
+      fidelityNote(comparison).map(text => h(Note, null, text)),
     ),
-    section('Runs', table(comparison), textElement('p', { class: 'note' }, FIGURES)),
-    section('Checks', checksTable(comparison), note(MARKS)),
-    ...runs.map(runDetails),
+    h(Section, { title: 'Runs' }, h(RunsTable, { comparison }), h(Note, null, COMPARISON_NOTE)),
+    h(Section, { title: 'Checks' }, h(ChecksTable, { runs }), h(Note, null, MARKS_NOTE)),
+    runs.map((run, index) => h(RunDetails, { run, index })),
   )
 }
 
-const MARKS =
-  '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown, – could not be tested. An empty cell means that the run did not test this.'
-
 /** The path may come from a file that another machine wrote, so it must not become the address of another site. */
-const linkTo = (path: string, text: string): string =>
-  textElement('a', { href: `./${path.split('/').map(encodeURIComponent).join('/')}` }, text)
+const ReportLink = ({ path }: { path: string }) =>
+  h('a', { href: `./${path.split('/').map(encodeURIComponent).join('/')}` }, 'report')
 
-function table(comparison: Comparison): string {
-  const [head = [], ...rows] = comparisonTable(comparison).map(cells => cells.map(escaped))
-  const ends = comparison.runs.map(({ verdict, report }) => [
-    report === undefined ? '' : linkTo(report, 'report'),
-    verdict.result === 'passed' ? '' : escaped(verdict.reason),
+function RunsTable({ comparison }: { comparison: Comparison }) {
+  const [head = [], ...figures] = comparisonTable(comparison)
+  const rows = comparison.runs.map(({ verdict, report }, index): ComponentChildren[] => [
+    ...(figures[index] ?? []),
+    report !== undefined && h(ReportLink, { path: report }),
+    verdict.result !== 'passed' && verdict.reason,
   ])
-  const all = rows.map((cells, index) => [...cells, ...(ends[index] ?? [])])
-  return tableOfMarkup([[...head, 'report', 'reason'], ...all], 'runs')
+  return h(ReportTable, { class: 'runs', rows: [[...head, 'report', 'reason'], ...rows] })
 }
 
 function markOf(finding: Finding | undefined, hasUntestedPart: boolean): string {
@@ -58,33 +59,35 @@ function markOf(finding: Finding | undefined, hasUntestedPart: boolean): string 
   return hasUntestedPart ? '(✔)' : '✔'
 }
 
-function checkCell(id: Finding['id'], verdict: Verdict): string {
+/** Shows how one run did in one check. A tooltip has the details. */
+function CheckMark({ id, verdict }: { id: Finding['id']; verdict: Verdict }) {
   const finding = verdict.findings.find(each => each.id === id)
   const untested = untestedParts(verdict).filter(part => part.id === id)
-  if (!finding && untested.length === 0) return ''
+  if (!finding && untested.length === 0) return null
   const lines = [
     ...(finding ? [`${finding.title}: ${finding.value}`] : []),
     ...untested.map(({ text }) => `Not tested: ${text}`),
   ]
-  return textElement('span', { title: lines.join('; ') }, markOf(finding, untested.length > 0))
+  return h('span', { title: lines.join('; ') }, markOf(finding, untested.length > 0))
 }
 
-function checksTable({ runs }: Comparison): string {
+function ChecksTable({ runs }: Pick<Comparison, 'runs'>) {
   const found = runs.flatMap(({ verdict }) => [...verdict.findings, ...untestedParts(verdict)].map(({ id }) => id))
   // A check that no run has tested keeps its empty column.
   const ids = [...new Set([...findingIds, ...found])]
-  const rows = runs.map(({ values, verdict }) => [escaped(runLabel(values)), ...ids.map(id => checkCell(id, verdict))])
-  return tableOfMarkup([['run', ...ids.map(id => textElement('span', { class: 'turned' }, id))], ...rows], 'checks')
+  const head = ['run', ...ids.map(id => h('span', { class: 'turned' }, id))]
+  const rows = runs.map(({ values, verdict }) => [runLabel(values), ...ids.map(id => h(CheckMark, { id, verdict }))])
+  return h(ReportTable, { class: 'checks', rows: [head, ...rows] })
 }
 
-/** Collapsed when the run passed. */
-function runDetails({ number, values, verdict }: ComparedRun, index: number): string {
-  return element(
-    'details',
-    verdict.result === 'passed' ? {} : { open: '' },
-    textElement('summary', {}, `Run ${number ?? index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
-    textElement('p', { class: 'reason' }, `${verdict.reason}${fidelityDetails(verdict)}`),
-    findingsSection(verdict, `run-${index + 1}-`),
-    phasesSection(verdict),
+/** Shows the findings and the figures of one run. They are folded if the run has passed. */
+function RunDetails({ run: { number, values, verdict }, index }: { run: ComparedRun; index: number }) {
+  const summary = `Run ${number ?? index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`
+  return h(
+    Folded,
+    { summary, isOpen: verdict.result !== 'passed' },
+    h('p', { class: 'reason' }, `${verdict.reason}${fidelityDetails(verdict)}`),
+    h(FindingsSection, { verdict, idPrefix: `run-${index + 1}-` }),
+    h(PhasesSection, { verdict }),
   )
 }

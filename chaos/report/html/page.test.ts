@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../../api/observing/log-line.ts'
@@ -12,13 +12,13 @@ import type { RunRecord, StatusDigest } from '../../journal/record.ts'
 import { MAX_RUN_NODES } from '../../model/testnet-facts.ts'
 import { judge } from '../../verdict/judge.ts'
 import { proofLines } from '../operation-text.ts'
-import { verdictText } from '../text.ts'
-import { branchesOf } from './branches.ts'
-import { delaySpreads } from './delays.ts'
-import { MAX_CHART_ROWS, rowNames } from './heads-chart.ts'
+import { verdictText } from '../terminal/text.ts'
+import { branchesOf } from './figures/branches.ts'
+import { delaySpreads } from './figures/delays.ts'
+import { MAX_CHART_ROWS, rowNames } from './figures/heads-chart.ts'
+import { connectionsAcross } from './figures/peers.ts'
 import { verdictHtml } from './page.ts'
-import { connectionsAcross } from './peers.ts'
-import type { TimelineData } from './timeline-rows.ts'
+import type { TimelineData } from './timeline/rows.ts'
 
 type Change = (run: RunRecord) => void
 const changed = (change: Change = () => {}): RunRecord => {
@@ -106,7 +106,16 @@ test('escapes all text from the record, so that it cannot add elements, attribut
   expect(html.match(/<\/script>/g)).toHaveLength(3)
   expect(dataOf(html).rows.find(([, , kind]) => kind === 'log')![5]).toBe(nasty)
   expect(html.match(/<h1>/g)).toHaveLength(1)
-  expect(html).toContain('&lt;script&gt;')
+  expect(html).toContain('&lt;script>')
+})
+
+test('only the frame of the document has raw HTML', () => {
+  const root = new URL('../../../', import.meta.url)
+  const files = globSync(['chaos/report/**/*.ts', 'web/**/*.{ts,tsx}'], { cwd: root, exclude: ['**/*.test.ts'] })
+  const withRawHtml = files.filter(file =>
+    /(?:inner|outer|Adjacent)HTML/i.test(readFileSync(new URL(file, root), 'utf8')),
+  )
+  expect(withRawHtml).toEqual(['chaos/report/html/document.ts'])
 })
 
 test('the page has no external resources, inline styles or event handlers', () => {
@@ -226,8 +235,8 @@ test('a failure shows its stacks and the command for its data, and neither can a
   const run = changed(halt)
   const threads = names.map(node => ({ node, text: threadText('<i>', 'BLOCKED', ['<img src=x>']) }))
   const html = verdictHtml(run, judge(run), [], { threads, restore: 'trellis up --from <i>.tgz' })
-  expect(html).toContain('4 × BLOCKED</b> in <code>&lt;img src=x&gt;</code>')
-  expect(html).toContain('trellis up --from &lt;i&gt;.tgz</code> starts the nodes again; the file has their keys')
+  expect(html).toContain('4 × BLOCKED</b> in <code>&lt;img src=x></code>')
+  expect(html).toContain('trellis up --from &lt;i>.tgz</code> starts the nodes again; the file has their keys')
   expect(withoutScripts(html)).not.toMatch(/<i>|<img/)
 })
 
@@ -241,7 +250,7 @@ test('each new kind of line links to its first entry, errors first, and the time
 })
 
 test('the replay places the nodes by their side of the cut', () => {
-  const moment = /checked=""><div class="moment">(.*)/.exec(page())![1]!
+  const moment = / checked\/><div class="moment">(.*)/.exec(page())![1]!
   const xOf = (label: string): number => Number(new RegExp(`x="([\\d.]+)"[^>]*>${label}<`).exec(moment)![1])
   const isOnFirstSide = (node: string) => Math.abs(xOf(node) - xOf('side 1')) < Math.abs(xOf(node) - xOf('side 2'))
   expect(names.filter(isOnFirstSide)).toEqual(['a', 'c'])

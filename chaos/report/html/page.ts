@@ -1,49 +1,31 @@
-// The report of a run as one HTML file.
+// The report of a run as one HTML file. This file decides the order of its sections and figures.
 
+import { h } from 'preact'
 import type { LogLine } from '../../../api/observing/log-line.ts'
-import type { Finding, Verdict } from '../../../api/results/verdict.ts'
-import { byteText, plural, span } from '../../../foundation/text/format.ts'
-import type { RunHistory } from '../../history/history.ts'
+import type { Verdict } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRecord } from '../../journal/record.ts'
-import { findLimit } from '../../model/limits.ts'
 import { chainHistories } from '../../verdict/chains/upstream.ts'
-import { attackFiguresOf } from '../attack-figures.ts'
-import { fidelityDetails } from '../fidelity.ts'
-import { imageLines } from '../image-lines.ts'
-import { figureOf, resultWords } from '../outcome.ts'
-import { RESTORE_NOTE, type ShownScene } from '../scene.ts'
-import { timeAxis } from './axes.ts'
-import { branchesOf } from './branches.ts'
-import { coverageSections } from './coverage.ts'
-import { htmlDocument } from './document.ts'
-import { exercisedSections } from './exercised.ts'
-import { findingsSection, leadOf } from './findings.ts'
-import { patterns } from './key.ts'
-import { element, escaped, textElement } from './markup.ts'
-import { phasesSection } from './phases.ts'
-import { replayFigure } from './replay.ts'
-import {
-  delaySection,
-  headsSection,
-  heightsSection,
-  peersSection,
-  reorgSection,
-  section,
-  trafficSections,
-  usageSections,
-} from './sections.ts'
-import { threadsSection } from './threads.ts'
-import { timelineParts } from './timeline.ts'
-
-const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
-  kernel: 'kernel: faults on links act on real packets',
-  userspace: 'userspace: the nodes or their sidecars held and delayed bytes, below encryption',
-  commands: 'commands: Trellis did not start the nodes, and only your commands acted on them',
-  simulated: 'simulated: the code of the nodes in virtual time',
-}
-
-/** The lines of evidence under the sentence. The finding has the others. */
-const LEAD_EVIDENCE = 3
+import { BranchPatterns } from '../charts/head-row.ts'
+import { timeAxis } from '../charts/scale.ts'
+import { RESTORE_NOTE, type ShownScene } from '../evidence/scene.ts'
+import { decidingFindingOf } from '../outcome.ts'
+import { htmlDocument, TimelineScript } from './document.ts'
+import { DelayFigure, ReorgFigure } from './figures/bar-charts.ts'
+import { branchesOf } from './figures/branches.ts'
+import { HeadsFigure } from './figures/heads-chart.ts'
+import { HeightsFigure, PeersFigure, TrafficFigures, UsageFigures } from './figures/line-charts.ts'
+import { ReplayFigure } from './figures/replay.ts'
+import { CoverageSection } from './sections/coverage.ts'
+import { Section } from './sections/elements.ts'
+import { ExercisedSection } from './sections/exercised.ts'
+import { FindingsSection } from './sections/findings.ts'
+import { RunHeader, RunKeyFigures } from './sections/header.ts'
+import { PhasesSection } from './sections/phases.ts'
+import { ThreadsSection } from './sections/threads.ts'
+import { buildTimeline } from './timeline/build.ts'
+import { NewKindsSection } from './timeline/new-kinds.ts'
+import { PackedRows, TimelineSection } from './timeline/section.ts'
 
 /** Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the order of time. */
 export function verdictHtml(
@@ -53,111 +35,62 @@ export function verdictHtml(
   { threads = [], restore }: ShownScene = {},
 ): string {
   const chains = chainHistories(record)
-  const history = chains.get(record.testnet.name)!
+  const history = required(chains.get(record.testnet.name), 'the history of testnet', record.testnet.name)
   const others = [...chains.values()].filter(other => other !== history)
+  const isOneOfSeveral = others.length > 0
   const axis = timeAxis(history)
   const branches = branchesOf(history)
-  const lead = leadOf(verdict)
-  const { newKinds, timeline, scripts } = timelineParts(history, verdict, lead, logs, axis, others)
-  const figures = others[0] ? '' : keyFigures(verdict, history)
-  const charts = [history, ...others].map(own =>
-    headsSection(own, own === history ? branches : branchesOf(own), axis, lead?.at, others.length > 0),
+  const deciding = decidingFindingOf(verdict)
+  const timeline = buildTimeline(history, verdict, logs, axis, others)
+
+  const keyFigures = !isOneOfSeveral && h(RunKeyFigures, { verdict, history })
+  const headCharts = [history, ...others].map(chain =>
+    h(HeadsFigure, {
+      history: chain,
+      branches: chain === history ? branches : branchesOf(chain),
+      axis,
+      badAt: deciding?.at,
+      isOneOfSeveral,
+    }),
   )
-  const findings = findingsSection(verdict)
-  // The chart of the testnet that has the failing node stays in view. The style bounds its height.
-  const failing = 1 + others.findIndex(({ record }) => lead?.nodes?.[0]?.startsWith(`${record.testnet.name}/`))
-  const ofFailure = (): string[] => [
-    element('div', { id: 'opening' }, charts[failing] ?? '', timeline),
+  const timelineSection = h(TimelineSection, { history, timeline })
+  const newKinds = timeline.hasLogs && h(NewKindsSection, { history, timeline })
+  const findings = h(FindingsSection, { verdict })
+  // The nodes of the other testnets are named TESTNET/NODE. Without such a node the index is 0, which is the run's own testnet.
+  const failingIndex = 1 + others.findIndex(other => deciding?.nodes?.[0]?.startsWith(`${other.record.testnet.name}/`))
+
+  // The reader of a failure looks for its cause, and the reader of a pass for its figures.
+  const causeFirst = [
+    // The style bounds the height of this part, so that the chart and the timeline fit on the first screen.
+    h('div', { id: 'opening' }, headCharts[failingIndex], timelineSection),
     newKinds,
-    threadsSection(threads, lead?.nodes),
-    ...charts.toSpliced(failing, 1),
+    h(ThreadsSection, { dumps: threads, suspects: deciding?.nodes }),
+    headCharts.toSpliced(failingIndex, 1),
     findings,
-    restore
-      ? section('Data of the nodes', element('p', {}, textElement('code', {}, restore), ` ${RESTORE_NOTE}.`))
-      : '',
-    figures,
+    restore && h(Section, { title: 'Data of the nodes' }, h('p', null, h('code', null, restore), ` ${RESTORE_NOTE}.`)),
+    keyFigures,
   ]
+  const figuresFirst = [keyFigures, headCharts, timelineSection, newKinds, findings]
+
   return htmlDocument(
     verdict,
-    patterns(),
-    header(verdict, lead, history, threads.length > 0),
-    // The reader of a failure looks for its cause, and that of a pass for its figures.
-    ...(lead ? ofFailure() : [figures, ...charts, timeline, newKinds, findings]),
-    ...(others[0] ? [textElement('h2', {}, `More about ${record.testnet.name}`)] : []),
-    ...trafficSections(history, axis),
-    phasesSection(verdict),
-    ...exercisedSections(verdict),
-    ...coverageSections(verdict),
-    replayFigure(history, branches, axis),
-    heightsSection(history, branches, axis),
-    peersSection(history, axis),
-    reorgSection(history, findLimit(record.experiment, 'reorgDepth', 'recovery')?.atMost),
-    delaySection(history),
-    ...usageSections(history, axis),
-    scripts,
+    h(BranchPatterns, null),
+    h(RunHeader, { verdict, history, hasThreads: threads.length > 0 }),
+    deciding ? causeFirst : figuresFirst,
+    isOneOfSeveral && h('h2', null, `More about ${record.testnet.name}`),
+    h(TrafficFigures, { history, axis }),
+    h(PhasesSection, { verdict }),
+    h(ExercisedSection, { verdict }),
+    h(CoverageSection, { verdict }),
+    h(ReplayFigure, { history, branches, axis }),
+    h(HeightsFigure, { history, branches, axis }),
+    h(PeersFigure, { history, axis }),
+    h(ReorgFigure, { history }),
+    h(DelayFigure, { history }),
+    h(UsageFigures, { history, axis }),
+    // These come last, so that the browser shows the rest first. The script starts before the browser has read all rows.
+    h(PackedRows, { id: 'near-rows', data: timeline.nearData }),
+    h(TimelineScript, null),
+    h(PackedRows, { id: 'all-rows', data: timeline.data }),
   )
-}
-
-const shown = (value: number | undefined, text: (value: number) => string): string =>
-  value === undefined ? 'not measured' : text(value)
-
-function header(
-  verdict: Verdict,
-  lead: Finding | undefined,
-  { record, ended }: RunHistory,
-  hasThreads: boolean,
-): string {
-  const { result, reason, experiment, testnet, fidelity } = verdict
-  const began = record.phases[0]?.at ?? ended
-  const evidence = (lead?.evidence ?? []).slice(0, LEAD_EVIDENCE).map(line => textElement('li', {}, line))
-  if (hasThreads)
-    evidence.push(element('li', {}, textElement('a', { href: '#threads' }, 'what the threads were doing')))
-  return element(
-    'header',
-    {},
-    element('h1', {}, textElement('span', { class: `result ${result}` }, resultWords[result]), ` ${escaped(reason)}`),
-    evidence.length > 0 ? element('ul', { class: 'evidence' }, ...evidence) : '',
-    element(
-      'p',
-      { class: 'note' },
-      textElement('b', {}, `${experiment} on ${testnet}`),
-      escaped(
-        `, ${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[fidelity]}${fidelityDetails(verdict)}.`,
-      ),
-    ),
-    ...imageLines(verdict).map(line => textElement('p', { class: 'note' }, `${line}.`)),
-  )
-}
-
-function keyFigures(verdict: Verdict, { record, faults, windows }: RunHistory): string {
-  const [healed, deepest] = ['tookMs', 'deepestBlocks'].map(name => figureOf(verdict, 'healed', name))
-  const [lost, sent] = ['lost', 'sent'].map(name => figureOf(verdict, 'transactions', name))
-  const numbers: readonly (readonly [string, string])[] = [
-    ['healed after', healed === undefined ? 'not healed' : span(healed)],
-    ['deepest reorg', shown(deepest, count => plural(count, 'block'))],
-    ['transactions lost', shown(lost, count => `${count} of ${sent}`)],
-    [
-      'faults lasted',
-      faults ? span(Math.max(faults.from, ...windows.map(({ gone }) => gone)) - faults.from) : 'not injected',
-    ],
-    ['nodes', String(record.testnet.nodes.length)],
-    ...attackNumbers(verdict),
-  ]
-  return element(
-    'dl',
-    { class: 'key-figures' },
-    ...numbers.map(([name, value]) => element('div', {}, textElement('dt', {}, name), textElement('dd', {}, value))),
-  )
-}
-
-function attackNumbers(verdict: Verdict): (readonly [string, string])[] {
-  const figures = attackFiguresOf(verdict)
-  if (!figures) return []
-  const { offChainMs, timely, deliveries, dropped, attacking, servedBytes } = figures
-  return [
-    ['victim off the chain', shown(offChainMs, span)],
-    ['deliveries in time', shown(timely, count => `${count} of ${deliveries}`)],
-    ['attackers dropped', shown(dropped, count => `${count} of ${attacking}`)],
-    ['served to attackers', shown(servedBytes, byteText)],
-  ]
 }

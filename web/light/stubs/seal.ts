@@ -1,4 +1,4 @@
-// In the place of node/store/seal.ts: IndexedDB checks its own files.
+// Replaces node/store/seal.ts in the browser. It checks nothing, because IndexedDB checks its own files.
 import type { BrowserLevel } from 'browser-level'
 import type { StoreOperation } from '../../../node/store/seal.ts'
 

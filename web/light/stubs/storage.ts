@@ -1,4 +1,4 @@
-// What node/store imports, in a browser: the same database interface over IndexedDB, and no files.
+// Replaces what node/store imports. In the browser the same database interface works over IndexedDB, and there are no files.
 export { BrowserLevel as ClassicLevel } from 'browser-level'
 
 export const readdir = async (): Promise<string[]> => []

@@ -1,0 +1,31 @@
+// The runs of a suite as Markdown, for the summary of a CI job or a comment on a pull request.
+
+import type { Comparison } from '../../../api/results/verdict.ts'
+import { COMPARISON_NOTE, comparisonTable, fidelityNote, tallyText } from '../comparison.ts'
+import { resultWords } from '../outcome.ts'
+
+/** GitHub allows a summary 1 MiB, and `--seeds` can make thousands of runs. */
+const MAX_ROWS = 200
+
+/** Escapes a text for Markdown. A sentence may quote what a client has logged, which must not become a link or an image. */
+export const markdownText = (text: string): string => text.replace(/\s+/g, ' ').replace(/[\\`*_[\]<>&|~$#]/g, '\\$&')
+
+const row = (cells: readonly string[]): string => `| ${cells.map(markdownText).join(' | ')} |`
+
+/** Returns a heading, the result and a table in which the runs that did not pass come first. The text ends with a newline. */
+export function comparisonMarkdown(comparison: Comparison): string {
+  const { experiment, testnet, result, runs } = comparison
+  const [head = [], ...cells] = comparisonTable(comparison)
+  const rows = runs
+    .map(({ verdict }, index) => ({ hasPassed: verdict.result === 'passed', verdict, cells: cells[index] ?? [] }))
+    .sort((a, b) => Number(a.hasPassed) - Number(b.hasPassed))
+    .map(({ hasPassed, verdict, cells }) => row([...cells, hasPassed ? '' : verdict.reason]))
+  const table = [row([...head, 'reason']), row([...head, ''].map(() => '---')), ...rows.slice(0, MAX_ROWS)]
+  return `${[
+    `### Trellis: ${markdownText(`${experiment} on ${testnet}`)}`,
+    `**${resultWords[result]}:** ${tallyText(comparison)}`,
+    table.join('\n'),
+    ...(rows.length > MAX_ROWS ? [`And ${rows.length - MAX_ROWS} more.`] : []),
+    ...[COMPARISON_NOTE, ...fidelityNote(comparison)].map(markdownText),
+  ].join('\n\n')}\n`
+}

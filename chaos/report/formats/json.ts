@@ -1,0 +1,12 @@
+// Writes the results of a run, a suite or a search as JSON, and also the record of a run.
+
+import type { SearchReport } from '../../../api/results/search.ts'
+import type { Comparison, Verdict } from '../../../api/results/verdict.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { withSharedLists } from '../../journal/shared-lists.ts'
+
+export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
+  `${JSON.stringify(verdict, null, 2)}\n`
+
+/** Returns the text that `parseRunRecord` reads back. */
+export const runJson = (record: RunRecord): string => `${JSON.stringify(withSharedLists(record))}\n`

@@ -1,0 +1,153 @@
+// Verdicts as JUnit XML: a test suite for each run, and a test case for each finding. CI systems read failures, skips and errors from it, and
+// follow a case over time by its name. docs/guides/reports.md lists the names.
+
+import type { SearchReport } from '../../../api/results/search.ts'
+import type { ComparedRun, Comparison, Finding, Verdict } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
+import { clockText, sentenceOf } from '../../history/wording.ts'
+import { failedFindings } from '../../verdict/judge.ts'
+import { knownSentence } from '../../verdict/known-bugs.ts'
+import { tallyText } from '../comparison.ts'
+import { imageLines } from '../image-lines.ts'
+import { causeSuffix, remarkTexts } from '../outcome.ts'
+
+type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
+type JudgedRun = Pick<ComparedRun, 'seconds'> &
+  Partial<Pick<ComparedRun, 'values'>> & { readonly verdict: ReportedVerdict }
+
+/** A test suite that stands for no single run has none of these details. */
+const WITHOUT_DETAILS = { targets: [], phases: [], findings: [], remarks: [] }
+
+/** Returns the XML for one run, which took `seconds`. */
+export const verdictJunit = (verdict: Verdict, seconds: number): string => runsJunit([{ verdict, seconds }])
+
+/** Returns a test suite for the search as a whole, and one for a failed run of each find. */
+export function searchJunit({ testnet, result, reason, seconds, finds }: SearchReport): string {
+  const whole = { experiment: 'search', testnet, result, reason, ...WITHOUT_DETAILS }
+  return runsJunit([
+    { verdict: whole, seconds },
+    ...finds
+      .flatMap(find => [find, ...find.related])
+      .map(({ verdict, folder, values, fails, of, command }) => ({
+        verdict: { ...verdict, testnet, experiment: required(folder.split('/').at(-1), 'the name of', folder) },
+        seconds: 0,
+        values: { ...values, fails, of, command },
+      })),
+  ])
+}
+
+/** Returns a test suite for each run. If some were not run, a further test suite has an error, so that the file does not look green. */
+export function comparisonJunit(comparison: Comparison): string {
+  const { testnet, runs, combinations } = comparison
+  const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
+  const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
+  return runsJunit(runs.length < combinations ? [...runs, rest] : runs)
+}
+
+/** Returns a test suite for each run. The values that a suite has varied become its properties. */
+export function runsJunit(runs: readonly JudgedRun[]): string {
+  const all = runs.map(run => ({ ...run, counts: countsOf(run.verdict) }))
+  const sum = (of: (run: (typeof all)[number]) => number): number => all.reduce((total, run) => total + of(run), 0)
+  const counts = {
+    tests: sum(run => run.counts.tests),
+    failures: sum(run => run.counts.failures),
+    errors: sum(run => run.counts.errors),
+    skipped: sum(run => run.counts.skipped),
+  }
+  const seconds = sum(run => run.seconds)
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites ${totals(counts, seconds)}>`,
+    ...all.flatMap(({ counts, ...run }) => testSuite(run, totals(counts, run.seconds))),
+    '</testsuites>',
+    '',
+  ].join('\n')
+}
+
+type Counts = Readonly<Record<'tests' | 'failures' | 'errors' | 'skipped', number>>
+
+const totals = ({ tests, failures, errors, skipped }: Counts, seconds: number): string =>
+  `tests="${tests}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${seconds.toFixed(3)}"`
+
+/** Returns true if a run failed although no finding did. The test case `verdict` then reports the failure. */
+const isUnexplained = ({ result, findings }: ReportedVerdict): boolean =>
+  result === 'failed' && !findings.some(({ passed }) => passed === false)
+
+function countsOf(verdict: ReportedVerdict): Counts {
+  const { findings, result, known = [] } = verdict
+  return {
+    tests: findings.length + known.length + 1,
+    failures: findings.filter(({ passed }) => passed === false).length + (isUnexplained(verdict) ? 1 : 0),
+    // An inconclusive run must not look green: the case `verdict` has an error, even if no finding failed.
+    errors: result === 'inconclusive' ? 1 : 0,
+    skipped: findings.filter(({ passed }) => passed === null).length + known.length,
+  }
+}
+
+/** Returns the element that marks the test case `verdict`, or the empty string if that case passes. */
+function outcomeOfVerdict(verdict: ReportedVerdict): string {
+  if (verdict.result === 'inconclusive') return `<error message=${quoted(verdict.reason)}/>`
+  return isUnexplained(verdict) ? `<failure type="verdict" message=${quoted(verdict.reason)}/>` : ''
+}
+
+function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string): string[] {
+  const suite = [verdict.testnet, verdict.experiment, ...(values?.seed === undefined ? [] : [values.seed])].join('/')
+  const outcome = outcomeOfVerdict(verdict)
+  const { fidelity, result, cause, simulation } = verdict
+  const properties = Object.entries({
+    ...(fidelity && { fidelity }),
+    result,
+    ...(cause && { finding: cause.finding, cause: cause.kind }),
+    ...values,
+    ...simulation,
+  })
+  return [
+    `  <testsuite name=${quoted(suite)} ${attributes}>`,
+    `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
+    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict), ...imageLines(verdict)])}</testcase>`,
+    ...[...new Set([...failedFindings(verdict), ...verdict.findings])].map(finding => testCase(suite, finding)),
+    ...(verdict.known ?? []).map(
+      find =>
+        `    <testcase classname=${quoted(suite)} name="known-${find.symptom}" time="0"><skipped message=${quoted(knownSentence(find))}/></testcase>`,
+    ),
+    '  </testsuite>',
+  ]
+}
+
+/** Names the test case by the finding's id, which does not change. The finding's title is in the output. */
+function testCase(suite: string, finding: Finding): string {
+  const { id, title, value, limit, passed, at, evidence, output } = finding
+  const text = `${title}${causeSuffix(finding)}: ${value}`
+  const facts = [
+    text,
+    ...(at === undefined ? [] : [`at ${clockText(at)}`]),
+    ...(limit ? [`limit: ${limit}`] : []),
+    ...evidence,
+  ]
+  let outcome = ''
+  if (passed === null) outcome = `<skipped message=${quoted(text)}/>`
+  else if (!passed)
+    outcome = `<failure type=${quoted(id)} message=${quoted(sentenceOf(finding))}>${escaped(facts.join('\n'))}</failure>`
+  const lines = [...(passed === false ? [] : facts), ...(output ? [output] : [])]
+  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${systemOut(lines)}</testcase>`
+}
+
+const systemOut = (lines: readonly string[]): string =>
+  lines.length > 0 ? `<system-out>${escaped(lines.join('\n'))}</system-out>` : ''
+
+const entities: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  '\n': '&#10;',
+}
+
+const entityOf = (character: string): string => required(entities[character], 'the entity of', character)
+
+/** Replaces the characters that XML 1.0 does not allow with question marks. Texts from nodes may have them. */
+const validInXml = (text: string): string =>
+  text.replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '?')
+
+const escaped = (text: string): string => validInXml(text).replace(/[&<>]/g, entityOf)
+const quoted = (text: string): string => `"${validInXml(text).replace(/[&<>"\n]/g, entityOf)}"`

@@ -1,0 +1,16 @@
+// Finds the branches of a recorded run. They get the same names that the live screens gave them.
+
+import type { RunHistory } from '../../../history/history.ts'
+import { type BranchHistory, branchHistory } from '../../../model/chain/branch-history.ts'
+import { BranchNames, branchByNode } from '../../../model/chain/branches.ts'
+
+export function branchesOf({ rounds, ended }: RunHistory): BranchHistory {
+  const names = new BranchNames(Number.POSITIVE_INFINITY)
+  for (const { views } of rounds) names.learn(views)
+  const samples = rounds.map(({ at, views, silent }) => {
+    const branches = names.of(views)
+    const answered = [...branchByNode(branches)].map(([node, { name }]) => [node, name] as const)
+    return { at, branches, nodes: new Map([...answered, ...silent.map(node => [node, undefined] as const)]) }
+  })
+  return branchHistory(samples, ended)
+}

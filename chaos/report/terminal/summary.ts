@@ -1,0 +1,275 @@
+// The verdict on one screen: the sentence on what happened, the lines that prove it, and where the results are.
+
+import { stripVTControlCharacters } from 'node:util'
+import type { LogLine } from '../../../api/observing/log-line.ts'
+import type { ThreadDump } from '../../../api/observing/thread-dump.ts'
+import type { Doubt, Finding, Verdict } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
+import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
+import { cut, wrap } from '../../../foundation/text/width.ts'
+import { clockText, sentenceOf } from '../../history/wording.ts'
+import type { RunRecord } from '../../journal/record.ts'
+import { KNOWN_LIMITS_PAGE } from '../../verdict/blind-spots/table.ts'
+import { failedFindings } from '../../verdict/judge.ts'
+import { releaseSentence } from '../../verdict/releases.ts'
+import { coverageTexts } from '../coverage-text.ts'
+import { driftTable, soakFacts } from '../drift-text.ts'
+import { logEntriesOf } from '../evidence/log-kinds.ts'
+import { RESTORE_NOTE, type ShownScene } from '../evidence/scene.ts'
+import { tellingLines } from '../evidence/telling-lines.ts'
+import { depthOf } from '../evidence/thread-groups.ts'
+import { exercisedSummary } from '../exercised.ts'
+import { fidelityDetails } from '../fidelity.ts'
+import { proofLines } from '../operation-text.ts'
+import {
+  crossedTexts,
+  decidingFindingOf,
+  groupedFindings,
+  resultText,
+  unjudgedClause,
+  untestedParts,
+} from '../outcome.ts'
+import { targetTexts } from '../phase-table.ts'
+import { aligned, type LineOptions, lineStyleOf, resultTones } from './lines.ts'
+
+export interface SummaryOptions extends LineOptions, ShownScene {
+  /** With both the record and the logs, a run that did not pass shows the lines of the logs that may tell why. */
+  readonly record?: RunRecord | undefined
+  readonly logs?: readonly LogLine[] | undefined
+  /** These are the paths of the run's folder and of its report. They are never cut. */
+  readonly folder?: string | undefined
+  readonly report?: string | undefined
+  /** This command shows the whole verdict. It is never cut, so that it can be pasted. */
+  readonly more?: string | undefined
+}
+
+const MAX_LINES = { passed: 22, failed: 30, inconclusive: 30 }
+const LABEL_COLUMNS = 14
+
+/** This says what the user can do about each cause of an inconclusive run. */
+const advice: Readonly<Record<Doubt, string>> = {
+  'late-machine': 'run it again on a quieter machine, or with fewer nodes',
+  'no-peers': 'let the client redial sooner, or allow its delay in `heal.within`',
+  'no-quorum': 'keep a quorum of the weight on nodes that run, or find out why the validator set changed',
+  pruned: 'shorten the fault, or let one group keep all blocks',
+  'too-short': 'lengthen `heal.observe` or the fault, and run it again',
+  'missing-data':
+    'run it again; if the data is missing again, `trellis check FILE` shows what the client does not report',
+  untested: 'make that change, or accept the gap in the file of the testnet, and run it again',
+  'no-effect':
+    'remove the cause, if one is named; otherwise run it again, and then make the fault stronger or longer, or change its targets',
+  'not-lifted': 'see with `trellis status` that the nodes run again, remove the cause that is named, and run it again',
+  'no-steady-state':
+    'see with `trellis status` and `trellis logs` why the nodes do not follow one chain; if they only need more time, raise `steadyState.within`',
+  'failed-command': 'fix the step, the check or the workload, and run it again',
+  'changed-testnet': 'run it again, and leave the testnet alone meanwhile',
+  'service-ended': 'see in its log why it ended; if its work was done, list it in `spec.compose.allowExits`',
+  interrupted:
+    'remove the cause that is named, such as too little memory, a drained machine or no `storage`, and run it again',
+  aborted: 'run it again, and let it finish',
+  'internal-error': 'report this bug in Trellis, with the record of the run',
+}
+
+/** Attached nodes need other advice, because Trellis has no logs of them and does not control their resources. */
+const attachedAdvice: typeof advice = {
+  ...advice,
+  'no-steady-state':
+    "see with `trellis check FILE` and in the nodes' own logs why they do not follow one chain; if they only need more time, raise `steadyState.within`",
+  'failed-command': 'fix the command, the step or the check, and run it again',
+  interrupted: "see in the node's own log why it went away, and run it again",
+}
+
+/** A label, its texts, and how many lines they may take. Each text begins a line. */
+type Row = readonly [label: string, texts: readonly string[], most: number]
+
+/** Returns at most 22 lines for a pass, and 30 for any other result. A soak has its own lines besides. */
+export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
+  const { paint, columns } = lineStyleOf(options)
+  const { result, reason, experiment, testnet, simulation, cause, soak } = verdict
+  const { folder, report, more, threads = [], restore } = options
+  const linesOf = (rows: readonly Row[]): string[] =>
+    rows.flatMap(([label, texts, most]) => labelled(label, fitted(texts, columns - LABEL_COLUMNS, most)))
+  const word = resultText(verdict)
+  const [first = '', ...rest] = fitted([`${word}: ${reason}`], columns, result === 'passed' ? 3 : 6)
+  const lead = decidingFindingOf(verdict)
+  const isAborted = cause?.kind === 'aborted'
+  const head = [
+    paint(resultTones[result], word) + first.slice(word.length),
+    ...rest,
+    '',
+    ...linesOf([['Known bug', knownTexts(verdict, columns - LABEL_COLUMNS), 2]]),
+    ...linesOf(result === 'passed' ? passRows(verdict) : causeRows(verdict, lead, columns - LABEL_COLUMNS)),
+  ]
+  const crossed = crossedTexts(verdict)
+  const unreached = (verdict.calendar ?? []).flatMap(report => report.unreached ?? [])
+  const tail = [
+    ...linesOf([
+      ['Run', [`${experiment} on ${testnet}`], 1],
+      [simulation ? 'Simulated' : 'Time', [fidelityDetails(verdict).slice('; '.length)], 1],
+      ['Faults', isAborted || soak ? [] : [targetTexts(verdict).join('; ')], 1],
+      ['Releases', (verdict.releases ?? []).map(releaseSentence), 2],
+      ['Exercised', exercisedSummary(verdict), 1],
+      ['Coverage', coverageTexts(verdict.coverage), 2],
+      ['Crossed', crossed[0] ? [crossed.join('; ')] : [], 2],
+      ['Not reached', verdict.result === 'passed' || soak ? unreached : [], 3],
+      ['Spent from', verdict.payers ?? [], 2],
+      ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
+      ['Blind spots', blindSpotTexts(verdict, columns - LABEL_COLUMNS), 2],
+    ]),
+    ...linesOf([['Threads', threads[0] ? [threadsText(threads)] : [], 1]]),
+    ...labelled('Data', restore ? [restore, ...fitted([RESTORE_NOTE], columns - LABEL_COLUMNS, 2)] : []),
+    ...labelled('Round', soak?.decidingRound ? [`${folder ?? '.'}/${soak.decidingRound}`] : []),
+    ...labelled('Report', report ? [report] : []),
+    ...labelled('Folder', folder ? [folder] : []),
+  ]
+  head.splice(MAX_LINES[result] - tail.length)
+  const room = MAX_LINES[result] - head.length - tail.length
+  const hint = labelled('Details', more && !isAborted && room > 0 ? [more] : [])
+  const left = room - hint.length
+  const middle = result === 'passed' ? effectAndRemarks(verdict, linesOf, left) : logLines(verdict, lead, options, left)
+  const ofSoak = soak
+    ? [
+        ...linesOf(soakFacts(soak).map(([label, text]) => [label, [text], 2])),
+        '',
+        ...aligned(driftTable(soak.drift, false)),
+        '',
+      ]
+    : []
+  return [...head, ...middle, ...ofSoak, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
+}
+
+const labelled = (label: string, lines: readonly string[]): string[] =>
+  lines.map((line, index) => (index === 0 ? label : '').padEnd(LABEL_COLUMNS) + line)
+
+/** Removes line breaks and escape codes, which texts from clients and commands may have. */
+const oneLine = (text: string): string =>
+  stripVTControlCharacters(text)
+    .replace(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+
+/** Wraps the texts into at most `most` lines. An ellipsis shows where something is left out. */
+function fitted(texts: readonly string[], columns: number, most: number): string[] {
+  const longWord = new RegExp(`\\S{${columns}}(?=\\S)`, 'gu')
+  const lines = texts.flatMap(text => wrap(oneLine(text).replace(longWord, '$& '), columns)).filter(Boolean)
+  const kept = lines.slice(0, Math.max(0, most))
+  return kept.map((line, index) => cut(index === most - 1 && lines.length > most ? `${line} …` : line, columns))
+}
+
+/** Returns `no lost blocks (4 restarts)`. */
+const tickText = ({ title, checked }: Finding): string =>
+  title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase()) +
+  (checked ? ` (${plural(checked.count, checked.unit)}${unjudgedClause(checked)})` : '')
+
+function passRows(verdict: Verdict): Row[] {
+  return groupedFindings(verdict).flatMap(({ title, findings }): Row[] => {
+    const { group } = required(findings[0], 'the first finding of', title)
+    if (group === 'validity') return []
+    const ticks = `✔ ${findings.map(tickText).join(', ')}`
+    if (group === 'limits') return [['Experiment', [ticks], 2]]
+    return [[title, [ticks], group === 'liveness' ? 4 : 3]]
+  })
+}
+
+/** Shares `room` lines. The effect of the faults gets one line first, then the remarks get up to two, and the effect gets up to three more. */
+function effectAndRemarks(verdict: Verdict, linesOf: (rows: readonly Row[]) => string[], room: number): string[] {
+  const effect = verdict.findings.flatMap(({ id, value }) => (id === 'effect' && !verdict.soak ? `✔ ${value}` : []))
+  const remarks = linesOf([['Remarks', remarksOf(verdict), Math.min(2, room - effect.length)]])
+  return [...linesOf([['Effect', effect, Math.min(4, room - remarks.length)]]), ...remarks]
+}
+
+/** Returns the titles of the blind spots of a pass, and where they are explained. The whole verdict has a sentence for each. */
+function blindSpotTexts({ result, blindSpots = [] }: Verdict, columns: number): string[] {
+  const [first] = blindSpots
+  if (result !== 'passed' || !first) return []
+  const titles = [...new Set(blindSpots.map(({ title }) => title.toLowerCase()))]
+  const links = titles.length === 1 ? [first.link, KNOWN_LIMITS_PAGE] : [KNOWN_LIMITS_PAGE]
+  const link = links.find(each => each.length <= columns) ?? KNOWN_LIMITS_PAGE
+  const whole = `${titles.join(', ')} (${link})`
+  return whole.length <= columns ? [whole] : [cut(titles.join(', '), columns), link]
+}
+
+const knownTexts = ({ known = [] }: Verdict, columns: number): string[] =>
+  known.flatMap(({ evidence, issue }) => [cut(oneLine(`! ${evidence[0]}`), columns), issue])
+
+const remarksOf = ({ remarks, reason }: Verdict): string[] =>
+  remarks.map(({ text }) => text).filter(text => !reason.includes(text))
+
+/** This many lines from the end of a command's output are shown. They usually say why it failed. */
+const LAST_LINES = 4
+
+/** Returns the rows that explain a run that did not pass. `lead` is the finding that decided its result. */
+function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number): Row[] {
+  const { result, reason, cause, findings } = verdict
+  const fixes = verdict.fidelity === 'commands' ? attachedAdvice : advice
+  const toDo: Row = ['To do', result === 'inconclusive' && cause ? [fixes[cause.kind as Doubt] ?? ''] : [], 3]
+  // If the run was no test at all, its other unknown findings only follow from that, and are not listed.
+  if (!lead || lead.id === 'conditions') return [toDo]
+  if (lead.id === 'rounds' && (verdict.soak?.isRunning || cause?.kind === 'aborted'))
+    return [['Doubts', lead.evidence, 4]]
+  const { at, nodes = [], evidence, limit } = lead
+  // A step that fails leaves the effect of the faults unknown, and has a finding of its own.
+  const { output } = findings.find(({ value, output }) => output && value === lead.value) ?? lead
+  const others = (result === 'failed' ? failedFindings(verdict) : findings.filter(({ passed }) => passed === null))
+    .filter(finding => !`${reason};`.startsWith(`${sentenceOf(finding)};`) && !(verdict.soak && finding === lead))
+    .map(finding => cut(oneLine(sentenceOf(finding)), columns))
+  const last = output?.split('\n').slice(-LAST_LINES) ?? []
+  return [
+    ['Nodes', [listed(nodes, 3)], 1],
+    ['When', at === undefined ? [] : [clockText(at)], 1],
+    ['Evidence', evidence.filter(line => !reason.endsWith(`; ${line}`)), output ? 2 : 4],
+    ['Operations', proofLines(lead, 4), 4],
+    ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
+    ['Limit', lead.group === 'validity' || lead.cause === 'untested' ? [] : [limit], 2],
+    ['Also', others.length > 3 ? [...others.slice(0, 2), `and ${others.length - 2} more`] : others, 3],
+    toDo,
+  ]
+}
+
+/** Names all rules with a gap first, because their reasons may not fit. */
+function untestedText(verdict: Verdict): string[] {
+  const { nodes = [], rule: gaps = [] } = Object.groupBy(untestedParts(verdict), ({ of }) => of)
+  const names = [...new Set(gaps.map(({ id }) => id))]
+  const reasons = new Set(gaps.map(({ text }) => text))
+  const rules = `the ${names.length > 1 ? 'rules' : 'rule'} ${names.map(name => `\`${name}\``).join(', ')}`
+  return [...nodes.map(({ text }) => text), ...(names.length > 0 ? [`${rules}: ${[...reasons].join('; ')}`] : [])]
+}
+
+/** At most this many entries of logs are shown. Each may take two lines. */
+const MAX_LOG_ENTRIES = 4
+/** This matches the time with which a client begins its line, also after the letter of a level. It is removed, because the summary has its own. */
+const OWN_TIME = /(?<=^[A-Z]?)\[?\d{4}-\d\d-\d\d[T| ][\d:.,]+Z?\]?(?= )/
+
+function logLines(
+  { cause }: Verdict,
+  lead: Finding | undefined,
+  { record, logs, ...options }: SummaryOptions,
+  room: number,
+): string[] {
+  const { columns } = lineStyleOf(options)
+  const count = Math.min(MAX_LOG_ENTRIES, Math.floor((room - 3) / 2))
+  const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
+  if (!record || !logs?.length || count < 1 || !isOfNodes) return []
+  const kinds = tellingLines(logEntriesOf(logs), record, count, lead)
+  const since = record.experiment.faults.length > 0 ? 'the first fault' : 'the baseline'
+  if (kinds.length === 0) return labelled('Logs', [`no line of a kind that is new since ${since}`])
+  const shown = kinds.slice(0, count).sort((a, b) => a.at - b.at)
+  const lines = shown.flatMap(({ at, node, nodes, text, count }) => {
+    const times = count > 1 ? ` (${count}x${nodes.length > 1 ? ` on ${nodes.length} nodes` : ''})` : ''
+    const [first, ...rest] = fitted(
+      [`${clockText(at).replace(' UTC', '')} ${node}${times}: ${text.replace(OWN_TIME, '')}`],
+      columns - 4,
+      2,
+    )
+    return [`  ${first}`, ...rest.map(line => `    ${line}`)]
+  })
+  const which = shown.length < kinds.length ? `${shown.length} of ${kinds.length} kinds` : plural(kinds.length, 'kind')
+  return ['', `New in the logs (${which} of lines)`, ...lines, '']
+}
+
+function threadsText(dumps: readonly ThreadDump[]): string {
+  const { stacks, kernel } = Object.groupBy(dumps, depthOf)
+  if (stacks) return `the report groups the stacks of ${plural(stacks.length, 'node')}`
+  if (kernel) return `no stacks; the report has only the kernel's view of ${plural(kernel.length, 'node')}`
+  return 'no node gave its stacks; the report says why'
+}
