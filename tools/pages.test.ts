@@ -72,7 +72,8 @@ test('every complete Testnet and ChaosExperiment in a block is valid', () => {
     )
   const resources = blocks
     .filter(({ language }) => language === 'yaml')
-    .flatMap(({ page, text }) => text.split(/^---$/m).map(text => ({ page, text })))
+    // The relative paths in a quoted file are relative to that file.
+    .flatMap(({ page, text, source }) => text.split(/^---$/m).map(text => ({ page: source ?? page, text })))
     .filter(({ text }) => isComplete(text))
   expect(resources.length).toBeGreaterThan(10)
   for (const { page, text } of resources)
