@@ -27,24 +27,24 @@ export type Command =
 
 export interface Binding {
   readonly command: Command
-  /** Names of keys from input/parser.ts. */
+  /** Any of these keys gives the command. The names come from input/key-names.ts. */
   readonly keys: readonly string[]
-  /** How the keys are shown. */
+  /** The help page and the footer show the keys as this text. */
   readonly label: string
-  /** One word for the last line of the screen. */
+  /** The footer describes the command with this word. */
   readonly word: string
-  /** The line on the help page; empty when another binding's line covers the key. */
+  /** The help page has this line. It is empty if the line of another binding covers the key. */
   readonly help: string
-  /** Views in which the key works; all by default. */
+  /** The keys work only in these views. Without the list, they work in all views. */
   readonly views?: readonly ViewKind[]
-  /** Disabled by --readonly. */
-  readonly changes?: true
+  /** A command that changes the testnet is disabled by --readonly. */
+  readonly changesTestnet?: true
 }
 
-const lists: readonly ViewKind[] = ['testnets', 'testnet', 'experiments', 'library', 'blocks']
-const ofTestnet: readonly ViewKind[] = ['testnet', 'node', 'log', 'describe', 'experiments', 'library', 'blocks']
-const notInHelp: readonly ViewKind[] = ['testnets', ...ofTestnet]
-const except = (kind: ViewKind): readonly ViewKind[] => ofTestnet.filter(each => each !== kind)
+const listViews: readonly ViewKind[] = ['testnets', 'testnet', 'experiments', 'library', 'blocks']
+const testnetViews: readonly ViewKind[] = ['testnet', 'node', 'log', 'describe', 'experiments', 'library', 'blocks']
+const allButHelp: readonly ViewKind[] = ['testnets', ...testnetViews]
+const testnetViewsExcept = (kind: ViewKind): readonly ViewKind[] => testnetViews.filter(each => each !== kind)
 
 const bindings: readonly Binding[] = [
   { command: 'up', keys: ['up', 'k'], label: '↑ ↓ k j', word: 'up', help: 'one row up or down' },
@@ -80,7 +80,7 @@ const bindings: readonly Binding[] = [
     word: 'start',
     help: 'start the selected experiment; asks first',
     views: ['library'],
-    changes: true,
+    changesTestnet: true,
   },
   {
     command: 'next-testnet',
@@ -98,7 +98,7 @@ const bindings: readonly Binding[] = [
     label: '/',
     word: 'filter',
     help: 'show only rows with these words; !word hides the rows that have it',
-    views: lists,
+    views: listViews,
   },
   {
     command: 'prompt',
@@ -107,8 +107,8 @@ const bindings: readonly Binding[] = [
     word: 'go to',
     help: ':testnets :nodes :blocks :experiments :run FILE :NAME :quit',
   },
-  { command: 'sort', keys: ['s'], label: 's', word: 'sort', help: 'sort by the next column', views: lists },
-  { command: 'reverse', keys: ['S'], label: 'S', word: 'reverse', help: 'reverse the order', views: lists },
+  { command: 'sort', keys: ['s'], label: 's', word: 'sort', help: 'sort by the next column', views: listViews },
+  { command: 'reverse', keys: ['S'], label: 'S', word: 'reverse', help: 'reverse the order', views: listViews },
   {
     command: 'describe',
     keys: ['d'],
@@ -124,7 +124,7 @@ const bindings: readonly Binding[] = [
     label: 'x',
     word: 'experiments',
     help: 'the experiments: phase, faults, findings, timeline',
-    views: except('experiments'),
+    views: testnetViewsExcept('experiments'),
   },
   {
     command: 'blocks',
@@ -132,7 +132,7 @@ const bindings: readonly Binding[] = [
     label: 'b',
     word: 'blocks',
     help: 'the latest blocks of every chain',
-    views: except('blocks'),
+    views: testnetViewsExcept('blocks'),
   },
   {
     command: 'run',
@@ -141,7 +141,7 @@ const bindings: readonly Binding[] = [
     word: 'run',
     help: 'choose an experiment and run it; :run FILE runs your own',
     views: ['testnet', 'node', 'experiments', 'blocks'],
-    changes: true,
+    changesTestnet: true,
   },
   {
     command: 'abort',
@@ -150,9 +150,9 @@ const bindings: readonly Binding[] = [
     word: 'abort',
     help: 'abort the running experiment; asks first',
     views: ['testnet', 'experiments'],
-    changes: true,
+    changesTestnet: true,
   },
-  { command: 'help', keys: ['?'], label: '?', word: 'help', help: 'this page', views: notInHelp },
+  { command: 'help', keys: ['?'], label: '?', word: 'help', help: 'this page', views: allButHelp },
   {
     command: 'suspend',
     keys: ['ctrl-z'],
@@ -166,13 +166,14 @@ const bindings: readonly Binding[] = [
     label: 'q',
     word: 'quit',
     help: 'quit; the testnet keeps running',
-    views: notInHelp,
+    views: allButHelp,
   },
 ]
 
-/** The bindings of a view. */
+/** Returns the bindings that work in a view. */
 export const bindingsOf = (kind: ViewKind, readonly: boolean): readonly Binding[] =>
-  bindings.filter(({ views, changes }) => (views?.includes(kind) ?? true) && !(readonly && changes))
+  bindings.filter(({ views, changesTestnet }) => (views?.includes(kind) ?? true) && !(readonly && changesTestnet))
 
+/** Returns the command of a key in a view, or undefined if the key does nothing there. */
 export const commandOf = (key: string, kind: ViewKind, readonly: boolean): Command | undefined =>
   bindingsOf(kind, readonly).find(({ keys }) => keys.includes(key))?.command

@@ -1,11 +1,11 @@
-// `trellis watch` as plain lines: one when something changed, and one every few seconds when only the height did.
+// `trellis watch --plain` prints a line whenever something changes, for pipes, log files and screen readers.
 import type { Feed, OnFeed } from '../sdk/watch/feed.ts'
 import { testnetKeyOf } from '../sdk/watch/picture.ts'
 import { update } from '../sdk/watch/state.ts'
 import { type DashboardState, initialState } from './model/state.ts'
-import { stateLine } from './views/state-line.ts'
+import { type StateLine, stateLine } from './model/state-line.ts'
 
-/** How often a line is printed when only the height changed. */
+/** If only the height changes, a line is printed at most this often. */
 const HEIGHT_EVERY_MS = 5_000
 
 export interface LinesOptions {
@@ -15,15 +15,15 @@ export interface LinesOptions {
   readonly signal: AbortSignal
 }
 
-/** Resolves with the signal. */
+/** Prints the changes of one testnet, or of all if `testnet` is undefined, until the signal aborts. */
 export async function printChanges({ testnet, feed, terminal, signal }: LinesOptions): Promise<void> {
   let state: DashboardState = initialState('', true, testnet)
-  const written = new Map<string, { readonly key: string; readonly at: number }>()
-  const print = (id: string, { key, text }: { key: string; text: string }): void => {
-    const last = written.get(id)
+  const lastPrinted = new Map<string, { readonly key: string; readonly at: number }>()
+  const print = (subject: string, { key, text }: StateLine): void => {
+    const last = lastPrinted.get(subject)
     const now = Date.now()
     if (last?.key === key && now - last.at < HEIGHT_EVERY_MS) return
-    written.set(id, { key, at: now })
+    lastPrinted.set(subject, { key, at: now })
     terminal.out(`${new Date(now).toISOString()} ${text}`)
   }
   const source = feed(event => {
@@ -35,6 +35,7 @@ export async function printChanges({ testnet, feed, terminal, signal }: LinesOpt
       if (event.reports.length === 0) print('', { key: event.note, text: event.note })
     }
     if (event.kind === 'node-event') {
+      // Only some events of nodes get a line. If this one did, its line is now the newest.
       const [line] = state.events
       if (line && line.at === event.event.at && line.node === event.node)
         terminal.out(`${new Date(line.at).toISOString()} ${line.node} ${line.text}`)

@@ -1,6 +1,8 @@
 // trellis watch [NAME]: the dashboard, or plain lines where no terminal can show it.
 import type { Command } from 'commander'
+import { plain } from '../../foundation/text/theme.ts'
 import type { Driver } from '../../sdk/driver.ts'
+import { loadWithInkColours } from '../../tui/ink-colours.ts'
 import { interruptible } from '../interruptible.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
@@ -37,10 +39,11 @@ async function watch(
   // When a terminal does not report its size, Ink looks for it at every frame and leaves a file open each time.
   env.COLUMNS ??= '80'
   env.LINES ??= '24'
-  const { showDashboard } = await import('../../tui/dashboard.ts')
-  await showDashboard({ place, readonly: options.readonly === true, testnet, feed, paint: terminal.paint, control })
+  const hasColours = terminal.paint !== plain
+  const { showDashboard } = await loadWithInkColours(hasColours, () => import('../../tui/dashboard.ts'))
+  await showDashboard({ place, readonly: options.readonly === true, testnet, feed, control })
 }
 
 /** Whether the terminal cannot show a dashboard, or the user asked for text that a program or a screen reader can follow. */
-const isPlain = ({ plain }: WatchOptions, { env, columns }: Terminal): boolean =>
-  plain === true || env.TERM === 'dumb' || !Number.isFinite(columns) || process.stdin.isTTY !== true
+const isPlain = (options: WatchOptions, { env, columns }: Terminal): boolean =>
+  options.plain === true || env.TERM === 'dumb' || !Number.isFinite(columns) || process.stdin.isTTY !== true

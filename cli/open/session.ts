@@ -18,7 +18,7 @@ import {
 } from '../../sdk/watch/page-messages.ts'
 import type { PageTransport } from '../../sdk/watch/page-transport.ts'
 import { type FeedEvent, PAGE_BLOCKS } from '../../sdk/watch/picture.ts'
-import { logLine } from '../../tui/views/log.ts'
+import { logCells } from '../../tui/model/log-cells.ts'
 import { explainError } from '../errors.ts'
 import { startUploaded } from './uploaded-experiment.ts'
 
@@ -122,8 +122,8 @@ export class PageSession {
 
 /** A line of a log as the dashboard shows it. */
 const readable = (line: string): string =>
-  logLine(line)
-    .spans.map(([, text]) => text)
+  logCells(line)
+    .map(({ text }) => text)
     .join('')
     .trim()
 

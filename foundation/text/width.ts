@@ -37,19 +37,6 @@ export function cut(text: string, columns: number): string {
   return columns > 0 ? `${kept}…` : ''
 }
 
-/** Cuts the start of a text so that it fits `columns`, and marks the cut with an ellipsis. */
-export function cutStart(text: string, columns: number): string {
-  if (widthOf(text) <= columns) return text
-  let kept = ''
-  let width = 1
-  for (const { segment } of [...graphemesOf(text)].reverse()) {
-    width += graphemeWidth(segment)
-    if (width > columns) break
-    kept = segment + kept
-  }
-  return `…${kept}`
-}
-
 /** A line may break before a space, unless the space stands between a number and its unit, as in `5.3 s`, `80 %` and `(8 nodes),`. */
 const LINE_BREAK = /(?<=\S)(?= )(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
 
@@ -65,10 +52,6 @@ export function wrap(text: string, columns: number, indent = ''): string[] {
   }
   return [...lines, current]
 }
-
-/** Wraps text for a screen, on which a word that is too long is cut. */
-export const wrapped = (text: string, columns: number, indent: string): string[] =>
-  wrap(text, columns, indent).map(line => cut(line, columns))
 
 export const padEnd = (text: string, columns: number): string => text + ' '.repeat(Math.max(0, columns - widthOf(text)))
 export const padStart = (text: string, columns: number): string =>

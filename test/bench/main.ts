@@ -30,6 +30,7 @@ import { soakBench } from './soak.ts'
 import { suiteBench } from './suite.ts'
 import { verdicts } from './verdicts/index.ts'
 import { versus } from './versus/index.ts'
+import { watchBench } from './watch.ts'
 import { workloadBench } from './workload/index.ts'
 import { worldFigures } from './world-figures.ts'
 import { worlds } from './worlds/index.ts'
@@ -49,6 +50,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'world-figures': worldFigures,
   following,
   page: pageBench,
+  watch: watchBench,
   'report-page': reportPageBench,
   'chaos-cluster': chaosCluster,
   'cluster-size': clusterSize,

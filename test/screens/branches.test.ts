@@ -10,14 +10,12 @@ import { BranchNames } from '../../chaos/model/chain/branches.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { progressLine } from '../../cli/views/chaos-progress.ts'
-import { plain } from '../../foundation/text/theme.ts'
 import { seenTestnet } from '../../local/supervisor/outside-view.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { testnetSamples } from '../../testnet/state/outside-view.ts'
 import { initialState } from '../../tui/model/state.ts'
-import { paintLine } from '../../tui/views/line.ts'
-import { screen } from '../../tui/views/screen.ts'
 import { type ChainSample, withSample } from '../../web/model/chains.ts'
+import { screenLines } from '../fixtures/dashboard-screen.ts'
 import { answersOf, picturesOf, readRecord, storedTestnet } from './replay.ts'
 
 /** The name of each node's branch. */
@@ -99,8 +97,7 @@ describe.each([
     let state = initialState('', true, run.record.testnet.name)
     const texts = picturesOf(run, rounds, 8).map(picture => {
       state = update(state, { kind: 'testnet', picture })
-      const lines = screen(state, { columns: 80, rows: 30 }, picture.at)
-      return lines.map(each => paintLine(each, 80, plain)).join('\n')
+      return screenLines(state, 80, 30, picture.at).join('\n')
     })
     const inTable = (text: string, node: string) => new RegExp(` ${node} +● ready .*? (\\w+) +\\w{8} `).exec(text)?.[1]
     expect(shownBy(run, rounds, texts, inTable)).toEqual(truth)

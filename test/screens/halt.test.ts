@@ -2,13 +2,11 @@
 
 import { expect, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { plain } from '../../foundation/text/theme.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { initialState } from '../../tui/model/state.ts'
-import { paintLine } from '../../tui/views/line.ts'
-import { screen } from '../../tui/views/screen.ts'
-import { stateLine } from '../../tui/views/state-line.ts'
+import { stateLine } from '../../tui/model/state-line.ts'
+import { screenLines } from '../fixtures/dashboard-screen.ts'
 import { followedPictures, readRecord } from './replay.ts'
 
 const run = readRecord('records/halt.json.gz')
@@ -18,8 +16,7 @@ const waits = /validator-0, validator-2: height \d+, round 0, (pre\w+); no \1 fr
 
 function watch(picture: TestnetPicture): string {
   const state = update(initialState('', true, 'halt'), { kind: 'testnet', picture })
-  const lines = screen(state, { columns: 80, rows: 24 }, picture.at)
-  return lines.map(each => paintLine(each, 80, plain)).join('\n')
+  return screenLines(state, 80, 24, picture.at).join('\n')
 }
 
 test('80x24 has the halt, both sides, the missing votes and all nodes', () => {

@@ -82,6 +82,8 @@ describe.skipIf(missing)('stopped and continued', () => {
     process.kill(pid, 'SIGCONT')
     await screen.until('the dashboard alone', text => dashboard.test(text) && !text.includes('another program'))
     await becomes(screen, onScreen)
+    await screen.keys('j')
+    await screen.shows(/❯ miner-0/)
   })
 
   test('ignores Ctrl-Z when no shell could continue it', async () => {

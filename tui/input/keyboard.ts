@@ -1,51 +1,62 @@
-// Reads keys and marked pastes from a terminal, which is in raw mode while this is open.
-import type { ReadStream, WriteStream } from 'node:tty'
-import { type Input, InputParser, LEAVE_PASTES, MARK_PASTES } from './parser.ts'
+// Reads keys and pastes with Ink's hooks, and passes them through the paste guard.
+import { useInput, usePaste, useStdin } from 'ink'
+import { createElement as h, useEffect, useEffectEvent, useReducer, useRef, useState } from 'react'
+import type { UserInput } from './apply-input.ts'
+import { keyNamesOf } from './key-names.ts'
+import { PasteGuard } from './paste-guard.ts'
 
-/** The rest of an escape sequence arrives within this time, even over a slow connection. */
-const ESCAPE_MS = 25
+/** If Ink reports nothing for this long after a read, it is waiting for the end mark of a paste that was cut off. */
+const LOST_END_MARK_MS = 2_000
 
-export interface KeyboardOptions {
-  readonly from: ReadStream
-  readonly to: WriteStream
-  readonly onInput: (input: Input) => void
-  /** Called when the terminal is closed, perhaps at once. */
-  readonly onEnd: () => void
+interface KeyboardProps {
+  readonly onInput: (input: UserInput) => void
 }
 
-export class Keyboard {
-  readonly #options: KeyboardOptions
-  readonly #parser = new InputParser()
-  #timer: NodeJS.Timeout | undefined
-  #isClosed = false
+/** Calls `onInput` with what the user types and pastes. It draws nothing. */
+export function Keyboard({ onInput }: KeyboardProps) {
+  // Ink would wait for a lost end mark forever, and no key would work, not even Ctrl-C. It drops its unfinished input
+  // when the hooks are unmounted, and a new `key` makes React unmount them.
+  const [restarts, restart] = useReducer((count: number) => count + 1, 0)
+  return h(InputReader, { key: restarts, onInput, onStuck: restart })
+}
 
-  /** In the background of a shell this stops the process until it is in the foreground. */
-  constructor(options: KeyboardOptions) {
-    this.#options = options
-    const { from, to, onEnd } = options
-    from.setEncoding('utf8').on('data', this.#onData).on('end', onEnd).on('error', onEnd)
-    from.setRawMode(true)
-    to.write(MARK_PASTES)
-    from.resume()
-    // A stream that ended without a listener does not emit the event again.
-    if (from.readableEnded || from.destroyed) onEnd()
-  }
+function InputReader({ onInput, onStuck }: KeyboardProps & { readonly onStuck: () => void }) {
+  const { stdin } = useStdin()
+  const [guard] = useState(() => new PasteGuard())
+  const stuckTimer = useRef<NodeJS.Timeout>(undefined)
+  const isFlushQueued = useRef(false)
 
-  close(): void {
-    if (this.#isClosed) return
-    this.#isClosed = true
-    const { from, to, onEnd } = this.#options
-    clearTimeout(this.#timer)
-    from.off('data', this.#onData).off('end', onEnd).pause()
-    from.setRawMode(false)
-    from.off('error', onEnd)
-    to.write(LEAVE_PASTES)
+  /** Ink reports all keys of a read synchronously, so a microtask runs after the last of them. */
+  const flushAfterRead = (): void => {
+    clearTimeout(stuckTimer.current)
+    if (isFlushQueued.current) return
+    isFlushQueued.current = true
+    queueMicrotask(() => {
+      isFlushQueued.current = false
+      for (const input of guard.flush()) onInput(input)
+    })
   }
+  useInput((text, key) => {
+    guard.addKeys(keyNamesOf(text, key), key.ctrl ? '' : text)
+    flushAfterRead()
+  })
+  usePaste(text => {
+    guard.addPaste(text, performance.now())
+    flushAfterRead()
+  })
 
-  readonly #onData = (data: Buffer | string): void => {
-    clearTimeout(this.#timer)
-    const emit = (inputs: readonly Input[]): void => inputs.forEach(this.#options.onInput)
-    emit(this.#parser.push(String(data), performance.now()))
-    if (this.#parser.undecided) this.#timer = setTimeout(() => emit(this.#parser.flush()), ESCAPE_MS)
-  }
+  // The stream emits `data` for each chunk that Ink reads from it, just before Ink parses that chunk.
+  const onRead = useEffectEvent((chunk: string) => {
+    guard.noteRead(chunk.length, performance.now())
+    clearTimeout(stuckTimer.current)
+    stuckTimer.current = setTimeout(onStuck, LOST_END_MARK_MS)
+  })
+  useEffect(() => {
+    stdin.on('data', onRead)
+    return () => {
+      stdin.off('data', onRead)
+      clearTimeout(stuckTimer.current)
+    }
+  }, [stdin])
+  return null
 }

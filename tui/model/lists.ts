@@ -1,20 +1,22 @@
-// The rows of each view, filtered and sorted.
+// The content of the views that are lists: their rows, filtered and sorted as the user has chosen.
 import type { TestnetReport } from '../../sdk/model/testnet-summary.ts'
 import { type LibraryEntry, testnetKeyOf, type WatchedBlock, type WatchedExperiment } from '../../sdk/watch/picture.ts'
-import { blockColumns } from './block-columns.ts'
-import { type ListColumn, sortValue } from './columns.ts'
-import { experimentColumns, libraryColumns } from './experiment-columns.ts'
-import { type NodeLine, nodeColumns, nodeLines } from './node-columns.ts'
-import { filtered, sorted } from './rows.ts'
+import { blockColumns } from './columns/blocks.ts'
+import type { ListColumn } from './columns/column.ts'
+import { experimentColumns, libraryColumns } from './columns/experiments.ts'
+import { type NodeLine, nodeColumns, nodeLines } from './columns/nodes.ts'
+import { testnetColumns } from './columns/testnets.ts'
+import { cursorIndex, filterRows, type ListState, sortRows } from './rows.ts'
 import { type DashboardState, topOf } from './state.ts'
-import { testnetColumns } from './testnet-columns.ts'
 
-/** The list of a view. `id` is unique per row. */
 export interface ViewListing<T> {
+  /** These are the rows that pass the filter, in the order on screen. */
   readonly rows: readonly T[]
-  readonly all: number
+  /** Each of the rows has a unique id, by which the cursor follows it. */
+  readonly ids: readonly string[]
+  /** This is the number of rows without the filter. */
+  readonly total: number
   readonly columns: readonly ListColumn<T>[]
-  readonly id: (row: T) => string
 }
 
 export type AnyListing =
@@ -24,7 +26,7 @@ export type AnyListing =
   | ViewListing<LibraryEntry>
   | ViewListing<WatchedBlock>
 
-/** Undefined for text views. */
+/** Returns the list of the open view, or undefined if that view is not a list. */
 export function listingOf(state: DashboardState): AnyListing | undefined {
   const { kind } = topOf(state)
   switch (kind) {
@@ -48,42 +50,45 @@ export function listingOf(state: DashboardState): AnyListing | undefined {
 }
 
 export const testnetListing = (state: DashboardState): ViewListing<TestnetReport> =>
-  listing(state, state.testnets, testnetColumns(state.testnets), testnetKeyOf)
+  buildListing(state, state.testnets, testnetColumns(state.testnets), testnetKeyOf)
 
-/** Cached until its input changes, as a thousand nodes take too long for a frame. */
+let cachedNodes: { readonly inputs: readonly unknown[]; readonly listing: ViewListing<NodeLine> } | undefined
+
+/** Returns the same object until an input changes, because listing a thousand nodes for every frame takes too long. */
 export function nodeListing(state: DashboardState): ViewListing<NodeLine> {
   const { filter, sort, descending } = topOf(state).list
-  const from = [state.picture?.nodes, state.branches, filter, sort, descending]
-  if (lastNodes?.from.every((value, index) => value === from[index])) return lastNodes.listing
+  const inputs = [state.picture?.nodes, state.branches, filter, sort, descending]
+  if (cachedNodes?.inputs.every((value, index) => value === inputs[index])) return cachedNodes.listing
   const lines = nodeLines(state.picture?.nodes ?? [], state.branches)
-  lastNodes = { from, listing: listing(state, lines, nodeColumns, ({ name }) => name) }
-  return lastNodes.listing
+  cachedNodes = { inputs, listing: buildListing(state, lines, nodeColumns, ({ name }) => name) }
+  return cachedNodes.listing
 }
-let lastNodes: { readonly from: readonly unknown[]; readonly listing: ViewListing<NodeLine> } | undefined
 
 export const experimentListing = (state: DashboardState): ViewListing<WatchedExperiment> =>
-  listing(state, state.picture?.experiments ?? [], experimentColumns, ({ name }) => name)
+  buildListing(state, state.picture?.experiments ?? [], experimentColumns, ({ name }) => name)
 
 export const libraryListing = (state: DashboardState): ViewListing<LibraryEntry> =>
-  listing(state, state.library ?? [], libraryColumns, ({ file }) => file)
+  buildListing(state, state.library ?? [], libraryColumns, ({ file }) => file)
 
 export const blockListing = (state: DashboardState): ViewListing<WatchedBlock> =>
-  listing(state, state.blocks, blockColumns(state), ({ hash }) => hash)
+  buildListing(state, state.blocks, blockColumns(state), ({ hash }) => hash)
 
-function listing<T>(
+function buildListing<T>(
   state: DashboardState,
-  all: readonly T[],
+  allRows: readonly T[],
   columns: readonly ListColumn<T>[],
-  id: (row: T) => string,
+  idOf: (row: T) => string,
 ): ViewListing<T> {
   const { filter, sort, descending } = topOf(state).list
-  const found = filtered(all, filter, row => columns.map(column => column.cell(row)).join(' '))
-  const by = columns.find(({ title }) => title === sort)
-  return { rows: sorted(found, sortValue(by), descending), all: all.length, columns, id }
+  const matching = filterRows(allRows, filter, row => columns.map(column => column.cell(row)).join(' '))
+  const sortColumn = columns.find(({ title }) => title === sort)
+  const rows = sortColumn ? sortRows(matching, sortColumn.sortBy ?? sortColumn.cell, descending) : matching
+  return { rows, ids: rows.map(idOf), total: allRows.length, columns }
 }
 
-/** Ids of the rows in view, in order. */
-export function idsOf(state: DashboardState): readonly string[] {
-  const list = listingOf(state)
-  return list ? (list.rows as readonly never[]).map(row => (list.id as (row: never) => string)(row)) : []
-}
+/** Returns the row under the cursor, or undefined if the list is empty. */
+export const rowAtCursor = <T>({ rows, ids }: ViewListing<T>, list: ListState): T | undefined =>
+  rows[cursorIndex(ids, list)]
+
+/** Returns the ids of the rows of the open view. A view that is not a list has none. */
+export const idsOf = (state: DashboardState): readonly string[] => listingOf(state)?.ids ?? []

@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MAX_LISTED_EVENTS, MAX_SPREADS, update } from '../../sdk/watch/state.ts'
 import { NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'
-import { fitColumns } from './columns.ts'
+import { fitColumns } from './columns/column.ts'
+import { nodeColumns, nodeLines } from './columns/nodes.ts'
 import { idsOf } from './lists.ts'
-import { nodeColumns, nodeLines } from './node-columns.ts'
 import { press } from './press.ts'
-import { cursorIndex, filtered, freshList, moved, sorted, windowTop } from './rows.ts'
+import { cursorIndex, filterRows, freshList, moveCursor, sortRows, windowTop } from './rows.ts'
 import { sparkline } from './sparkline.ts'
 import { type DashboardState, initialState, topOf } from './state.ts'
 
@@ -21,15 +21,15 @@ describe('rows', () => {
     ['!miner', ['boot-0']],
     ['miner !0', ['miner-1', 'miner-2']],
     ['nothing', []],
-  ])('filter %j', (filter, found) => expect(filtered(rows, filter, row => row)).toEqual(found))
+  ])('filter %j', (filter, found) => expect(filterRows(rows, filter, row => row)).toEqual(found))
   test('names sort by their numbers, and missing values are last in both directions', () => {
-    expect(sorted(rows, row => row, false)).toEqual(['boot-0', 'miner-0', 'miner-1', 'miner-2', 'miner-10'])
+    expect(sortRows(rows, row => row, false)).toEqual(['boot-0', 'miner-0', 'miner-1', 'miner-2', 'miner-10'])
     const values = [3, null, 1]
-    expect(sorted(values, value => value, false)).toEqual([1, 3, null])
-    expect(sorted(values, value => value, true)).toEqual([3, 1, null])
+    expect(sortRows(values, value => value, false)).toEqual([1, 3, null])
+    expect(sortRows(values, value => value, true)).toEqual([3, 1, null])
   })
   test('the cursor stays on its row, and at its index when the row is gone', () => {
-    const list = moved(freshList, rows, 2)
+    const list = moveCursor(freshList, rows, 2)
     expect(list.cursor).toBe('miner-1')
     expect(cursorIndex(['miner-1', ...rows.filter(row => row !== 'miner-1')], list)).toBe(0)
     expect(cursorIndex(['boot-0', 'miner-0', 'miner-10'], list)).toBe(2)
@@ -57,8 +57,8 @@ describe('columns', () => {
   ])('of the nodes at %d', (columns, titles) => {
     const lines = nodeLines(picture([names(5)]).nodes, [])
     const fitted = fitColumns(nodeColumns, lines, columns - 2)
-    expect(fitted.columns.map(({ title }) => title).join(' ')).toBe(titles)
-    expect(fitted.widths.reduce((sum, width) => sum + width + 2, -2)).toBeLessThanOrEqual(columns - 2)
+    expect(fitted.map(({ column }) => column.title).join(' ')).toBe(titles)
+    expect(fitted.reduce((sum, { width }) => sum + width + 2, -2)).toBeLessThanOrEqual(columns - 2)
   })
 })
 

@@ -1,91 +1,122 @@
-// The views of a testnet's experiments (progress, findings, timeline) and of the library.
-
+// The experiments of a testnet. Below their list stand the progress or the findings of the selected one, the figures of
+// its workload, and its timeline.
+import { Fragment, createElement as h } from 'react'
 import { utcTimeText } from '../../foundation/text/format.ts'
 import { glyphs } from '../../foundation/text/theme.ts'
-import { wrapped } from '../../foundation/text/width.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
-import { experimentListing, libraryListing } from '../model/lists.ts'
-import { cursorIndex } from '../model/rows.ts'
-import { type DashboardState, topOf } from '../model/state.ts'
-import { type BodyArea, filterText } from './bodies.ts'
-import { line, rule, type ScreenLine } from './line.ts'
-import { faultLines } from './partition.ts'
-import { countOf, tableLines } from './table.ts'
-import { trafficLines } from './traffic.ts'
+import { SectionHeading } from '../components/heading.ts'
+import { Area, ShrinkingArea, useArea } from '../components/layout.ts'
+import { ListHeading, ListTable } from '../components/table.ts'
+import { EmptyNote, Paragraph, TextLine, Toned } from '../components/text.ts'
+import { experimentListing, rowAtCursor } from '../model/lists.ts'
+import { topOf } from '../model/state.ts'
+import { FaultLines } from './sections/faults.ts'
+import { WorkloadSection } from './sections/workload.ts'
+import type { ViewProps } from './view-props.ts'
 
-const MIN_TABLE = 2
-/** Rows that the timeline keeps beside the figures of the workload. */
-const MIN_TIMELINE = 8
+/** However long the findings are, the table keeps its header and the selected row. */
+const MIN_TABLE_ROWS = 2
+/** The figures of the workload leave this many rows for the timeline. */
+const MIN_TIMELINE_ROWS = 8
+const MAX_FAULT_ROWS = 9
 
-export function experimentsBody(state: DashboardState, { columns, height, now }: BodyArea): ScreenLine[] {
+interface ExperimentProps {
+  readonly experiment: WatchedExperiment
+  readonly now: number
+}
+
+export function ExperimentsView({ state, now }: ViewProps) {
   const listing = experimentListing(state)
-  if (state.picture && listing.all === 0)
-    return [line(''), line(`  no experiment has run yet${state.readonly ? '' : '; press r to choose one'}`)]
-  const chosen = listing.rows[cursorIndex(listing.rows.map(listing.id), topOf(state).list)]
-  const details = chosen ? detailLines(chosen, now, columns) : []
-  const rows = Math.max(MIN_TABLE, Math.min(listing.rows.length + 1, height - 1 - details.length))
-  const above = [
-    rule(`experiments ${countOf(listing)}`, columns, filterText(state)),
-    ...tableLines(listing, topOf(state).list, columns, rows),
-    ...details,
-  ]
-  above.push(...trafficLines(chosen?.traffic, columns, height - above.length - MIN_TIMELINE))
-  // When there is no room for all, the latest entries.
-  const timeline = chosen?.timeline.slice(-Math.max(0, height - above.length - 1)) ?? []
-  if (timeline.length === 0 || above.length + 2 > height) return above.slice(0, height)
-  return [...above, rule('timeline', columns), ...timeline.map(entry => timeLine(entry, now))]
-}
-
-function detailLines(experiment: WatchedExperiment, now: number, columns: number): ScreenLine[] {
-  const { name, verdict, phase, message, over } = experiment
-  // The findings of a run that has not passed replace its message, which repeats them.
-  if (verdict.length === 0) {
-    const text = over ? message : [phase, message].filter(Boolean).join('; ')
-    const faults = faultLines([experiment], now, columns, 10).slice(1)
-    return [rule(name, columns), ...wrapped(` ${text}`, columns, ' ').map(part => line(part)), ...faults]
-  }
-  const sections = verdictSections(verdict)
-  const summary = sections[0]?.outcome === 'passed' ? wrapped(` ${message}`, columns, ' ').map(part => line(part)) : []
-  return [rule(`findings of ${name}`, columns), ...summary, ...sections.flatMap(each => sectionLines(each, columns))]
-}
-
-const marks = { failed: glyphs.bad, unknown: glyphs.warn, passed: glyphs.good, remark: '-' }
-
-/** Returns a line for each finding that needs attention. The others of the group share one line with its title. */
-function sectionLines({ title: group, lines }: VerdictSection, columns: number): ScreenLine[] {
-  const held = lines.flatMap(({ outcome, title }) => (outcome === 'passed' ? title : []))
-  const shown = (text: string, tone?: 'bad'): ScreenLine[] =>
-    wrapped(text, columns, '     ').map(part => line([tone, part]))
-  return [
-    ...shown(held.length > 0 ? ` ${group}: ${marks.passed} ${held.join(', ')}` : ` ${group}`),
-    ...lines.flatMap(({ outcome, title, value }) =>
-      outcome === 'passed'
-        ? []
-        : shown(`   ${marks[outcome]} ${title}${value && `: ${value}`}`, outcome === 'failed' ? 'bad' : undefined),
+  if (state.picture && listing.total === 0)
+    return h(EmptyNote, null, `no experiment has run yet${state.readonly ? '' : '; press r to choose one'}`)
+  const { list } = topOf(state)
+  const experiment = rowAtCursor(listing, list)
+  return h(
+    Fragment,
+    null,
+    h(ListHeading<WatchedExperiment>, { name: 'experiments', listing, list }),
+    h(
+      ShrinkingArea,
+      { rows: listing.rows.length + 1, minRows: MIN_TABLE_ROWS },
+      h(ListTable<WatchedExperiment>, { listing, list }),
     ),
-  ]
+    experiment && h(Details, { experiment, now }),
+  )
 }
 
-function timeLine({ at, text }: TimelineEntry, now: number): ScreenLine {
-  const due = Math.ceil((at - now) / 1_000)
-  if (due > 0) return line(['dim', ` ${utcTimeText(at)} ${text}, in ${due} s`])
-  return line(['dim', ` ${utcTimeText(at)} `], text)
+const Details = ({ experiment, now }: ExperimentProps) =>
+  h(
+    Fragment,
+    null,
+    experiment.verdict.length > 0 ? h(Findings, experiment) : h(Progress, { experiment, now }),
+    h(
+      Area,
+      null,
+      experiment.traffic && h(WorkloadSection, { traffic: experiment.traffic, reservedRows: MIN_TIMELINE_ROWS }),
+      h(Area, null, h(Timeline, { experiment, now })),
+    ),
+  )
+
+function Progress({ experiment: { name, phase, message, over, faults }, now }: ExperimentProps) {
+  return h(
+    Fragment,
+    null,
+    h(SectionHeading, { title: name }),
+    h(Paragraph, null, over ? message : [phase, message].filter(Boolean).join('; ')),
+    !over && h(FaultLines, { faults, now, maxRows: MAX_FAULT_ROWS }),
+  )
 }
 
-export function libraryBody(state: DashboardState, { columns, height }: BodyArea): ScreenLine[] {
-  const listing = libraryListing(state)
-  if (state.library === undefined) return [line(['dim', '  reading the library'])]
-  if (listing.all === 0)
-    return [line(''), line('  no experiment of the library fits this testnet; `:run FILE` runs your own')]
-  const chosen = listing.rows[cursorIndex(listing.rows.map(listing.id), topOf(state).list)]
-  // The full text of the selected one, which the table may cut.
-  const about = chosen
-    ? [rule(chosen.name, columns), ...wrapped(` ${chosen.summary}`, columns, ' ').map(text => line(text))]
-    : []
-  return [
-    rule(`library ${countOf(listing)}`, columns, filterText(state)),
-    ...tableLines(listing, topOf(state).list, columns, height - 1 - about.length),
-    ...about,
-  ]
+function Findings({ name, verdict, message }: WatchedExperiment) {
+  const sections = verdictSections(verdict)
+  // The message of a run that has not passed only repeats its findings.
+  const showsMessage = sections[0]?.outcome === 'passed'
+  return h(
+    Fragment,
+    null,
+    h(SectionHeading, { title: `findings of ${name}` }),
+    showsMessage && h(Paragraph, null, message),
+    ...sections.map(section => h(FindingGroup, section)),
+  )
+}
+
+const bullets = { failed: glyphs.bad, unknown: glyphs.warn, passed: glyphs.good, remark: '-' }
+
+/** Lists the findings that passed after the title of their group. Each other finding gets a paragraph of its own. */
+function FindingGroup({ title: groupTitle, lines: findings }: VerdictSection) {
+  const passed = findings.filter(({ outcome }) => outcome === 'passed').map(({ title }) => title)
+  const others = findings.filter(({ outcome }) => outcome !== 'passed')
+  return h(
+    Fragment,
+    null,
+    passed.length > 0
+      ? h(Paragraph, { bullet: `${groupTitle}: ${bullets.passed}` }, passed.join(', '))
+      : h(TextLine, null, groupTitle),
+    ...others.map(({ outcome, title, value }) =>
+      h(
+        Paragraph,
+        { indent: 3, bullet: bullets[outcome], tone: outcome === 'failed' ? 'bad' : undefined },
+        value ? `${title}: ${value}` : title,
+      ),
+    ),
+  )
+}
+
+/** Shows as many of the latest entries as fit. */
+function Timeline({ experiment: { timeline }, now }: ExperimentProps) {
+  const entryRows = useArea().rows - 1
+  if (timeline.length === 0 || entryRows < 1) return null
+  return h(
+    Fragment,
+    null,
+    h(SectionHeading, { title: 'timeline' }),
+    ...timeline.slice(-entryRows).map(entry => h(TimelineLine, { ...entry, now })),
+  )
+}
+
+function TimelineLine({ at, text, now }: TimelineEntry & { readonly now: number }) {
+  const secondsAhead = Math.ceil((at - now) / 1_000)
+  if (secondsAhead > 0) return h(TextLine, { tone: 'dim' }, `${utcTimeText(at)} ${text}, in ${secondsAhead} s`)
+  return h(TextLine, null, h(Toned, { tone: 'dim' }, `${utcTimeText(at)} `), text)
 }

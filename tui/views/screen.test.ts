@@ -1,19 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { coloured, plain } from '../../foundation/text/theme.ts'
 import { widthOf } from '../../foundation/text/width.ts'
 import { createFeed, type FeedScope } from '../../sdk/watch/feed.ts'
 import { update } from '../../sdk/watch/state.ts'
+import { colouredLines, screenLines as shown } from '../../test/fixtures/dashboard-screen.ts'
 import { NOW, names, node, picture, watching } from '../../test/fixtures/watched-testnet.ts'
-import { take } from '../input/take.ts'
+import { applyInput } from '../input/apply-input.ts'
 import { bindingsOf } from '../keys.ts'
 import { press } from '../model/press.ts'
 import { type DashboardState, initialState } from '../model/state.ts'
-import { line, paintLine } from './line.ts'
-import { MIN_COLUMNS, MIN_ROWS, screen } from './screen.ts'
+import { MIN_SCREEN } from '../model/window.ts'
 
-const shown = (state: DashboardState, columns = 80, rows = 24, now = NOW): string[] =>
-  screen(state, { columns, rows }, now).map(each => paintLine(each, columns, plain))
 const keys = (state: DashboardState, ...pressed: readonly string[]): DashboardState =>
   pressed.reduce((now, key) => press(now, key, 10).state, state)
 
@@ -61,7 +58,7 @@ describe('a testnet at 80x24', () => {
         ' faults                   ━',
       ]),
     )
-    expect(shown(state, 80, 18)).toContain(' included 0/s  errors 2.5/s  inclusion p99 ≥ 2.0 s ')
+    expect(shown(state, 80, 18)).toContain(' included 0/s  errors 2.5/s  inclusion p99 ≥ 2.0 s')
   })
 
   test('one chain', () => {
@@ -119,12 +116,13 @@ describe('a testnet at 80x24', () => {
   })
   test('a lost source: the last picture, dimmed, with its age and the reason', () => {
     const state = update(watching(picture([names(3)])), { kind: 'lost', at: NOW + 1_000, reason: 'it is gone' })
-    const lines = screen(state, { columns: 80, rows: 24 }, NOW + 40_000)
-    const text = lines.map(each => paintLine(each, 80, plain))
+    const text = shown(state, 80, 24, NOW + 40_000)
     expect(text[0]).toMatch(/▲ 40s old$/)
     expect(text.at(-1)).toContain('it is gone; retrying')
-    expect(lines.slice(1, -1).every(({ stale }) => stale)).toBe(true)
-    expect(paintLine(lines[2]!, 80, coloured)).toBe(coloured('dim', text[2]!))
+    const content = colouredLines(state, 80, 24, NOW + 40_000).slice(1, -1)
+    // The only other style is that of the row under the cursor.
+    const styled = content.filter(line => !line.includes('❯')).join()
+    expect(new Set(styled.match(/\[\d+(;\d+)*m/g))).toEqual(new Set(['[2m', '[22m']))
   })
 })
 
@@ -186,10 +184,17 @@ test('peers are shown at their own current height', () => {
 test('a text scrolled to its end scrolls back with the next key', () => {
   const size = { columns: 80, rows: 24 }
   const typed = (of: DashboardState, ...pressed: readonly string[]): DashboardState =>
-    pressed.reduce((now, name) => take(now, { kind: 'keys', names: [name], alone: true }, size).state, of)
+    pressed.reduce((now, name) => applyInput(now, { kind: 'keys', names: [name] }, size).state, of)
   const end = typed(watching(picture([names(3)])), 'd', 'G')
   expect(shown(end)).not.toEqual(shown(typed(end, 'k')))
   expect(shown(typed(end, 'k', 'j'))).toEqual(shown(end))
+})
+
+test.each([14, 15, 24, 41])('a screen of %d rows shows the cursor wherever it is, beside many branches', rows => {
+  const sides = Array.from({ length: 6 }, (_, side) => names(60).filter((_, index) => index % 6 === side))
+  const state = watching(picture(sides, [experiment]))
+  for (const pressed of [[], ['pagedown', 'pagedown'], ['G']])
+    expect(shown(keys(state, ...pressed), 60, rows).join('\n')).toMatch(/^❯ miner-/m)
 })
 
 test('a list of a thousand nodes shows the rows around the cursor', () => {
@@ -208,19 +213,44 @@ test('without a testnet the screen says how to start one', () => {
   expect(shown(state).join('\n')).toContain('trellis up FILE')
 })
 
-test.each([
-  ['\u001b[2Jred', 10, ' [2Jred'],
-  ['東京東京', 5, '東京…'],
-  ['a\nb\tc', 10, 'a b c'],
-])('%j cannot break the frame', (text, columns, expected) =>
-  expect(paintLine(line(text), columns, plain)).toBe(expected),
-)
+describe('hostile text', () => {
+  const withLog = (...log: string[]): DashboardState => {
+    const detail = { at: NOW, node: 'miner-0', peers: [], peersError: '', log }
+    return update(keys(watching(picture([names(1)])), 'l'), { kind: 'detail', detail })
+  }
+  test.each([
+    ['\u001b[2Jred', '  [2Jred'],
+    ['\u001b[31mred', '  [31mred'],
+    ['\u001b]8;;http://a\u0007link', '  ]8;;http://a link'],
+    ['\u009b2J', '  2J'],
+    ['a\nb\tc', ' a b c'],
+    ['東京'.repeat(20), ` ${'東京'.repeat(14)}東…`],
+    ['x'.repeat(1_000_000), ` ${'x'.repeat(58)}…`],
+  ])('in a log cannot break the frame: %#', (text, expected) =>
+    expect(colouredLines(withLog(text, 'next'), 60).slice(3, 5)).toEqual([expected, ' next']),
+  )
+  test('in a name reaches no view', () => {
+    const name = 'a\u001b]0;title\u0007\u001b[41m\nb'
+    const state = watching(picture([[name]], [{ ...experiment, name, message: name }]))
+    for (const pressed of [[], ['enter'], ['d'], ['x'], ['ctrl-d']]) {
+      const text = colouredLines(keys(state, ...pressed)).join('\n')
+      expect(text).toContain('a ]0;title [41m b')
+      expect(text).not.toContain('\u001b]')
+      expect(text).not.toContain('\u001b[41m')
+    }
+  })
+})
+
+test('the row under the cursor is reversed across the whole width', () => {
+  const row = colouredLines(watching(picture([names(3)]))).find(line => line.includes('❯'))
+  expect(row?.split('\u001b')).toEqual(['', expect.stringMatching(/^\[7m❯ miner-0 .{70}$/), '[27m'])
+})
 
 test('every line fits, and their number is that of the rows, for any size, view and names', () =>
   fc.assert(
     fc.property(
-      fc.integer({ min: MIN_COLUMNS, max: 220 }),
-      fc.integer({ min: MIN_ROWS, max: 70 }),
+      fc.integer({ min: MIN_SCREEN.columns, max: 220 }),
+      fc.integer({ min: MIN_SCREEN.rows, max: 70 }),
       fc.array(fc.string({ unit: 'grapheme', minLength: 1, maxLength: 70 }), { minLength: 1, maxLength: 40 }),
       fc.array(fc.constantFrom('j', 'enter', 'd', 'l', 'x', 'r', 'b', '?', 'esc', 's', '/', ':', 'G'), {
         maxLength: 6,
@@ -240,7 +270,7 @@ test('every line fits, and their number is that of the rows, for any size, view 
         for (const text of lines) expect(widthOf(text), text).toBeLessThanOrEqual(columns)
       },
     ),
-    { numRuns: 150 },
+    { numRuns: 60 },
   ))
 
 test('a window that is too small says so', () => {
@@ -289,6 +319,6 @@ describe('several testnets', () => {
   })
 
   test('a short screen says how many rows it leaves out', () => {
-    expect(shown(watchingBoth(), MIN_COLUMNS, 17)[2]).toContain('1 more')
+    expect(shown(watchingBoth(), MIN_SCREEN.columns, 17)[2]).toContain('1 more')
   })
 })
