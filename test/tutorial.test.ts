@@ -56,10 +56,10 @@ test('the client fails, its log shows why, and it passes with the fix', async ()
   expect(cli.read('junit.xml')).toContain('<failure')
   expect(globSync('runs/*/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
 
-  // The guides on reports and on failed runs begin with commands for such a moment.
-  const commands = [exampleOf('docs/guides/reports.md'), exampleOf('docs/guides/run-failed.md')].flatMap(guide =>
-    guide.commands(),
-  )
+  // The guides on reports and on failed runs have commands for such a moment.
+  const [aboutLogs = ''] = /### Find the logs.*?\n### /s.exec(read('docs/guides/run-failed.md')) ?? []
+  expect(commandsIn(aboutLogs)).toHaveLength(2)
+  const commands = [...exampleOf('docs/guides/reports.md').commands(), ...commandsIn(aboutLogs)]
   for (const command of commands)
     expect(await cli.shell(command).ended, command).toMatchObject({
       code: 0,

@@ -25,7 +25,7 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
   const folder = join(cli.home, 'net')
   let printedByUp: string
   beforeAll(async () => {
-    const { client } = exampleOf('docs/guides/presets/README.md').yaml()
+    const [{ client }] = exampleOf('docs/guides/presets/README.md').yaml().spec.groups
     client.files['config/genesis.json'] = { chain_id: chainId }
     mkdirSync(join(cli.folder, 'build'))
     renameSync(join(cli.folder, copyProgram(cli, 'cometbft')), join(cli.folder, client.command))
