@@ -39,6 +39,7 @@ test.each(
       'phases',
       'gaps',
       'known',
+      'blindSpots',
       'fidelity',
     ),
     'A finding': fieldsOf<Finding>(
