@@ -2,13 +2,21 @@
 
 // How exact a record is.
 
-/** The clocks of machines differ by less, and a supervisor answers sooner after it has acted. */
+/**
+ * The clocks of two machines differ by less than this, and a supervisor answers within this time after it has acted.
+ */
 export const CLOCK_MS = 250
-/** Two answers are of one moment when they are this close, because their dates include the time of the request. */
+/**
+ * Two answers count as simultaneous when they are this close, because their timestamps include the time that the
+ * request took.
+ */
 export const MOMENT_MS = 50
 /** A sidecar polls its client this often, so an answer or an event shows a change up to this late. */
 export const POLL_MS = 1_000
-/** A poll may be skipped or late. Only a longer time without news is a silence, and only a longer split is one. */
+/**
+ * A poll may be skipped or late. So a node counts as silent, and a network as split, only after a longer time than
+ * this.
+ */
 export const SPELL_MS = 2_000
 /** A process needs time to end after the call that failed: it may close its files, or write a panic. */
 export const ENDING_MS = 3_000
@@ -21,29 +29,44 @@ export const USUAL_LATENESS = 0.1
 
 /** `promises.respondsWithin`. The query of a sidecar gives up after 3 s, and one such failure must not fail a run. */
 export const RESPONDS_WITHIN_MS = 5_000
-/** Spells add up within this many times `respondsWithin`, so a node that is away for more than a quarter of the time fails. */
+/**
+ * A spell is a time in which a node does not do its work. Spells add up within this many times `respondsWithin`, so a
+ * node that is away for more than a quarter of the time fails.
+ */
 export const SPELL_WINDOWS = 4
 /** `promises.blockWithin`. CometBFT needs 5 s to replace a proposer, and an election in Raft takes up to 10 s with common settings. */
 export const BLOCK_WITHIN_MS = 15_000
-/** The same for slow chains, whose timeouts are a few block intervals. */
+/** `promises.blockWithin` for slow chains, in block intervals. Their timeouts are a few block intervals. */
 export const BLOCK_WITHIN_INTERVALS = 10
-/** An ordinary fork replaces fewer blocks, and a node catches up with an ordinary delay in fewer block intervals. */
+/**
+ * An ordinary fork replaces fewer blocks than this, and a node catches up with an ordinary delay in fewer block
+ * intervals.
+ */
 export const DEEP_BLOCKS = 5
 /** A validator on a healthy network misses single turns, but not this many in a row. */
 export const MISSED_TURNS = 5
-/** A block is stored with the first two thirds of its signatures, so a validator that signs may be missing in fewer. */
+/**
+ * A block is stored with the first two thirds of its signatures. So a validator that signs may be missing from some
+ * blocks, but from fewer than this.
+ */
 export const UNSIGNED_BLOCKS = 12
-/** A chain that grew by fewer blocks may have had no room for a transaction, or no producer that knew it. */
+/** A chain that grew by fewer blocks than this may have had no room for a transaction, or no producer that knew it. */
 export const INCLUDING_BLOCKS = 20
 /** Some clients put a transaction that they no longer show back into their mempool once a minute. */
 export const RETURNS_WITHIN_MS = 90_000
-/** Forks delay finality by a checkpoint or two. A chain that grows by this many without a final one has stalled. */
+/**
+ * Forks delay finality by a checkpoint or two. A chain that grows by this many checkpoints without a final one has
+ * stalled.
+ */
 export const STALLED_CHECKPOINTS = 4
-/** A node that starts or is busy gives a wrong answer once or twice. This many in a row are no accident. */
+/**
+ * A node that is starting or busy gives a wrong answer once or twice. This many wrong answers in a row are not an
+ * accident.
+ */
 export const REPEATS = 3
 /** A check that cannot judge more than this share of its answers has a gap. A node that keeps no past states refuses up to a fifth of its reads. */
 export const UNJUDGED_SHARE = 1 / 4
-/** Fewer deliveries or answers say nothing about a share. */
+/** Fewer deliveries or answers than this are too few to judge a share of them. */
 export const FEWEST_FOR_SHARE = 20
 
 // Statistical tests.
@@ -55,11 +78,17 @@ export const FEWEST_FOR_SHARE = 20
 export const FAILS_BELOW = 1e-6
 /** Below this p-value a run does not pass, and the runner observes longer. */
 export const DOUBTED_BELOW = 0.01
-/** The runner ends a run for its pace only after this many blocks. With fewer, bursts of slow blocks fail 1 in 500 sound chains. */
+/**
+ * The runner ends a run because of its pace only after this many blocks. With fewer, bursts of slow blocks fail 1 in
+ * 500 sound chains.
+ */
 export const SETTLED_BLOCKS = 32
 /** The wait for a block of a lottery is longer than this many mean intervals with the probability e^-18, which is 1 in 65 million. */
 export const CHANCE_INTERVALS = 18
-/** The rate of a healthy chain varies with its load. It has kept its pace while it has this share of it. */
+/**
+ * The rate of a healthy chain varies with its load. A chain has kept its pace while it has this share of its earlier
+ * rate.
+ */
 export const USUAL_PACE = 0.8
 /** The runner observes until the blocks rule out that the chain has only this share of its pace. */
 export const RULED_OUT_PACE = 0.5
@@ -70,7 +99,10 @@ export const SHARED_BLOCKS = 1 / 5
 
 // Attacks.
 
-/** A delivery that takes more than this many medians is a stall. One before an attack must not excuse late blocks during it. */
+/**
+ * A delivery that takes more than this many times the median is a stall. A stall before an attack must not excuse late
+ * blocks during the attack.
+ */
 export const STALL_MEDIANS = 10
 
 // Bridges.

@@ -1,7 +1,8 @@
-// When the nodes were back on one chain after the last fault, and whether they stayed there.
+// Finds the heal: when the nodes were back on one chain after the last fault, and whether they stayed there.
 
 import { milliseconds } from '../../api/values/units.ts'
 import { median } from '../../foundation/math/statistics.ts'
+import { required } from '../../foundation/required.ts'
 import {
   chainOf,
   firstStable,
@@ -14,6 +15,7 @@ import type { TimeSpan } from '../model/network/connectivity.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { ancestry } from './chain/blocks.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS, SPELL_MS } from './constants.ts'
+import { faultSpanOf } from './fault-span.ts'
 import type { RunHistory } from './history.ts'
 import { lateMs } from './lateness.ts'
 import { hasEventGap } from './nodes/timeline.ts'
@@ -24,9 +26,9 @@ import { isWithin, overruns, type Spell } from './spans.ts'
 export interface Heal {
   /** The first round from which all nodes had one head while the chain grew. */
   readonly first: RunRound
-  /** The same after the last relapse. */
+  /** The first such round after the last relapse, or `first` if there was no relapse. */
   readonly last: RunRound
-  /** When the last node joined that head, by the events before that round. */
+  /** When the last node joined the common head, according to the events before the round `last`. */
   readonly at: number
   /** The times since `first` in which the nodes that answered had different heads for longer than an ordinary fork. */
   readonly splits: readonly Spell[]
@@ -36,11 +38,14 @@ export interface Heal {
 export const respondsWithinMs = ({ respondsWithin }: TestnetFacts): number =>
   respondsWithin === undefined ? RESPONDS_WITHIN_MS : milliseconds(respondsWithin)
 
-/** Returns for how long a node may stand behind the others, or on another branch. */
+/** Returns for how many milliseconds a node may be behind the others, or on another branch. */
 export const followsWithinMs = (testnet: TestnetFacts): number =>
   Math.max(respondsWithinMs(testnet), DEEP_BLOCKS * testnet.blockIntervalMs)
 
-/** Returns the rounds in which the network can count as healed. With instant finality, nodes that stand still have one head too. */
+/**
+ * Returns the rounds in which the network can count as healed. With instant finality, nodes that stand still have one
+ * head too, so the rounds count only once all nodes have a new block.
+ */
 export function roundsOfHeal({ after, rounds, faults, record }: RunHistory): readonly RunRound[] {
   if (!faults || record.testnet.finality !== 'instant') return after
   const height = heightAt(rounds, faults.to)
@@ -48,7 +53,10 @@ export function roundsOfHeal({ after, rounds, faults, record }: RunHistory): rea
   return first < 0 ? [] : after.slice(first)
 }
 
-/** Returns the history as if the ordinary load were no fault, so that all after the disturbances counts as observation. */
+/**
+ * Returns the history as if ordinary load were not a fault, so that all time after the real disturbances counts as
+ * observation.
+ */
 export const sinceCalm = oncePerHistory((history): RunHistory => {
   const { record, compiled, faults, calm, rounds, stopped } = history
   if (!faults || calm.from >= faults.to) return history
@@ -62,10 +70,10 @@ export const sinceCalm = oncePerHistory((history): RunHistory => {
   }
 })
 
-/** Whether the nodes that answered have one head. Those that did not are a matter of their own. */
+/** Returns whether the nodes that answered have one head. Silent nodes are judged separately. */
 const isTogether = (round: RunRound): boolean => isOneHead({ ...round, silent: [] })
 
-/** Returns undefined when the network has not healed. */
+/** Returns the heal, or undefined if the network has not healed. */
 export const healOf = oncePerHistory((history): Heal | undefined => {
   const { testnet, experiment } = history.record
   const limitMs = followsWithinMs(testnet)
@@ -75,15 +83,23 @@ export const healOf = oncePerHistory((history): Heal | undefined => {
   const later = rounds.slice(rounds.indexOf(first)).filter(({ views }) => views.length > 0)
   const splits = splitsIn(history, later)
   const relapsedUntil = overruns(splits, limitMs, 'ms').at(-1)?.at(-1)?.to
-  const last = relapsedUntil === undefined ? first : (later.find(({ at }) => at > relapsedUntil) ?? later.at(-1)!)
+  const last =
+    relapsedUntil === undefined
+      ? first
+      : (later.find(({ at }) => at > relapsedUntil) ?? required(later.at(-1), 'the last round of the heal'))
   return { first, last, at: healMoment(history, last), splits }
 })
 
+/** Returns the times in which the nodes had different heads for longer than an ordinary fork. */
 function splitsIn(history: RunHistory, rounds: readonly RunRound[]): Spell[] {
-  const stretches: RunRound[][] = [[]]
+  let stretch: RunRound[] = []
+  const stretches = [stretch]
   for (const round of rounds) {
-    if (!isTogether(round)) stretches.at(-1)!.push(round)
-    else if (stretches.at(-1)!.length > 0) stretches.push([])
+    if (!isTogether(round)) stretch.push(round)
+    else if (stretch.length > 0) {
+      stretch = []
+      stretches.push(stretch)
+    }
   }
   return stretches.flatMap(apart => {
     const time = { from: apart[0]?.at ?? 0, to: apart.at(-1)?.at ?? 0 }
@@ -95,31 +111,38 @@ function splitsIn(history: RunHistory, rounds: readonly RunRound[]): Spell[] {
   })
 }
 
-/** Returns the time from which the events show one head until this round; that of the round when they do not. */
+/**
+ * Returns the time from which the events show one head until the round `healed`. If they do not show that, it returns
+ * the time of that round.
+ */
 function healMoment(history: RunHistory, healed: RunRound): number {
-  const { rounds, faults, events, record } = history
+  const { rounds, events, record } = history
   const previous = rounds.findLast(({ at }) => at < healed.at)
   const names = healed.views.map(({ name }) => name)
   const time = { from: previous?.at ?? 0, to: healed.at }
   if (!previous || names.some(name => !previous.digests.has(name) || hasEventGap(history, name, time))) return healed.at
   const views = new Map(previous.views.filter(({ name }) => names.includes(name)).map(view => [view.name, view]))
-  const leastHeight = record.testnet.finality === 'instant' ? heightAt(rounds, faults!.to) + 1 : 0
+  const faultsEnd = faultSpanOf(history).to
+  const leastHeight = record.testnet.finality === 'instant' ? heightAt(rounds, faultsEnd) + 1 : 0
   const isHealed = (): boolean => {
     const now = [...views.values()].map(view => ({ ...view, seenAt: 0 }))
     return now.every(({ height }) => height >= leastHeight) && isOneHead({ ...healed, views: now })
   }
   const heads = events('head')
-    .filter(({ node, event: { at } }) => views.has(node) && at > previous.answeredAt.get(node)! && at <= healed.at)
+    .filter(
+      ({ node, event: { at } }) =>
+        views.has(node) && at > required(previous.answeredAt.get(node), 'the answer of node', node) && at <= healed.at,
+    )
     .sort((a, b) => a.event.at - b.event.at)
   // One head in the round before counts only if that was still during the faults: otherwise it was not stable.
-  let since = previous.at < faults!.to && isHealed() ? faults!.to : undefined
+  let since = previous.at < faultsEnd && isHealed() ? faultsEnd : undefined
   for (const { node, event } of heads) {
     const chain = chainOf(node, ancestry(history, event, event.height - DEEP_BLOCKS - MAX_LAG_BLOCKS))
     views.set(node, { ...chain, seenAt: event.at })
     since = isHealed() ? (since ?? event.at) : undefined
   }
   const reorgs = events('reorg').filter(({ event }) => event.depth > 1 && isWithin([time], event.at))
-  return since === undefined ? healed.at : Math.max(since, faults!.to, ...reorgs.map(({ event }) => event.at))
+  return since === undefined ? healed.at : Math.max(since, faultsEnd, ...reorgs.map(({ event }) => event.at))
 }
 
 /** Returns the median number of the node's peers before the faults, minus the nodes that a fault keeps down. */
@@ -129,14 +152,16 @@ export function usualPeers({ before, stopped }: RunHistory, node: string): numbe
 }
 
 /**
- * Returns the node that answered longest without any peer in this time, although no fault was left to keep them away.
- * It is one of `nodes` if any are given, and was alone for at least half of the time.
+ * Returns the node that answered longest without any peer in this time, although no fault kept its peers away any more.
+ * The node must have been alone for at least half of the time. If `nodes` is not empty, only those are considered.
  */
 export function longestWithoutPeers(history: RunHistory, { from, to }: TimeSpan, nodes: readonly string[] = []) {
   const rounds = history.after.filter(({ at }) => at >= from && at <= to)
   const times = (nodes.length > 0 ? nodes : history.expected).map(node => {
     const isAlone = (index: number): boolean => rounds[index]?.digests.get(node)?.peers === 0
-    const steps = rounds.map(({ at }, index) => (isAlone(index) && isAlone(index - 1) ? at - rounds[index - 1]!.at : 0))
+    const steps = rounds.map(({ at }, index) =>
+      isAlone(index) && isAlone(index - 1) ? at - required(rounds[index - 1], 'round', index - 1).at : 0,
+    )
     return { node, ms: steps.reduce((sum, ms) => sum + ms, 0) }
   })
   const leastMs = Math.max(SPELL_MS, (to - (rounds[0]?.at ?? from)) / 2)

@@ -1,7 +1,9 @@
-// The record, turned once into the form that every check asks. It contains no judgement. timeline.ts adds the life of each node.
+// The history of a run is its record, turned once into the form that every check needs. It contains no judgement.
+// nodes/timeline.ts adds what happened to each node.
 
 import { shutdownOf } from '../../api/observing/node-exit.ts'
 import type { NodeEventKind } from '../../api/observing/observation.ts'
+import { required } from '../../foundation/required.ts'
 import type { FaultWindow, Interruption, PhaseName, RunRecord } from '../journal/record.ts'
 import { blocksAbove, chainOf, checkpointBlocks, highestHead, withoutNodes } from '../model/chain/convergence.ts'
 import { Connectivity, type TimeSpan } from '../model/network/connectivity.ts'
@@ -23,6 +25,7 @@ import { type ProcessStop, stopsOf } from './nodes/stops.ts'
 import { Observations, type ObservedPart } from './observations.ts'
 import { type EventOf, highestFinalized, type RunRound } from './rounds.ts'
 
+/** A fault that was injected, with the time in which it was in force. */
 export interface Window<Action = ActionValues> {
   readonly compiled: CompiledFault<Action>
   readonly record: FaultWindow
@@ -41,12 +44,12 @@ interface Recovery {
 
 export interface RunHistory {
   readonly record: RunRecord
-  /** Histories that extend each other have the same. */
+  /** The part of the history that is built from samples and events. A history that extends an earlier one shares it. */
   readonly observations: ObservedPart
   /** The nodes, with the weights that they have at the end. */
   readonly nodes: readonly RunNode[]
   readonly names: readonly string[]
-  /** Nodes that receive blocks and count votes: all except light ones. */
+  /** The nodes that receive blocks and count votes, which are all except the light nodes. */
   readonly full: readonly string[]
   /** Nodes that should answer at the end. Nodes that join later are included once they have caught up. */
   readonly expected: readonly string[]
@@ -56,7 +59,7 @@ export interface RunHistory {
   readonly newcomers: ReadonlyMap<string, Newcomer>
   /** The validator sets that nodes reported, by height; empty when they reported none. */
   readonly eras: readonly ValidatorEra[]
-  /** Which set had to sign the next block at each time. Ask validator-sets.ts. */
+  /** Which validator set had to sign the next block at each time. Read it through chain/validator-sets.ts. */
   readonly terms: ValidatorTerms
   /** What the platform and people did to nodes and services. */
   readonly interruptions: readonly Interruption[]
@@ -69,41 +72,54 @@ export interface RunHistory {
   /** What faults and the platform did to the processes of all nodes. */
   readonly stops: readonly ProcessStop[]
   readonly halts: readonly Halt[]
-  /** Start of the first fault, and start of the heal; null when no fault was injected. A run that only observes has an empty span. */
+  /**
+   * The time from the start of the first fault to the start of the heal, or null if no fault was injected. A run that
+   * only observes has an empty span.
+   */
   readonly faults: TimeSpan | null
   /** When the steady state began, when injecting began, when the nodes were last seen, and when the record ends. */
   readonly began: number
   readonly injecting: number
   readonly lastRoundAt: number
   readonly ended: number
-  /** From when the reports of nodes count for this run: its beginning, or in a soak the end of the round before. */
+  /**
+   * The time from which the reports of nodes count for this run. That is its beginning, or in a soak test the end of
+   * the previous round.
+   */
   readonly countsFrom: number
   /** When `heal.within` is over. */
   readonly deadline: number
   /**
-   * The end of the disturbances, and of `heal.within` after it. Ordinary transactions may go on, but give the chain no more time.
-   * Checks that compare with the baseline, or wait for a drained mempool, need the load to be over, and so use `faults`.
+   * When the disturbances ended, and when `heal.within` is over after that. Ordinary transactions may go on, but they
+   * give the chain no more time. Checks that compare with the baseline or wait for a drained mempool need the load to
+   * be over, so they use `faults`.
    */
   readonly calm: Recovery
   /** The rounds of samples. A node that joins later is left out until it has caught up for the first time. */
   readonly rounds: readonly RunRound[]
-  /** Rounds of the steady state, before the first fault. */
+  /** The rounds of the steady state, before the first fault. */
   readonly before: readonly RunRound[]
-  /** Rounds after the last fault, without the nodes that a fault keeps down until the end. */
+  /** The rounds after the last fault, without the nodes that a fault keeps down until the end. */
   readonly after: readonly RunRound[]
   readonly connectivity: Connectivity
   readonly blocks: BlockHistory
   /** The hashes of the chain that ends in the highest head of the last answers, by height, highest first. */
   readonly finalChain: ReadonlyMap<number, string>
-  /** Blocks by which finality usually advances in one step. */
+  /** The number of blocks by which finality usually advances in one step. */
   readonly checkpointBlocks: number
   /** Counts the blocks above one height and up to another. Heights that the final chain skips do not count. */
   blocksBetween(low: number, high: number): number
   events<K extends NodeEventKind>(kind: K): readonly { node: string; event: EventOf<K> }[]
-  /** Node by its name or peer id. */
+  /** Returns the node with this name or peer id. */
   nodeOf(peer: string): RunNode | undefined
 }
 
+/**
+ * Builds the history of a record.
+ * @param all The compiled faults of the experiment, injected or not.
+ * @param side If given, only the samples of these nodes are read, and the other nodes count as stopped.
+ * @param known The observations that have already been read from this record, so that they are not read again.
+ */
 export function historyUnder(
   all: readonly CompiledFault[],
   recorded: RunRecord,
@@ -193,12 +209,14 @@ export function historyUnder(
 }
 
 /**
- * Whether the run has no faults, or has waited for them in vain. A chain that halts keeps a fault from beginning, and must not escape
- * the judge that way. Only the halt of an upgrade is meant to come, and one that was not recognized looks like any other.
+ * Returns whether the run has no faults, or has waited for them in vain. A chain that halts keeps a fault from
+ * beginning, and must not escape the judge that way. A run with an upgrade is excluded: its halt is intended, and if
+ * Trellis has not recognized that halt, it looks like any other.
  */
 const onlyObserves = (record: RunRecord, all: readonly CompiledFault[]): boolean =>
   all.length === 0 || (hasWaitedInVain(record) && !all.some(({ traits }) => traits.halt))
 
+/** Returns the nodes that halted for an upgrade and never got it. */
 export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
   halts.flatMap(({ node, to }) => (to === Infinity ? node : []))
 
@@ -222,10 +240,14 @@ export function connectivityUnder(
   return new Connectivity(nodes, links, [...outages, ...beforeJoining(nodes, newcomers)])
 }
 
-/** Whether the journal stops while the fault was being injected, held or lifted. It may then have been in force until the end. */
+/**
+ * Returns whether the journal stops while the fault was being injected, held or lifted. The fault may then have been in
+ * force until the end.
+ */
 export const isCutOff = (record: RunRecord, { injectedAt, endedAt }: FaultWindow, fault: CompiledFault): boolean =>
   isCutOffInFaults(record) && (isLasting(fault) ? injectedAt : endedAt) === null
 
+/** Returns whether the journal stops during the injection phase. */
 export const isCutOffInFaults = ({ cutOffAt, phases }: RunRecord): boolean =>
   cutOffAt !== undefined && phases.at(-1)?.phase === 'inject'
 
@@ -242,16 +264,21 @@ function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: n
   })
 }
 
-/** A fault that lasts until the end of the run counts until all targets have it, and one that hit only some until it was planned to end. */
+/**
+ * Returns the time from the first fault to the end of the last. A fault that lasts until the end of the run counts
+ * until all targets have it. A fault that hit only some targets counts until its planned end.
+ */
 function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsAt?: number): TimeSpan | null {
   if (windows.length === 0) return withoutFaultsAt === undefined ? null : { from: withoutFaultsAt, to: withoutFaultsAt }
   const healingAt = record.phases.find(({ phase }) => phase === 'heal')?.at ?? Number.POSITIVE_INFINITY
   const ends = record.windows.map(recorded => {
-    // More faults may have been due, so no heal was owed yet.
-    if (isCutOffInFaults(record)) return record.cutOffAt!
+    // More faults may have been due, so the network did not have to heal yet.
+    if (isCutOffInFaults(record)) return required(record.cutOffAt, 'the time of the cut-off')
     const window = windows.find(({ record }) => record === recorded)
     if (!window) return Math.min(recorded.plannedEnd, healingAt)
-    return isLasting(window.compiled) ? recorded.injectedAt! : window.gone
+    if (!isLasting(window.compiled)) return window.gone
+    // `windowsOf` keeps a fault that was never injected only in a record that is cut off in its faults.
+    return required(recorded.injectedAt, 'the injection of fault', recorded.fault)
   })
   // A restart is confirmed only when the shutdown is over.
   const shutdowns = (record.exits ?? []).filter(({ askedBy, tookMs }) => askedBy === 'experiment' && tookMs)
@@ -260,7 +287,7 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
   return { from: Math.min(...windows.map(({ from }) => from), ...begun), to: Math.max(...ends) }
 }
 
-/** Returns the end of the last fault that is no ordinary load, or the start of the load if there is none. */
+/** Returns the end of the last fault that is not ordinary load, or the start of the load if there is no such fault. */
 function endOfDisturbances(record: RunRecord, windows: readonly Window[], injected: TimeSpan): number {
   if (isCutOffInFaults(record)) return injected.to
   const loads = windows.filter(({ compiled }) => compiled.traits.isOrdinaryLoad)
@@ -282,14 +309,17 @@ function recoveryAfter(record: RunRecord, launches: readonly LaunchWait[], goneA
   return { from, deadline: Math.max(from, ...leaseEnds) + record.experiment.heal.withinMs }
 }
 
-/** Where only the clients know their rules, the distance of finality before the faults stands for the step. */
+/**
+ * Returns the number of blocks by which finality advances in one step. If only the clients know their rules, the
+ * distance between head and final block before the faults stands for the step.
+ */
 function usualCheckpointBlocks(
   testnet: TestnetFacts,
   { rounds, injecting, blocksBetween }: Pick<RunHistory, 'rounds' | 'injecting' | 'blocksBetween'>,
 ): number {
   if (testnet.finality !== 'reported' || testnet.finalityDistance !== undefined) return checkpointBlocks(testnet)
-  const distancesIn = (some: readonly RunRound[]): number[] =>
-    some.flatMap(({ digests }) =>
+  const distancesIn = (sampled: readonly RunRound[]): number[] =>
+    sampled.flatMap(({ digests }) =>
       [...digests.values()].flatMap(({ head, finalized }) =>
         finalized.height > 0 ? [blocksBetween(finalized.height, head.height)] : [],
       ),
@@ -303,7 +333,10 @@ function usualCheckpointBlocks(
   return calm.reduce((most, distance) => Math.max(most, distance), Math.max(1, first))
 }
 
-/** Times before nodes that join later were running. Nodes of a group start together, so the first one determines it for all. */
+/**
+ * Returns the times before the nodes that join later were running. The nodes of a group start together, so the first
+ * one determines the time for all.
+ */
 function beforeJoining(
   nodes: readonly RunNode[],
   newcomers: ReadonlyMap<string, Newcomer>,
@@ -317,7 +350,10 @@ function beforeJoining(
   return nodes.flatMap(({ name, group }) => {
     const newcomer = newcomers.get(name)
     if (!newcomer) return []
-    const to = newcomer.answeredAt === undefined ? Number.POSITIVE_INFINITY : started.get(group)! - POLL_MS
+    const to =
+      newcomer.answeredAt === undefined
+        ? Number.POSITIVE_INFINITY
+        : required(started.get(group), 'the start of group', group) - POLL_MS
     return [{ node: name, from: Number.NEGATIVE_INFINITY, to }]
   })
 }

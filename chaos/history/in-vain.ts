@@ -1,9 +1,9 @@
-// A run whose faults have waited for something that did not come.
+// Recognizes a run whose faults have waited for something that did not come.
 
 import type { RunRecord } from '../journal/record.ts'
 
 export type BegunFaults = Partial<Pick<RunRecord, 'windows' | 'starts'>>
 
-/** Whether a fault has given up its wait, and none has begun. */
+/** Returns whether a fault has given up its wait, and no fault has begun. */
 export const hasWaitedInVain = ({ windows = [], starts = [] }: BegunFaults): boolean =>
   windows.length === 0 && starts.some(({ failure }) => failure)

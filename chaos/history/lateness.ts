@@ -1,7 +1,9 @@
-// The time that the machine took from the nodes, and the time in which nobody was looking. Only that can excuse a missed time limit.
+// Measures lateness: the time that nodes lost because the machine was too busy, and the time in which the runner took
+// no samples. Only lateness can excuse a missed time limit.
 
 import { lateness } from '../../api/observing/observation.ts'
 import { median } from '../../foundation/math/statistics.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import type { RunRecord } from '../journal/record.ts'
 import type { TimeSpan } from '../model/network/connectivity.ts'
@@ -12,21 +14,30 @@ import { oncePerHistory } from './once.ts'
 import { usualRoundMs } from './rounds.ts'
 import { partsInside, totalMs, unionOf } from './spans.ts'
 
-/** Returns how much of a time was lost to one node, or without `node` to the one that lost the most. Milliseconds. */
+/**
+ * Returns how many milliseconds of a span this node lost. Without `node`, it returns the loss of the node that lost the
+ * most.
+ */
 export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {
   const { machine, byNode } = lostTimes(history)
   const shared = unionOf([...partsInside(machine, time), ...stallsAtEnds(history.record, time)])
-  const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(own =>
-    totalMs(unionOf([...shared, ...partsInside(own, time)])),
+  const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(lostTimesOfNode =>
+    totalMs(unionOf([...shared, ...partsInside(lostTimesOfNode, time)])),
   )
   return Math.max(totalMs(shared), ...lost)
 }
 
-/** Returns the lateness that leaves not even a doubt: that of a time before the faults, when a young testnet keeps any machine busy. */
+/**
+ * Returns the lateness that is excused without leaving a doubt. That applies only before the faults, when a young
+ * testnet keeps any machine busy.
+ */
 export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
   time.to <= history.injecting ? lateMs(history, time, node) : 0
 
-/** Returns how much of a time the timers of most nodes lost, with the time in which nobody was looking. */
+/**
+ * Returns how many milliseconds of a span the timers of most nodes lost, including the time in which the runner took no
+ * samples.
+ */
 export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
   totalMs(unionOf([...partsInside(lostTimes(history).machine, time), ...runnerStallsIn(history.record, time)]))
 
@@ -34,11 +45,14 @@ export const lateTimersMs = (history: RunHistory, time: TimeSpan): number =>
 export const runnerStallsIn = ({ runnerStalls = [] }: RunRecord, time: TimeSpan): TimeSpan[] =>
   partsInside(runnerStalls, time)
 
-/** The nodes go on while the runner stands still. So a stall only lengthens a time whose beginning or end it has delayed. */
+/**
+ * Returns the stalls of the runner that delayed the beginning or the end of a span. Only those lengthen it, because the
+ * nodes keep working while the runner stands still.
+ */
 const stallsAtEnds = (record: RunRecord, time: TimeSpan): TimeSpan[] =>
   runnerStallsIn(record, time).filter(({ from, to }) => from <= time.from + CLOCK_MS || to >= time.to - POLL_MS)
 
-/** Continues a sentence about a time in which so much was lost. */
+/** Returns the words that continue a sentence about a span in which `lostMs` were lost. */
 export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
 
 const lostTimes = oncePerHistory(history => {
@@ -46,11 +60,15 @@ const lostTimes = oncePerHistory(history => {
   const timelines = [...timelinesOf(history).values()]
   return {
     machine: unionOf(lateTimers(history)),
-    byNode: new Map(timelines.map(own => [own.name, cpuWaits(history, own, usage.get(own.name) ?? [])])),
+    byNode: new Map(
+      timelines.map(timeline => [timeline.name, cpuWaits(history, timeline, usage.get(timeline.name) ?? [])]),
+    ),
   }
 })
 
-/** Puts the lost part of a time at its end, unless it is as little as on a quiet machine. */
+/**
+ * Returns the lost part of a span, placed at its end. Returns nothing if the loss is as small as on a quiet machine.
+ */
 const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
   lostMs > USUAL_LATENESS * Math.min(to - from, SPELL_MS) ? [{ from: Math.max(from, to - lostMs), to }] : []
 
@@ -60,9 +78,9 @@ export const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSp
 
 /** Returns how many times longer than usual the work of a node took, by its own waits for a CPU or by those of the runner. */
 export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string): number {
-  const own = record.usage.filter(sample => sample.node === node)
-  const first = own.findLast(({ at }) => at <= time.from + SPELL_MS)
-  const last = own.findLast(({ at }) => at <= time.to)
+  const usage = record.usage.filter(sample => sample.node === node)
+  const first = usage.findLast(({ at }) => at <= time.from + SPELL_MS)
+  const last = usage.findLast(({ at }) => at <= time.to)
   const waitMs = (last?.waitMs ?? 0) - (first?.waitMs ?? 0)
   const cpuMs = (last?.cpuMs ?? 0) - (first?.cpuMs ?? 0)
   const ownShare = first && waitMs > 0 && cpuMs > 0 ? waitMs / (waitMs + cpuMs) : 0
@@ -70,7 +88,11 @@ export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string)
   return 1 / (1 - Math.min(Math.max(ownShare, runnerShare(record, time)), 0.99))
 }
 
-/** A node reports its latest timer of the last seconds, and all its timers may have been so late. A single late node has a problem of its own. */
+/**
+ * Returns the times that most nodes lost, according to their timers. A node reports the largest delay of a timer in the
+ * last seconds, and all its timers may have been that late. The median counts, because a single late node has a problem
+ * of its own.
+ */
 function lateTimers(history: RunHistory): TimeSpan[] {
   const { rounds } = history
   const unwatchedMs = usualRoundMs(rounds) + RESPONDS_WITHIN_MS
@@ -89,11 +111,11 @@ function lateTimers(history: RunHistory): TimeSpan[] {
   })
 }
 
-/** The kernel counts how long the threads of a node waited for a CPU. */
+/** Returns the times that one node lost by waiting for a CPU. The kernel counts how long its threads waited. */
 function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
   const { slowed, stops, answers } = timeline
   const waits = usage.slice(1).flatMap((now, index) => {
-    const before = usage[index]!
+    const before = required(usage[index], 'usage sample', index)
     const time = { from: before.at, to: now.at }
     // The counters of a new process begin at zero.
     const since = now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { waitMs: 0 } : before

@@ -18,10 +18,10 @@ export class Observations {
   readonly #blocks: BlockLog
   readonly #workload = new WorkloadLog()
   readonly #byKind = new Map<NodeEventKind, RecordedEvent[]>()
-  /** How many of each have been read. */
+  /** How many samples, events and rounds have been read. */
   readonly #read = { samples: 0, events: 0, rounds: 0 }
 
-  /** The lists of `observed` may grow at their ends, the samples by whole rounds. */
+  /** The lists in `observed` may grow at their ends. The samples must grow by whole rounds. */
   constructor(testnet: RunRecord['testnet'], observed: Observed) {
     this.#observed = observed
     this.#rounds = new RoundLog(testnet)

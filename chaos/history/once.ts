@@ -1,8 +1,8 @@
-// Apart from history.ts, which loads the modules of the faults, because those ask the timelines.
+// Caches what is derived from a history, because many checks ask for the same facts.
 
 import type { RunHistory } from './history.ts'
 
-/** Returns a function that derives something from a history once. */
+/** Wraps `derive` so that it runs only once for each history, and returns the cached result afterwards. */
 export function oncePerHistory<T>(derive: (history: RunHistory) => T): (history: RunHistory) => T {
   const derived = new WeakMap<RunHistory, T>()
   return history => derived.getOrInsertComputed(history, derive)

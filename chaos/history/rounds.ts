@@ -1,7 +1,9 @@
-// The samples of a record, as rounds.
+// Groups the samples of a record into rounds. A round has one sample of each node, and its samples were requested
+// together.
 
 import type { NodeEvent, NodeEventKind } from '../../api/observing/observation.ts'
 import { median } from '../../foundation/math/statistics.ts'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { RunRecord, Sample, StatusDigest } from '../journal/record.ts'
 import { blocksAbove, highestHead, type NodeChain, type SampleRound } from '../model/chain/convergence.ts'
@@ -32,14 +34,14 @@ export class RoundLog {
   /** Adds the samples of whole rounds. */
   add(samples: readonly Sample[]): void {
     const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
-    for (const [round, own] of byRound) this.rounds.push(this.newcomers.next(this.#build(round, own)))
+    for (const [round, ofRound] of byRound) this.rounds.push(this.newcomers.next(this.#build(round, ofRound)))
   }
 
-  #build(round: number, own: readonly Sample[]): RunRound {
+  #build(round: number, samples: readonly Sample[]): RunRound {
     const { nodes } = this.#testnet
     const digests = new Map<string, StatusDigest>()
     const answeredAt = new Map<string, number>()
-    const views = own.flatMap(({ node, at, status }) => {
+    const views = samples.flatMap(({ node, at, status }) => {
       if (!status) return []
       // The sample that listed the blocks of this head may be missing.
       const listed = this.#lists.get(node)
@@ -54,10 +56,13 @@ export class RoundLog {
     // A node without a sample in a round counts as silent.
     const silent = nodes.flatMap(({ name }) => (digests.has(name) ? [] : name))
     const blockIntervalMs = this.#intervalUpTo(views)
-    return { round, at: Math.max(...own.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
+    return { round, at: Math.max(...samples.map(({ at }) => at)), views, silent, digests, answeredAt, blockIntervalMs }
   }
 
-  /** Returns the block interval. A leader may make a block for each write, so a faster pace of all nodes counts. */
+  /**
+   * Returns the block interval for a round. A leader may make a block for each write, so a faster pace counts if all
+   * nodes show it.
+   */
   #intervalUpTo(views: SampleRound['views']): number {
     const { blockIntervalMs, blocks } = this.#testnet
     if (blocks !== 'leader') return blockIntervalMs
@@ -85,13 +90,13 @@ export function highestFinalized(rounds: readonly RunRound[]): number {
 
 /** Returns the usual time from one round to the next. */
 export const usualRoundMs = (rounds: readonly RunRound[]): number =>
-  median(rounds.slice(1).map(({ at }, before) => at - rounds[before]!.at)) ?? 0
+  median(rounds.slice(1).map(({ at }, before) => at - required(rounds[before], 'round', before).at)) ?? 0
 
-/** Quotes the clients that answer but do not work, those with the same words together. */
+/** Quotes the problems of the clients that answer but do not work. Clients with the same message share one line. */
 export function problemTexts({ views, digests }: RunRound): string[] {
   const nodes = Map.groupBy(
     views.map(({ name }) => name),
-    node => digests.get(node)!.problem,
+    node => required(digests.get(node), 'the status of node', node).problem,
   )
   return [...nodes].flatMap(([problem, names]) => (problem ? [`${listed(names, 3)}: "${problem}"`] : []))
 }

@@ -1,5 +1,6 @@
-// Arithmetic on times. A span includes its start and not its end.
+// Arithmetic on spans of time. A span includes its start, but not its end.
 
+import { required } from '../../foundation/required.ts'
 import { MAX_LAG_BLOCKS } from '../model/chain/convergence.ts'
 import type { TimeSpan } from '../model/network/connectivity.ts'
 import { POLL_MS, SPELL_MS, SPELL_WINDOWS } from './constants.ts'
@@ -42,13 +43,13 @@ export function lastIndexUpTo<T>(entries: readonly T[], timeOf: (entry: T) => nu
   let high = entries.length - 1
   while (low < high) {
     const middle = Math.floor((low + high + 1) / 2)
-    if (timeOf(entries[middle]!) <= time) low = middle
+    if (timeOf(required(entries[middle], 'entry', middle)) <= time) low = middle
     else high = middle - 1
   }
   return low
 }
 
-/** A time in which a node did not do its work. Of its `ms`, `certainMs` are not explained by the machine. */
+/** A time in which a node did not do its work. It lasted `ms`, of which a late machine cannot explain `certainMs`. */
 export interface Spell extends TimeSpan {
   readonly ms: number
   readonly certainMs: number
@@ -63,7 +64,7 @@ export function overruns<S extends Spell>(spells: readonly S[], limitMs: number,
     .filter(group => group.reduce((sum, spell) => sum + spell[part], 0) > limitMs)
 }
 
-/** Whether the last spell could still add up with one that begins at this time. */
+/** Returns whether one of the spells could still add up with a spell that begins at `now`. */
 export const mayAddUp = (spells: readonly Spell[], limitMs: number, now: number): boolean =>
   spells.some(({ from, certainMs }) => certainMs >= POLL_MS && from > now - SPELL_WINDOWS * limitMs)
 

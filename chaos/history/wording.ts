@@ -51,18 +51,22 @@ export function moment({ faults, began, record }: TimedRun, at: number): string 
 /** Returns the end of a sentence that names the nodes that halted and got no upgrade; empty without any. */
 export function withoutUpgradeText({ halts }: { readonly halts: readonly Halt[] }): string {
   const left = halts.filter(({ to }) => to === Infinity)
-  if (left.length === 0) return ''
-  return `; ${listed(left.map(({ node }) => node))} halted at height ${left[0]!.height} and got no upgrade`
+  const [first] = left
+  if (!first) return ''
+  return `; ${listed(left.map(({ node }) => node))} halted at height ${first.height} and got no upgrade`
 }
 
-/** Returns at most so many lines, of which the last counts those that are left out. */
+/** Returns at most `most` lines. If lines are left out, the last line says how many. */
 export const firstLines = (lines: readonly string[], most: number): readonly string[] =>
   lines.length <= most ? lines : [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`]
 
-/** Returns the first of all sentences that differ only in their numbers, hashes, numbered nodes and times. */
-export function unlike(texts: readonly string[]): string[] {
+/**
+ * Removes similar sentences. Of those that differ only in their numbers, hashes, numbered nodes and times, it keeps the
+ * first.
+ */
+export function withoutSimilar(texts: readonly string[]): string[] {
   const details = /(\S*\d\S* ?|m?s |before the faults |into the run |after the (first fault began|last fault) )+/g
-  return [...Map.groupBy(texts, text => text.replace(details, '#')).values()].map(([first]) => first!)
+  return [...Map.groupBy(texts, text => text.replace(details, '#')).values()].flatMap(similar => similar.slice(0, 1))
 }
 
 /** Returns the nodes that are not in the largest group, or all of them when no group is the largest. */
@@ -71,7 +75,7 @@ export function outsiders(groups: readonly (readonly string[])[]): string[] {
   return [...new Set(sorted.slice(sorted[0]?.length === sorted[1]?.length ? 0 : 1).flat())]
 }
 
-/** Returns the finding as a sentence that stands by itself, which the value of a user's check does not. */
+/** Returns the finding as a sentence that stands by itself. The value of a user's check needs its title for that. */
 export const sentenceOf = ({ id, title, value }: Finding): string =>
   id.startsWith('own-') ? `${title}: ${value}` : value
 

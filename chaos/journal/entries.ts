@@ -1,4 +1,5 @@
-// The entries of a run's journal. Each says what has just become known; fold.ts says how it changes the record.
+// The entries of a run's journal. The runner appends an entry for each thing that has just become known, and fold.ts
+// says how each entry changes the record.
 
 import { z } from 'zod'
 import { checkRunSchema } from '../../api/experiment/user-checks.ts'
@@ -12,7 +13,7 @@ const fault = shape.windows.element.shape.fault
 
 const entry = <Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, fields: Shape) =>
   z.object({ kind: z.literal(kind), ...fields })
-/** Returns the schema of what is recorded for services as for nodes. */
+/** Returns the schema of an entry that is recorded for both nodes and services. */
 const observation = <Kind extends string, Shape extends z.ZodRawShape>(kind: Kind, fields: Shape) =>
   entry(kind, { ...fields, ofService: z.literal(true).optional() })
 
@@ -44,7 +45,7 @@ const factsSchema = runRecordSchema
   })
   .partial()
 
-/** A sample whose long lists are left out or empty. `lists` has their numbers. */
+/** A sample whose long lists are left out or empty. `lists` refers to them by number (sample-packer.ts). */
 const packedSampleSchema = shape.samples.element.omit({ round: true }).extend({
   lists: z.object({ recent: position, members: position, missing: position }).partial().optional(),
 })
@@ -55,22 +56,22 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   entry('facts', { facts: factsSchema }),
   entry('phase', shape.phases.element.shape),
   /**
-   * What the run waits for from now on, and until when at most. Only the screens read it. The user's last checks
-   * come after the record of the nodes is `done`, and are shown in the phase before.
+   * What the run waits for from now on, and until when at the latest. Only the screens read this entry. The user's last
+   * checks run after the phase `done`, and are shown as part of the phase before it.
    */
   entry('wait', {
     phase: shape.phases.element.shape.phase,
     message: shape.notes.element,
     until: z.number().nullable(),
   }),
-  /** The figures of the workload so far. Only the screens read it, which skip the operations. */
+  /** The figures of the workload so far. Only the screens read this entry, because they skip the operations. */
   entry('traffic', { traffic: trafficSchema }),
   entry('note', { text: shape.notes.element }),
   entry('start', { fault, start: shape.starts.unwrap().element.omit({ fault: true }) }),
   entry('window', { window: shape.windows.element }),
   entry('evidence', { fault, evidence: shape.windows.element.omit({ fault: true }).partial() }),
   entry('command', { command: shape.commands.unwrap().element }),
-  /** Its `passes` and `misses` are only the new ones. */
+  /** The `passes` and `misses` of this entry are only those since the previous entry of the check. */
   entry('check', { check: checkRunSchema.partial().required({ name: true }) }),
   entry('operations', { operations: shape.operations.unwrap() }),
   entry('block-reading', { reading: shape.blockReadings.unwrap().element }),
@@ -85,7 +86,10 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   entry('contention', shape.contention.unwrap().element.shape),
   entry('runner-stall', shape.runnerStalls.unwrap().element.shape),
   entry('reading', { reading: shape.services.unwrap().shape.readings.element }),
-  /** These three are the lists of samples. Each kind is numbered from 0. `rest` is the part of an earlier list that follows. */
+  /**
+   * The next three entries hold the long lists to which samples refer. Each kind is numbered from 0. `rest` names the
+   * part of an earlier list with which this list continues.
+   */
   entry('recent', {
     recent: digestSchema.shape.recent.unwrap(),
     rest: z.object({ list: position, from: position, to: position }).optional(),
@@ -99,7 +103,7 @@ const chainEntrySchema = z.discriminatedUnion('kind', [
   observation('exit', { exit: shape.exits.unwrap().element }),
   observation('status-error', { error: shape.statusErrors.unwrap().element, drops: position.optional() }),
   observation('usage', { usage: shape.usage.element }),
-  /** The last entry. A journal without it is that of a run that goes on, or whose runner was lost. */
+  /** The last entry. A journal without it belongs to a run that is still going on, or whose runner was lost. */
   entry('end', {
     /** Whether the caller has aborted the run. */
     isRequested: z.boolean().optional(),
@@ -121,8 +125,9 @@ export type JournalEntry = z.infer<typeof entrySchema>
 export type EntryOf<Kind extends JournalEntry['kind']> = Extract<JournalEntry, { kind: Kind }>
 export type PackedSample = z.infer<typeof packedSampleSchema>
 /**
- * What has become known about a fault. `failures` and the links of `counters` are added to the earlier ones. An item of `hits`,
- * `applied` and `attacks` replaces that of its node, and one of `machines` that of its process. Other fields replace theirs.
+ * What has become known about a fault. `failures` and the links of `counters` are appended to the earlier ones. An item
+ * of `hits`, `applied` or `attacks` replaces the item of the same node, and an item of `machines` replaces the item of
+ * the same process. Every other field replaces its earlier value.
  */
 export type FaultEvidence = Partial<Omit<FaultWindow, 'fault'>>
 export type StartEvidence = Omit<FaultStart, 'fault'>
@@ -131,6 +136,9 @@ export type StartEvidence = Omit<FaultStart, 'fault'>
 export interface JournalSink {
   /** Appends the entry, and returns it as it is stored: without secrets. Must not throw. */
   append(entry: JournalEntry): JournalEntry
-  /** Resolves when the entries so far would outlive this process, and never rejects. Absent where `append` ensures that. */
+  /**
+   * Resolves when the entries so far would outlive this process, and never rejects. It is absent if `append` already
+   * ensures that.
+   */
   flush?(): Promise<void>
 }

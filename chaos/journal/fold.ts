@@ -15,11 +15,14 @@ import {
 } from './record.ts'
 import { addPiece } from './record-pieces.ts'
 
-/** All nodes report a block at about the same time, so the latest texts are enough to share their hashes. */
+/**
+ * Equal strings are stored once, to save memory. All nodes report a block at about the same time, so it is enough to
+ * remember this many of the latest strings.
+ */
 const MAX_SHARED_TEXTS = 4_096
 
 export class RecordFold {
-  /** It grows in place. So do its windows, starts and checks. */
+  /** The record grows in place, and so do its windows, starts and checks. */
   readonly record: RunRecord
   isEnded = false
   readonly #recent: string[][] = []
@@ -34,7 +37,10 @@ export class RecordFold {
     this.record = structuredClone(first.record)
   }
 
-  /** Changes the record by one entry, and never changes the entry. @throws Error when it does not fit the earlier ones */
+  /**
+   * Changes the record by one entry, and never changes the entry.
+   * @throws An `Error` if the entry does not fit the earlier ones.
+   */
   apply(entry: JournalEntry): void {
     const { record } = this
     if (this.isEnded) throw new Error('the run has already ended')
@@ -157,13 +163,15 @@ export class RecordFold {
       case 'usage':
         observed.usage.push(entry.usage)
         break
-      case 'other':
-        if (this.#others.has(entry.testnet)) this.#others.get(entry.testnet)!.apply(entry.entry)
-        else
-          record.others = [...this.#others.set(entry.testnet, new RecordFold(entry.entry)).values()].map(
-            it => it.record,
-          )
+      case 'other': {
+        const other = this.#others.get(entry.testnet)
+        if (other) other.apply(entry.entry)
+        else {
+          this.#others.set(entry.testnet, new RecordFold(entry.entry))
+          record.others = [...this.#others.values()].map(fold => fold.record)
+        }
         break
+      }
       case 'route':
         record.routes = [...(record.routes ?? []), structuredClone(entry.route)]
         break

@@ -2,13 +2,14 @@
 
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
 import { assertRecordVersion, MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
 
-/** The most operations of a run take this much with the results of their blocks. */
+/** A journal of this length has room for the most operations that a run records, with the results of their blocks. */
 const MAX_JOURNAL_CHARS = 4 * MAX_RUN_BYTES
 
 const compiledEntry = compileLazily(entrySchema)
@@ -25,7 +26,7 @@ export function journalInto(write: (line: string) => void, redact = (entry: Jour
   }
 }
 
-/** Whether the text is a journal, and not a record as one JSON document. */
+/** Returns whether the text is a journal, and not a record in one JSON document. */
 export const isJournal = (text: string): boolean => /^\{\s*"line"/.test(text)
 
 /**
@@ -38,7 +39,7 @@ export function parseJournal(text: string): RunRecord {
   return reader.finish()
 }
 
-/** The lines with what the nodes have shown, which are nearly all of a journal. */
+/** Matches the lines with observations of the nodes, which make up nearly all of a journal. */
 const OBSERVED =
   /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|runner-stall|reading|operations|block-reading|answers|drafts|draft-results)"/
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
@@ -48,7 +49,10 @@ interface ReaderOptions {
   readonly onEntry?: ((entry: JournalEntry, record: RunRecord) => void) | undefined
   /** Leaves the samples and events unread. Such a record is small, and cannot be judged. */
   readonly skipsObservations?: boolean
-  /** Drops all operations and results of blocks if their lines are longer. Such a record proves only other failures. */
+  /**
+   * If the lines of the operations and of the results of blocks are longer than this, all of them are dropped. Such a
+   * record can prove only the failures that need no workload.
+   */
   readonly maxWorkloadChars?: number
 }
 
@@ -80,7 +84,7 @@ export class JournalReader {
 
   /** Returns the record after the last piece, as `parseJournal` does. */
   finish(): RunRecord {
-    // Otherwise the runner was killed while it wrote this line.
+    // A last line that is not JSON is ignored, because the runner was killed while it wrote that line.
     if (tryParseJson(this.#partial) !== undefined) this.feed('\n')
     if (!this.#fold) throw new Error('the journal has no entry, because its runner ended before the run began')
     const { record } = this.#fold
@@ -92,7 +96,7 @@ export class JournalReader {
     if (this.#options.skipsObservations && OBSERVED.test(text)) return
     if (this.#fold && OF_WORKLOAD.test(text)) {
       this.#workloadChars += text.length
-      // A part of them could lack what excuses a loss.
+      // All are dropped, because a part of them could lack the operation that excuses a loss.
       if (this.#workloadChars > (this.#options.maxWorkloadChars ?? Infinity))
         return void Object.assign(this.#fold.record, { operations: [], blockReadings: [] })
     }
@@ -113,13 +117,19 @@ export class JournalReader {
 function parseEntry(value: unknown, expected: number): JournalEntry {
   if (value === undefined) throw new Error('it is not JSON')
   const { data, error } = compiledEntry().safeParse(value)
-  if (!data) throw new Error(`${error.issues[0]!.path.join('.') || 'the entry'}: ${error.issues[0]!.message}`)
+  if (!data) {
+    const { path, message } = required(error.issues[0], 'the first problem of the entry')
+    throw new Error(`${path.join('.') || 'the entry'}: ${message}`)
+  }
   const { line } = value as { line?: unknown }
   if (line !== expected) throw new Error(`it was written as line ${line}, so lines were removed or added`)
   return data
 }
 
-/** Returns the record of a run that has no end. It is cut off just after the last time that the runner's clock gave. */
+/**
+ * Returns the record of a run whose journal has no end. The record is cut off just after the last time on the runner's
+ * clock.
+ */
 export function cutOff(record: RunRecord): RunRecord {
   const { phases, samples, windows, aborted } = record
   const ofFaults = windows.flatMap(({ plannedStart, injectedAt, liftedAt, endedAt, hits = [] }) => [

@@ -17,6 +17,7 @@ export function splitRecord({ operations = [], blockReadings = [], ...rest }: Ru
   return { rest, pieces }
 }
 
+/** Appends a piece from `splitRecord` to the lists. */
 export function addPiece(lists: WorkloadLists, piece: WorkloadPiece): void {
   if (piece.kind === 'operations') {
     lists.operations ??= []

@@ -1,11 +1,12 @@
-// Writes the long lists of samples once. Most nodes report the same blocks and validators, and a new list of blocks mostly repeats the
-// one before it. A journal would otherwise grow with the square of the number of nodes. Pure.
+// Writes each long list of the samples into the journal only once. Most nodes report the same blocks and validators,
+// and a new list of blocks mostly repeats the previous one. Without this, a journal would grow with the square of the
+// number of nodes. Pure.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { JournalEntry, PackedSample } from './entries.ts'
 import type { Sample } from './record.ts'
 
-/** A list that comes again after so many others is written again. */
+/** This many lists are remembered. A list that comes again after it was forgotten is written again. */
 const MAX_KNOWN_LISTS = 256
 
 interface NumberedChain {
@@ -69,7 +70,7 @@ export class SamplePacker {
 function chainEntry(hashes: readonly string[], earlier: NumberedChain | undefined): JournalEntry {
   const to = (earlier?.hashes.lastIndexOf(hashes.at(-1) ?? '') ?? -1) + 1
   let shared = 0
-  while (shared < to && earlier!.hashes[to - 1 - shared] === hashes.at(-1 - shared)) shared++
-  const rest = shared > 0 && { rest: { list: earlier!.number, from: to - shared, to } }
+  while (shared < to && earlier?.hashes[to - 1 - shared] === hashes.at(-1 - shared)) shared++
+  const rest = earlier && shared > 0 && { rest: { list: earlier.number, from: to - shared, to } }
   return { kind: 'recent', recent: hashes.slice(0, hashes.length - shared), ...rest }
 }

@@ -3,9 +3,10 @@
 
 import { z } from 'zod'
 import { consensusRoundSchema, validatorSetSchema } from '../../api/observing/read-node.ts'
+import { required } from '../../foundation/required.ts'
 import type { RunRecord, Sample } from './record.ts'
 
-/** The file of a run with up to so many nodes is the record as it is. */
+/** The file of a run with up to this many nodes is the unchanged record. */
 const MAX_PLAIN_NODES = 100
 
 const index = z.int().min(0).optional()
@@ -45,7 +46,10 @@ function listTable() {
   return { lists, indexOf }
 }
 
-/** Returns the schema that reverses `withSharedLists`, from those of a record's samples and of their `recent`. */
+/**
+ * Returns the schema that reverses `withSharedLists`. It takes the schemas of a record's samples and of their field
+ * `recent`.
+ */
 export const sharedSamplesSchema = (samples: z.ZodType<Sample[]>, recent: z.ZodType<string[]>) =>
   z
     .object({
@@ -60,15 +64,22 @@ export const sharedSamplesSchema = (samples: z.ZodType<Sample[]>, recent: z.ZodT
         return z.NEVER
       }
       const { data, error } = samples.safeParse(shared.samples)
-      if (!data) return fail(error.issues[0]!.message, error.issues[0]!.path)
+      if (!data) {
+        const { message, path } = required(error.issues[0], 'the first problem of the samples')
+        return fail(message, path)
+      }
       for (const [at, { status }] of data.entries()) {
-        const lists = shared.samples[at]!.lists ?? {}
-        const unknown = Object.entries(lists).find(([name, to]) => !shared[name as keyof References][to!])
+        const lists = required(shared.samples[at], 'sample', at).lists ?? {}
+        const unknown = Object.entries(lists).find(
+          ([name, to]) => to === undefined || !shared[name as keyof References][to],
+        )
         if (unknown) return fail('names no list', [at, 'lists', unknown[0]])
-        if (status && lists.recent !== undefined) status.recent = shared.recent[lists.recent]!
+        if (status && lists.recent !== undefined)
+          status.recent = required(shared.recent[lists.recent], 'list', lists.recent)
         if (status?.validators && lists.members !== undefined)
-          status.validators.members = shared.members[lists.members]!
-        if (status?.consensus && lists.missing !== undefined) status.consensus.missing = shared.missing[lists.missing]!
+          status.validators.members = required(shared.members[lists.members], 'list', lists.members)
+        if (status?.consensus && lists.missing !== undefined)
+          status.consensus.missing = required(shared.missing[lists.missing], 'list', lists.missing)
       }
       return data
     })

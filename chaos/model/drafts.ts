@@ -1,15 +1,24 @@
-// The drafts of generated transactions, as a fault orders them and a record keeps them.
+// Types and bounds for drafts. A draft is a transaction that a generator has proposed for the fault `transactions`, and
+// that the workload then sends and records.
 
 import type { Draft } from '../../api/workload/generator.ts'
 import type { LoadShape } from './shapes.ts'
 
-/** A run generates no more once its record has so many drafts, or they have so many characters. */
+/**
+ * A run stops generating transactions once its record has this many drafts, or the drafts have this many characters.
+ */
 export const MAX_RECORDED_DRAFTS = 100_000
 export const MAX_RECORDED_DRAFT_CHARS = 64 * 1_024 * 1_024
-/** It sends no more filler once it has so many reports about that, which come at most four times a second. */
+/**
+ * A filler is a transaction that only fills blocks or the mempool. A run stops sending fillers once it has this many
+ * reports about them. A report comes at most four times a second.
+ */
 export const MAX_RECORDED_FILLINGS = 100_000
 
-/** A written draft waits at most so many block intervals for the earlier ones, some of which may never be executed. */
+/**
+ * A draft that is written in the file waits at most this many block intervals for the earlier drafts, some of which may
+ * never be executed.
+ */
 export const IN_ORDER_BLOCKS = 3
 
 /** A draft with its time, in milliseconds after the start of its fault. */
@@ -30,11 +39,11 @@ export interface DraftOrder {
 
 /** What the workload must know before the first fault of a run that needs a generator. */
 export interface GeneratorPlan {
-  /** The nodes whose generator may be used, the best first. */
+  /** The nodes whose generator may be used, in order of preference. */
   readonly nodes: readonly string[]
   /** The first label that no written draft has. */
   readonly firstLabel: number
-  /** The faults also work without a generator, so the run goes on if no node can have one. */
+  /** True when the faults also work without a generator, so that the run goes on if no node can have one. */
   readonly isOptional?: boolean
 }
 

@@ -7,6 +7,7 @@ import { objectName } from '../../api/parsing/metadata.ts'
 import { byteCount, bytes, duration, MAX_UNIT_CHARS, milliseconds, percent } from '../../api/values/units.ts'
 import { byteText, percentText, plural, span } from '../../foundation/text/format.ts'
 
+/** The most limits that one experiment may have. */
 const MAX_LIMITS = 128
 /** The values of `during` that name no fault. */
 export const wholePhases: readonly string[] = ['faults', 'recovery']
@@ -39,7 +40,7 @@ const rate: Unit = {
   parse: Number,
   format: value => String(Number(value.toFixed(1))),
 }
-/** A smaller number for memory was not meant as bytes. */
+/** A smaller number without a unit was probably not meant as bytes of memory, so it is refused. */
 const MIN_PLAIN_BYTES = 1_000_000
 const isMemory = (bound: string | number): boolean => typeof bound === 'string' || bound >= MIN_PLAIN_BYTES
 
@@ -47,7 +48,7 @@ interface FigureTraits {
   /** The name of the figure in findings and reports. */
   readonly title: string
   readonly unit: Unit
-  /** The bounds that make sense. */
+  /** The kinds of bound that a limit on this figure may have. */
   readonly bounds: readonly (typeof boundNames)[number][]
   /** Whether each node has a value of its own, so that a limit may select nodes. */
   readonly isPerNode: boolean
@@ -67,6 +68,7 @@ const ON_LINUX = 'Measured on Linux, and not in a simulated run.'
 const untilIn = (block: string): string =>
   `of the time until a node shows a transaction that was sent in the phase in ${block}. One that was accepted and never arrives counts until the end of the run, and a value that depends on it keeps no upper bound.`
 
+/** The figures that a limit can name. A figure is a value that a run measures, such as the reorg depth. */
 export const figures = {
   finality: ofChain(
     'finality',
@@ -145,7 +147,10 @@ export const figures = {
 export type Figure = keyof typeof figures
 export const figureNames = Object.keys(figures) as Figure[]
 
-/** These figures take no bound that is relative to the time before the faults: one is no number, and the other is usually 0 then. */
+/**
+ * These figures cannot have a bound that is a multiple of their value before the faults. `finality` is not a number,
+ * and `reorgDepth` is usually 0 before the faults.
+ */
 export const absoluteFigures: readonly Figure[] = ['finality', 'reorgDepth']
 
 /** Returns the factor of a relative bound such as `1.5x`; undefined for any other bound. */
@@ -213,14 +218,14 @@ export const limitListSchema = z
   .optional()
   .describe('Limits on figures of the chain or of its nodes, during or after the faults (docs/guides/experiments.md).')
 
-/** A limit whose bounds are numbers: milliseconds, bytes, counts, and shares of which 1 is all. */
+/** A limit whose bounds are numbers: milliseconds, bytes, counts, or shares from 0 to 1. */
 export interface Limit extends Pick<LimitSpec, 'figure' | 'metric' | 'measure' | 'dividedBy' | 'during' | 'is'> {
   readonly select?: Criteria | undefined
   readonly atLeast?: number | undefined
   readonly atMost?: number | undefined
-  /** In place of `atLeast`: a multiple of the figure before the faults. */
+  /** The lower bound as a multiple of the figure's value before the faults. It replaces `atLeast`. */
   readonly atLeastTimes?: number | undefined
-  /** The same in place of `atMost`. */
+  /** The upper bound as such a multiple. It replaces `atMost`. */
   readonly atMostTimes?: number | undefined
 }
 

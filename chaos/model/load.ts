@@ -1,4 +1,5 @@
-// What the workload of a run sends, at which rate and to which nodes.
+// Plans what the workload of a run sends, at which rate and to which nodes. The workload is the transactions and reads
+// that a run sends, records and checks.
 
 import { z } from 'zod'
 import type { GeneratorOptions } from '../../api/workload/generator.ts'
@@ -6,9 +7,9 @@ import { whyNotPermitted } from '../../api/workload/wallet.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { text } from './record-fields.ts'
 
-/** The journal takes so many transactions at any rate, with their results about 200 MB. */
+/** The journal records up to this many transactions at any rate. With their results they take about 200 MB. */
 export const MAX_CHECKED_TRANSACTIONS = 250_000
-/** The default rate is lower in a run that would otherwise send more. */
+/** The default rate is lowered in a run that would otherwise send more transactions than this. */
 const MAX_MODEST_TRANSACTIONS = 50_000
 
 export const loadFactsSchema = z.object({
@@ -20,28 +21,28 @@ export const loadFactsSchema = z.object({
   /** The nodes that send the load between runs. */
   senders: z.array(text).max(10_000).optional(),
   limit: z.object({ transactions: z.int().min(0), fees: text.optional() }).optional(),
-  /** Why nothing is sent, where the file shows that, and after a semicolon the fix. */
+  /** Why nothing is sent, if the file already shows that. The fix follows after a semicolon. */
   whyNoSending: text.optional(),
   /** The options of the generator of transactions; absent where the run can have none. */
   generator: z.custom<GeneratorOptions>().optional(),
-  /** Why the chain's generator must not be used, and after a semicolon the fix. */
+  /** Why the chain's generator must not be used. The fix follows after a semicolon. */
   whyNoGenerator: text.optional(),
   /** The user's funds that the workload needs, as far as the file shows them. */
   payers: z.string().optional(),
-  /** Those from which the transfers of each bridge are sent. */
+  /** The user's funds from which the transfers of each bridge are sent. */
   bridgePayers: z.array(z.string()).optional(),
 })
 
 export type LoadFacts = z.infer<typeof loadFactsSchema>
 
-/** Only a file that asks for a workload lets Trellis spend the user's funds. */
+/** Returns whether Trellis may spend the user's funds. It may only if the file asks for a workload. */
 export const maySpend = ({ rate }: Pick<LoadFacts, 'rate'>): boolean => rate !== undefined
 
 /** A part of the workload with accounts of its own. */
 export interface LoadStream {
   readonly rate: number
   readonly nodes: ReadonlySet<string>
-  /** Its transactions go unchecked once the journal has `MAX_CHECKED_TRANSACTIONS`. */
+  /** The transactions of a bulk stream are no longer checked once the journal has `MAX_CHECKED_TRANSACTIONS`. */
   readonly isBulk: boolean
 }
 
@@ -52,7 +53,10 @@ interface LoadedTestnet {
   readonly blockIntervalMs: number
 }
 
-/** Returns the streams of a run that takes at most `lengthMs`. `usualRate` is that of a wallet. */
+/**
+ * Returns the streams of a run that takes at most `lengthMs`, or none if the run cannot send. `usualRate` is the usual
+ * rate of the chain's wallet in transactions per second, and caps the default rate.
+ */
 export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = Infinity): LoadStream[] {
   const { load, emptyBlocks, blockIntervalMs } = testnet
   if (load.whyNoSending !== undefined) return []
@@ -74,7 +78,7 @@ export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = I
   ]
 }
 
-/** Returns what a run that takes at most `lengthMs` will send, for people. */
+/** Describes for the user what a run that takes at most `lengthMs` will send. */
 export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
   const { whyNoSending, rate: written, limit, payers } = testnet.load
   const streams = planLoad(testnet, lengthMs)
@@ -85,7 +89,7 @@ export function describeLoad(testnet: LoadedTestnet, lengthMs: number): string {
   const parts = [
     `${written === undefined ? 'up to ' : ''}${Number(rate.toFixed(2))} transactions per second to ${nodes}`,
   ]
-  const fees = Number(limit?.fees) > 0 ? `, or at fees of ${limit!.fees}` : ''
+  const fees = limit && Number(limit.fees) > 0 ? `, or at fees of ${limit.fees}` : ''
   if (limit) parts.push(`it stops after ${limit.transactions}${fees} (spec.load.limit)`)
   if (Math.min(limit?.transactions ?? Infinity, (rate * lengthMs) / 1_000) > MAX_CHECKED_TRANSACTIONS)
     parts.push(`after the first ${MAX_CHECKED_TRANSACTIONS}, only a few are checked`)

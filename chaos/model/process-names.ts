@@ -2,6 +2,7 @@
 
 import type { ProcessFault } from '../../api/control/host-faults.ts'
 import type { LinkPeer } from '../../api/control/link.ts'
+import { required } from '../../foundation/required.ts'
 import type { SelectableNode } from './select.ts'
 
 /** What a fault does to one process of each of its targets. */
@@ -12,11 +13,16 @@ export interface ProcessAim extends Pick<ProcessFault, 'does' | 'name'> {
   readonly nodes?: readonly string[]
 }
 
-export const nodeIn = (name: string): string => name.split('/')[0]!
+/** Returns the node in a name such as `validator-3/app`, or the whole name if it has no process. */
+export const nodeIn = (name: string): string => required(name.split('/')[0], 'the node in', name)
 
+/** Returns the process in a name such as `validator-3/app`, or undefined if it names only a node. */
 export const processIn = (name: string): string | undefined => name.split('/').slice(1).join('/') || undefined
 
-/** Returns the ports of the node at which a cut drops packets, as peers of a link row. */
+/**
+ * Returns the ports of the node at which a cut between two of its processes drops packets. Each port has the form of a
+ * peer in a link rule.
+ */
 export function peersAcross(
   node: Pick<SelectableNode, 'name' | 'processes'>,
   { name, other = name }: ProcessAim,

@@ -1,3 +1,5 @@
+// Adds up the code coverage of several records.
+
 import { type Coverage, mergeCoverage } from '../../api/observing/coverage.ts'
 
 interface Covered {
@@ -5,7 +7,10 @@ interface Covered {
   readonly others?: readonly Covered[] | undefined
 }
 
-/** Returns what has run in any of these records and of their other testnets; undefined when none has coverage. */
+/**
+ * Returns the code that has run in any of these records, including their other testnets. Returns undefined if no record
+ * has coverage.
+ */
 export const coverageOfAll = (records: readonly (Covered | undefined)[]): Coverage | undefined =>
   records
     .flatMap(record => [record, ...(record?.others ?? [])])

@@ -1,7 +1,9 @@
-// The maximum length of an experiment's run. Pure.
+// Computes how long a run and each of its phases may take, and holds the time constants that the runner and the plan
+// share. Pure.
 
 import type { TransferLimit } from '../../api/testnet/bridge.ts'
 import { hasRotation } from '../../api/testnet/promises.ts'
+import { required } from '../../foundation/required.ts'
 import { isAwaited } from './calendar/calendar.ts'
 import { blocksToFinalize, checkpointBlocks } from './chain/convergence.ts'
 import { type CompiledFault, endOf, untilHealOf } from './network/link-rules.ts'
@@ -9,42 +11,50 @@ import { stagesOf, timeInStage } from './stages.ts'
 import type { Pace, TestnetFacts } from './testnet-facts.ts'
 import type { Experiment, Trigger } from './values.ts'
 
-/** Longest fault: nodes refuse link rows that end later. */
+/** No fault may last longer, because nodes refuse link rules that end later. */
 export const MAX_FAULT_MS = 24 * 3_600_000
-/** The record of a run holds so many samples. */
+/** The record of a run holds at most this many samples. */
 export const MAX_SAMPLES = 200_000
 
 /** The block interval for which the times of a portable experiment are written. */
 export const WRITTEN_INTERVAL_MS = 1_000
 
-/** Block intervals that show the pace of a chain: few where blocks come regularly, and more where they come by chance. */
+/**
+ * The number of block intervals that shows the pace of a chain. Blocks that come by chance need more than regular ones.
+ */
 const BASELINE_BLOCKS = { regular: 4, byChance: 8 }
 const MIN_OBSERVE_MS = 5_000
 const MIN_WAIT_MS = 60_000
 /** A height that a fault waits for may come later than the nominal block rate predicts, by this factor. */
 export const LATE_HEIGHT_FACTOR = 2
-/** Checkpoint intervals in which a healthy chain almost certainly finalizes a new block, despite forks. */
+/** A healthy chain almost certainly finalizes a new block within this many checkpoint intervals, despite forks. */
 const CERTAIN_CHECKPOINTS = 8
 
 /** The default time limit for an event, in block intervals. */
 const EVENT_BLOCKS = 64
-/** The longest observation, in block intervals. So many show that one of eight equal miners has stopped. */
+/** The longest observation, in block intervals. This many blocks show that one of eight equal miners has stopped. */
 const DOUBTFUL_BLOCKS = 128
-/** The greatest `heal.observe`. */
+/** The largest value that `heal.observe` may have. */
 export const LONGEST_OBSERVE_MS = 3_600_000
-/** A run waits for a boundary that is this near, however fast its blocks come. */
+/** A run waits for a boundary of the calendar that is this near, however fast its blocks come. */
 const NEAR_BOUNDARY_MS = 120_000
-/** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
+/**
+ * A fault may outlast its planned end by this much, which is the time to inject the last target and to lift the fault
+ * cleanly.
+ */
 export const ALLOWANCE_MS = 4_000
 
-/** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
+/**
+ * A fault's lease expires this long after its last renewal. So a fault outlasts a killed runner by at most this time.
+ */
 export const LEASE_MS = 10_000
+/** The runner renews the leases of its faults this often. */
 export const RENEW_MS = 3_000
 
 /** A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then. */
 export const COMMAND_START_MS = 120_000
 
-/** Milliseconds between rounds of samples; longer when the record could not hold so many. */
+/** The time between rounds of samples. A run uses a longer one if its record could not hold all the samples. */
 export const SAMPLE_MS = 500
 
 /** Returns the least number of block intervals for which a chain is observed before the faults, and after the heal. */
@@ -60,21 +70,26 @@ export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
 /** Returns the time in which a healthy chain almost certainly reaches its steady state, in milliseconds. */
 export const usualSteadyMs = (pace: Pace): number => (20 + 6 * checkpointBlocks(pace)) * pace.blockIntervalMs
 
-/** Returns the time limit of the heal at this pace, in milliseconds. `lastedMs` is as for `limitAfterFaultsMs`. */
+/** Returns the time limit of the heal at this pace, in milliseconds. See `limitAfterFaultsMs` for `lastedMs`. */
 export const healLimitMs = ({ heal }: Pick<Experiment, 'heal'>, pace: Pace, lastedMs?: number): number =>
   Math.max(limitAfterFaultsMs(heal, lastedMs), Math.round((heal.withinBlocks ?? 0) * pace.blockIntervalMs))
 
-/** Returns the limit of the heal if the faults that end when they are done have lasted so long. By default that is the longest limit. */
+/**
+ * Returns the time limit of the heal in milliseconds. Some faults have no fixed duration and end when they are done,
+ * and the limit grows with the time `lastedMs` that they took. Without `lastedMs`, it returns the longest limit.
+ */
 export function limitAfterFaultsMs({ withinMs, steps = [] }: Experiment['heal'], lastedMs = Infinity): number {
   const step = steps.find(({ lastsMs }) => lastedMs <= lastsMs) ?? steps.at(-1)
   return Math.max(withinMs, step?.withinMs ?? 0)
 }
 
-/** Minimum observation of a healed network, milliseconds. */
+/** Returns the shortest time for which a healed network is observed, in milliseconds. */
 export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
   heal.observeMs ?? usualObserveMs(steadyState.finalizing, pace)
 
-/** Maximum observation of a healed network while something has not settled, milliseconds. */
+/**
+ * Returns the longest time for which a healed network is observed while a check is still undecided, in milliseconds.
+ */
 export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number {
   const finality =
     experiment.steadyState.finalizing || pace.finalityDistance !== undefined
@@ -98,11 +113,14 @@ export const boundaryReachMs = (
 const boundariesMs = (experiment: Pick<Experiment, 'heal'>, pace: Pace): number =>
   pace.calendar?.some(isAwaited) ? LATE_HEIGHT_FACTOR * boundaryReachMs(experiment, pace) : 0
 
-/** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
+/** Returns how long a fault waits by default for an event or for the turn of a proposer, in milliseconds. */
 export const usualWaitMs = (pace: Pace): number =>
   Math.max(MIN_WAIT_MS, Math.max(EVENT_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
 
-/** Returns the default time limit for a boundary, in milliseconds. One in time that is far away needs a jump of the clocks. */
+/**
+ * Returns how long a fault waits by default for a boundary, in milliseconds. A boundary at a distant time is reached
+ * only by a jump of the clocks, so the wait for it is capped.
+ */
 function boundaryWithinMs({ boundary, blocks = 0 }: Trigger, pace: Pace): number {
   const { unit, every = 0, at = 0 } = pace.calendar?.find(({ name }) => name === boundary) ?? {}
   const offsetMs = Math.max(0, blocks) * pace.blockIntervalMs
@@ -131,7 +149,7 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   return withinMs ?? usualMs + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
 }
 
-/** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
+/** Returns the latest start of each fault by its name, in milliseconds after the start of the injection phase. */
 export function latestStarts(
   experiment: Pick<Experiment, 'heal' | 'steadyState' | 'othersMs'>,
   all: readonly CompiledFault[],
@@ -142,13 +160,15 @@ export function latestStarts(
   const endMs = (compiled: CompiledFault): number => startOf(compiled) + untilHealOf(compiled) + ALLOWANCE_MS
   const startOf = (compiled: CompiledFault): number => {
     const { name, when, select } = compiled.fault
-    if (starts.has(name)) return starts.get(name)!
+    const known = starts.get(name)
+    if (known !== undefined) return known
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
     const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
     const due = awaited + extraMsOf(compiled, all, pace)
-    starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
-    return starts.get(name)!
+    const startMs = Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0))
+    starts.set(name, startMs)
+    return startMs
   }
   for (const stage of stagesOf(all))
     stageAtMs =
@@ -159,19 +179,26 @@ export function latestStarts(
   return starts
 }
 
-/** Milliseconds of the wait for a steady state and of everything after it, without the verdict. */
+/**
+ * The longest time of the wait for a steady state, and of everything after it. The time to compute the verdict is not
+ * included.
+ */
 export interface RunLength {
   readonly steadyMs: number
   readonly restMs: number
 }
 
+/** Returns the longest time that a run can take, if every wait uses up its limit. */
 export function runLength(
   experiment: Pick<Experiment, 'steadyState' | 'heal' | 'checks' | 'workload' | 'othersMs'>,
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
   const latest = latestStarts(experiment, compiled, pace)
-  const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
+  const waits = Math.max(
+    0,
+    ...compiled.map(({ fault }) => required(latest.get(fault.name), 'the start of fault', fault.name) - fault.atMs),
+  )
   return {
     steadyMs: experiment.steadyState.withinMs,
     restMs:
@@ -191,7 +218,9 @@ export const checksMs = ({ checks = [], workload }: Pick<Experiment, 'checks' | 
   checks.reduce((sum, { everyMs, timeoutMs }) => sum + (everyMs ? 0 : COMMAND_START_MS + timeoutMs), 0) +
   Math.max(0, ...checks.filter(({ everyMs }) => everyMs).map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
 
-/** Shortest interval between rounds of samples with which the record can hold the whole run, milliseconds. */
+/**
+ * Returns the shortest interval between rounds of samples at which the record can hold the whole run, in milliseconds.
+ */
 export function sampleIntervalMs(
   experiment: Pick<Experiment, 'steadyState' | 'heal'>,
   compiled: readonly CompiledFault[],
@@ -202,8 +231,9 @@ export function sampleIntervalMs(
 }
 
 /**
- * Returns the experiments of a run's chains with `othersMs`. Each may heal only after the one before it, all wait for the boundaries
- * of each, and a transfer that is sent then has its own time.
+ * Returns the experiments of a run's chains with `othersMs`, the time that each may have to wait for the others. In the
+ * worst case the chains heal one after another, all wait for the boundaries of each, and a transfer that is sent after
+ * that needs its own time.
  */
 export function withWaitForOthers(
   parts: readonly Experiment[],

@@ -15,22 +15,25 @@ export interface NamedProcess {
 
 /** The properties of a node that a selection can use. */
 export interface SelectableNode {
-  /** The release that it starts with, where its group names one or an earlier run has left it one. */
+  /**
+   * The release that the node starts with. It is present if its group names one, or if an earlier run has left it on
+   * one.
+   */
   readonly release?: ReleaseName | undefined
   readonly name: string
   readonly group: string
   readonly role: string
   readonly region: string
-  /** Needed of attackers, and to pick by weight. */
+  /** The node's weight. It is needed for attackers, and to pick nodes by weight. */
   readonly weight?: number
   readonly twin?: { readonly name: string } | undefined
-  /** The services that use it. Only `select.names` and the sides of a partition can name them. */
+  /** The services that use the node. Only `select.names` and the sides of a partition can name them. */
   readonly services?:
     | readonly { readonly name: string; readonly uses: readonly string[]; readonly sharesNetwork?: boolean }[]
     | undefined
-  /** The changes of the validator set that it can make. Only the facts of a run have them. */
+  /** The changes of the validator set that the node can make. Only the `TestnetFacts` of a run have this field. */
   readonly changes?: ChangeSenders | undefined
-  /** Absent for a node without a client. */
+  /** The processes of the node's client. It is absent for a node without a client. */
   readonly processes?: readonly NamedProcess[] | undefined
 }
 
@@ -51,13 +54,18 @@ export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], cri
   )
 }
 
-/** Returns the nodes with the most weight, in the testnet's order; of equal ones the first. */
+/**
+ * Returns the `count` nodes with the most weight, in the testnet's order. Among equal weights, the earlier node wins.
+ */
 export function heaviestNodes<N extends SelectableNode>(nodes: readonly N[], count = 1): N[] {
   const heaviest = new Set(nodes.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, count))
   return nodes.filter(node => heaviest.has(node))
 }
 
-/** Returns a seeded sample of the matching nodes, in the testnet's order; with `pick`, placeholders for planning. May be empty. */
+/**
+ * Returns a seeded sample of the matching nodes, in the testnet's order. The result may be empty. With `pick`, the real
+ * targets are chosen when the fault begins, and these nodes are only placeholders for the plan.
+ */
 export function selectNodes<N extends SelectableNode>(nodes: readonly N[], select: Select, rng: Rng): N[] {
   const matching = matchingNodes(nodes, select)
   if (select.pick) return heaviestNodes(matching, select.count)
@@ -70,10 +78,10 @@ export const picks = ['event-node', 'next-proposer', 'most-weight'] as const
 export type TargetPick = (typeof picks)[number]
 
 export interface Select extends Criteria {
-  /** 0..1 */
+  /** The share of the matching nodes to select, from 0 to 1. */
   readonly share?: number | undefined
   readonly count?: number | undefined
-  /** Takes the place of the fault's name in its random choices. */
+  /** Seeds the fault's random choices, which its name does by default. */
   readonly seed?: string | undefined
   /** Picks among the matching nodes when the fault begins. */
   readonly pick?: TargetPick | undefined

@@ -5,7 +5,7 @@ import type { FillerRequest } from '../../api/workload/generator.ts'
 export const loadShapes = ['steady', 'bursts', 'full-blocks', 'full-mempool', 'silence'] as const
 export type LoadShape = (typeof loadShapes)[number]
 
-/** A burst takes the first of so many equal parts of its period, and has so many times the usual rate. */
+/** A burst fills the first of this many equal parts of its period, and has this many times the usual rate. */
 export const BURST_FACTOR = 5
 const LEAST_BURST_MS = 1_000
 
@@ -13,7 +13,7 @@ const LEAST_BURST_MS = 1_000
 export const burstPeriodMs = (blockIntervalMs: number): number =>
   BURST_FACTOR * Math.max(LEAST_BURST_MS, blockIntervalMs)
 
-/** Returns what a shape fills; undefined if it needs no filler. */
+/** Returns what a shape fills with extra transactions, or undefined if it fills nothing. */
 export function fillTargetOf(shape: LoadShape | undefined): FillerRequest['target'] | undefined {
   if (shape === 'full-blocks') return 'blocks'
   return shape === 'full-mempool' ? 'mempool' : undefined
@@ -24,7 +24,10 @@ export interface ShapeInForce {
   readonly since: number
 }
 
-/** Returns the number by which the shapes multiply every rate at this time. Of several `bursts`, the first sets the beat. */
+/**
+ * Returns the factor by which the shapes multiply every rate at this time. If several are `bursts`, the first one sets
+ * the timing.
+ */
 export function rateFactor(shapes: readonly ShapeInForce[], now: number, blockIntervalMs: number): number {
   if (shapes.some(({ shape }) => shape === 'silence')) return 0
   const bursts = shapes.find(({ shape }) => shape === 'bursts')

@@ -1,19 +1,25 @@
-// The times of a soak test, which is a series of ordinary runs on one testnet. They are called its rounds.
+// The times of a soak test. A soak test is a series of ordinary runs on one testnet, which are called its rounds.
 
 import type { Pace } from './testnet-facts.ts'
 import type { Experiment } from './values.ts'
 
-/** A soak has about so many rounds, so that each kind of fault comes often enough for a trend. */
+/** A soak test has about this many rounds, so that each kind of fault comes often enough for a trend. */
 const USUAL_ROUNDS = 24
 /** A shorter round would be mostly its start and its end. A longer one takes more memory, and delays the verdict so far. */
 const ROUND_MS = { least: 15_000, most: 300_000 }
-/** A round of a slow chain needs so many blocks for a block time, but `heal.observe` ends at an hour. */
+/**
+ * A round needs this many blocks to measure the block time of a slow chain. `MAX_OBSERVE_MS` caps that, because
+ * `heal.observe` cannot exceed an hour.
+ */
 const LEAST_ROUND_BLOCKS = 20
 const MAX_OBSERVE_MS = 2_400_000
 
-/** A soak that is over makes up to so many more rounds, until one has a clear result. */
+/** When its time is over, a soak test runs up to this many more rounds, until one has a clear result. */
 export const CLOSING_ROUNDS = 2
-/** A node is wiped only while its sync is expected to take at most this long. It may take so many times as long. */
+/**
+ * A soak test wipes a node only while its sync is expected to take at most `expectedMs`. The sync may take `factor`
+ * times as long.
+ */
 export const SOAK_SYNC = { expectedMs: 300_000, factor: 4 }
 
 /** Returns for how long a round observes the chain after its fault, in milliseconds. */
@@ -22,7 +28,10 @@ export function soakRoundMs(soakMs: number, { blockIntervalMs }: Pick<Pace, 'blo
   return Math.min(MAX_OBSERVE_MS, Math.max(wantedMs, LEAST_ROUND_BLOCKS * blockIntervalMs))
 }
 
-/** Returns the longest time that the experiment can take if one run takes `runMs`. That is more only for a soak. */
+/**
+ * Returns the longest time that the experiment can take if one run takes `runMs`. Only a soak test takes longer than
+ * one run.
+ */
 export function withSoakMs({ soakMs }: Pick<Experiment, 'soakMs'>, runMs: number, pace: Pace): number {
   if (soakMs === undefined) return runMs
   return soakMs + SOAK_SYNC.factor * SOAK_SYNC.expectedMs + (1 + CLOSING_ROUNDS) * (runMs + soakRoundMs(soakMs, pace))

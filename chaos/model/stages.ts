@@ -4,7 +4,7 @@ import type { CompiledFault } from './network/link-rules.ts'
 import type { ExperimentFault } from './values.ts'
 
 const byNumber = <F>(faults: readonly F[], numberOf: (fault: F) => number | undefined): F[][] =>
-  [...Map.groupBy(faults, fault => numberOf(fault) ?? 1)].sort(([a], [b]) => a - b).map(([, own]) => own)
+  [...Map.groupBy(faults, fault => numberOf(fault) ?? 1)].sort(([a], [b]) => a - b).map(([, stage]) => stage)
 
 /** Returns the faults of each stage as a file has them, the earliest stage first. */
 export const writtenStages = <F extends { readonly stage?: number | undefined }>(faults: readonly F[]): F[][] =>

@@ -1,16 +1,19 @@
-// The planned faults as times, and which nodes will be able to hear each other at each of them.
+// Predicts when the planned faults will be in force, and which nodes will be able to reach each other at each time.
 
 import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './network/connectivity.ts'
 import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './network/link-rules.ts'
 import { stopsNodes } from './traits.ts'
 
-/** Planned start and end of the fault, milliseconds after the injection begins; infinite for one that lasts until the end of the run. */
+/**
+ * Returns the planned start and end of the fault, in milliseconds after the injection begins. The end is Infinity for a
+ * fault that lasts until the end of the run.
+ */
 export const plannedSpan = (compiled: CompiledFault): TimeSpan => ({
   from: compiled.fault.atMs,
   to: compiled.fault.atMs + lengthOf(compiled),
 })
 
-/** Planned times in which kills and pauses keep a node from running. */
+/** Returns the planned times in which kills and pauses keep a node from running. */
 export function plannedOutages(faults: readonly CompiledFault[]): Outage[] {
   return faults.flatMap(compiled => {
     const { atMs, durationMs } = compiled.fault

@@ -1,5 +1,6 @@
-// What a fault does, in the terms in which the planner, the runner, the judge and the search ask for it. They never ask
-// for its kind. Several faults set each trait: what only one fault needs belongs in its module (ADR 97).
+// The traits of a fault describe what it does. The planner, the runner, the judge and the search read only the traits,
+// and never ask for the kind of a fault. A trait is shared by several faults, and what only one fault needs belongs in
+// its module (ADR 97).
 
 import type { Ability } from '../../api/abilities.ts'
 import type { Link } from '../../api/control/link.ts'
@@ -11,10 +12,13 @@ import type { ReleaseName } from '../../api/testnet/releases.ts'
 import type { ProcessAim } from './process-names.ts'
 import type { Pace } from './testnet-facts.ts'
 
-/** What the supervisor does. `replace` starts another build, and the node's own one again when the fault ends. */
+/**
+ * What the supervisor does to a process. `replace` starts another build, and starts the node's own build again when the
+ * fault ends.
+ */
 export type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
 
-/** What any disturbance tests: the nodes still agree, and the chain goes back to work. */
+/** The promises that every disturbance tests: the nodes still agree, and the chain goes back to work. */
 export const consensusPromises: readonly FindingId[] = [
   'fork',
   'state',
@@ -36,11 +40,14 @@ export const resyncPromises: readonly FindingId[] = [...consensusPromises, 'hist
 /** A node that starts again from its own data must also have kept its blocks. */
 export const restartPromises: readonly FindingId[] = [...resyncPromises, 'durability']
 
-/** A trait that is absent does not apply. */
+/** The traits of a fault. In the comments below, "it" is the fault. A trait that is absent does not apply. */
 export interface FaultTraits {
   /** The promises that it tests, by their findings. A run that cannot check one of them has a gap. */
   readonly tests?: readonly FindingId[]
-  /** The chain must heal under it as fast as without it. Full blocks may slow a sync, and silence may stop the blocks. */
+  /**
+   * The chain must heal under it as fast as without it. Not every load is ordinary: full blocks may slow a sync, and
+   * silence may stop the blocks.
+   */
   readonly isOrdinaryLoad?: boolean
 
   /** What it does to the links that it is aimed at. */
@@ -54,7 +61,7 @@ export interface FaultTraits {
 
   /** What it does to the process of each target. */
   readonly process?: ProcessChange
-  /** It acts on one process of each target, whose other processes run on, or end because they need it. */
+  /** It acts on one process of each target. The other processes keep running, or end because they need that process. */
   readonly oneProcess?: ProcessAim
   /** Its targets keep running. With `work` they may be slow or silent, and with `time` they act at wrong times. */
   readonly impairs?: 'work' | 'time'
@@ -64,27 +71,32 @@ export interface FaultTraits {
    */
   readonly loses?: 'chain' | 'integrity' | 'unsynced-writes' | 'failed-writes' | number
   /**
-   * Nodes may halt at a height, which is absent where only the run shows it. With `backWithinMs` the targets restart
-   * by themselves, and have that long for it.
+   * Nodes may halt at `height`, which is absent if it becomes known only during the run. With `backWithinMs`, the
+   * targets restart by themselves and must do so within that time.
    */
   readonly halt?: { readonly height?: number; readonly backWithinMs?: number }
-  /** The one of `spec.releases` with which its targets start next. */
+  /** The release from `spec.releases` with which its targets start next. */
   readonly release?: ReleaseName | undefined
-  /** Its targets get these in place of the arguments that the testnet's file gives their client. */
+  /** Its targets get these arguments in place of those that the testnet's file gives their client. */
   readonly clientArguments?: readonly string[] | undefined
   /**
-   * Where it runs commands of the user, which the record has as a step. `in-nodes`: in each target while that is
-   * stopped. `beside-nodes`: it does nothing to nodes by itself, and ends with its command.
+   * Where it runs commands of the user, which the record lists as a step. With `in-nodes`, they run in each target
+   * while that is stopped. With `beside-nodes`, the fault does nothing to the nodes itself, and ends with its command.
    */
   readonly commands?: 'in-nodes' | 'beside-nodes'
   /** It moves the clocks of all nodes ahead together, and they stay there. */
   readonly advancesTime?: boolean
-  /** It asks the chain for this change of each target, which stays. `weight` is in the units of the Testnet. */
+  /**
+   * It asks the chain to make this change to each target, and the change is permanent. `weight` is in the units of the
+   * Testnet.
+   */
   readonly changesValidators?: { readonly change: ValidatorChange; readonly weight?: number | undefined }
 
   /** The abilities that it needs besides those that follow from its other traits (faults/needs.ts). */
   readonly needs?: readonly Ability[]
-  /** Nodes hold a host fault for it, which an earlier run may have left. */
+  /**
+   * It sets a fault of the clock, the CPU or the disk in the nodes. An earlier run may have left such a fault behind.
+   */
   readonly leasesHostFault?: boolean
 
   /** The time from one target to the next, when they are not hit at once. */
@@ -94,48 +106,57 @@ export interface FaultTraits {
    * depends on the chain. `never`: it stays in force after the run.
    */
   readonly ends?: 'by-itself' | 'when-done' | 'never'
-  /** The longest time that it needs beside its duration, which counts as a later start. All faults take `faultsMs`. */
+  /**
+   * The longest time that it needs besides its duration. The plan treats that time as a later start. `faultsMs` is the
+   * length of all faults together.
+   */
   readonly extraMs?: number | ((pace: Pace, faultsMs: number) => number)
 
-  /** A chain need not survive it beside another fault, which might take the last copy of a block, or change sides. */
+  /**
+   * A chain need not survive it together with another fault, which might destroy the last copy of a block or change the
+   * sides.
+   */
   readonly standsAlone?: boolean
   /** Its name in a search, where that is not its kind. */
   readonly searchKind?: SearchKind
 }
 
-/** True when it ends, stops or restarts processes. */
+/** Returns whether the fault ends, pauses or restarts processes. */
 export const actsOnProcesses = ({ process }: FaultTraits): boolean => process !== undefined
 
-/** True when the process of each target ends, and a new one follows. */
+/** Returns whether the process of each target ends, and a new one follows. */
 export const endsProcess = ({ process }: FaultTraits): boolean => process !== undefined && process !== 'pause'
 
-/** True when it keeps its targets from working as usual. */
+/** Returns whether the fault keeps its targets from working as usual. */
 export const disturbsNodes = (traits: FaultTraits): boolean => actsOnProcesses(traits) || traits.impairs === 'work'
 
-/** True when the wall clocks of its targets are wrong. */
+/** Returns whether the fault makes the wall clocks of its targets wrong. */
 export const skewsClocks = ({ impairs }: FaultTraits): boolean => impairs === 'time'
 
-/** True when it is meant to stop its targets for all of its duration. */
+/** Returns whether the fault is meant to stop its targets for all of its duration. */
 export const stopsNodes = ({ process }: FaultTraits): boolean => process === 'kill' || process === 'pause'
 
-/** True when it stops its targets, and nothing else starts them. */
+/** Returns whether the fault stops its targets, and they do not come back by themselves. */
 export const keepsNodesDown = (traits: FaultTraits): boolean => stopsNodes(traits) && traits.ends !== 'by-itself'
 
-/** True when its targets have no process until it ends. */
+/** Returns whether the targets have no process until the fault ends. */
 export const keepsNodesDead = (traits: FaultTraits): boolean => keepsNodesDown(traits) && endsProcess(traits)
 
-/** True when the chain has to work on under it. Without a duration, other faults can then follow once all its targets have it. */
+/**
+ * Returns whether the chain has to keep working under the fault. If such a fault has no duration, other faults can
+ * follow as soon as all its targets have it.
+ */
 export const isOverOnceInjected = ({ process, ends }: FaultTraits): boolean => process === 'replace' || ends === 'never'
 
-/** True when it acts only for a moment, so that its duration may be too short for samples. */
+/** Returns whether the fault acts only for a moment, so that its duration may be too short for samples. */
 export const isMomentary = (traits: FaultTraits): boolean =>
   traits.commands === 'beside-nodes' || (traits.ends === 'by-itself' && !stopsNodes(traits))
 
-/** True when its targets may come back without data that they had synced. */
+/** Returns whether the targets may come back without data that they had synced to disk. */
 export const losesData = ({ loses }: FaultTraits): boolean =>
   loses === 'chain' || loses === 'integrity' || loses === Infinity
 
-/** Returns why only the kernel can make it; undefined when nodes can make it themselves. */
+/** Returns why only the kernel can inject the fault, or undefined if the nodes can inject it themselves. */
 export const whyOnlyKernel = ({ link = openLink, oneProcess }: FaultTraits): string | undefined =>
   oneProcess?.does === 'cut'
     ? 'a cut between two processes needs the kernel, and `pause` does not'

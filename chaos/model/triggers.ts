@@ -1,4 +1,5 @@
-// What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
+// Describes the events that a fault can wait for with `when`, with one entry for each event. It also says why a fault
+// can never begin, and words a trigger for the user. Pure.
 
 import { failpointText } from '../../api/experiment/failpoints.ts'
 import type { ConsensusRound, NodeEvent } from '../../api/observing/observation.ts'
@@ -14,32 +15,32 @@ import type { RunNode, TestnetFacts } from './testnet-facts.ts'
 import { stopsNodes } from './traits.ts'
 import { type ExperimentFault, isFailpoint, type Trigger, type TriggerEvent } from './values.ts'
 
-/** What a sample shows of a node. `stillMs`: for how long its head has been the same during the wait. */
+/** What a sample shows of a node. `stillMs` is the time for which its head has not changed during the wait. */
 export interface SampledState {
   readonly stillMs: number
   readonly consensus: ConsensusRound | undefined
 }
 
-/** A block is overdue after so many block intervals. */
+/** A block is overdue after this many block intervals. */
 const STALLED_INTERVALS = 2
 
 interface EventType {
-  /** What a node did, for people. */
+  /** What the node did, as words that follow its name in a message. */
   readonly did: string
   /** True for events that a healthy network has all the time. An old one is skipped, because a new one will follow. */
   readonly recurs: boolean
   /**
-   * Returns the height of the node's report if it shows the event. `finalized`: the highest final block when the wait began. Absent
-   * for an event that only the samples show.
+   * Returns the height in a node's report if the report shows this event. `finalized` is the highest final height when
+   * the wait began. It is absent for an event that only the samples show.
    */
   readonly heightIn?: (report: NodeEvent, node: RunNode, finalized: number) => number | undefined
   /** Returns whether a node in this state has the event. Present for an event that is a state, which no node reports by itself. */
   readonly isIn?: (state: SampledState, testnet: Pick<TestnetFacts, 'blockIntervalMs'>) => boolean
-  /** Why these nodes of this chain never have the event. */
+  /** Returns why these nodes of this chain never have the event, or undefined if they can have it. */
   readonly whyNever?: (testnet: TestnetFacts, nodes: readonly RunNode[]) => string | undefined
 }
 
-/** True for a block that the node fetched while it caught up. */
+/** Returns whether the node fetched the block while it was catching up. */
 export const isSynced = ({ from }: { readonly from: string }): boolean => from.startsWith('sync:')
 
 const failpoint: EventType = {
@@ -116,11 +117,17 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
 /** Returns the id under which nodes have the failpoint of a fault. The fault itself may have a lease in the same nodes. */
 export const failpointId = (experiment: string, fault: string): string => `${rowId(experiment, fault)}.when`
 
-/** Returns whether the hold of a failpoint lasts through `when.delay`. It does for one thread, so that the others get ahead of it. */
+/**
+ * Returns whether a failpoint keeps holding during `when.delay`. A failpoint at a function does, because it holds one
+ * thread so that the other threads get ahead.
+ */
 export const holdsDuringDelay = (when: Trigger | undefined): boolean =>
-  isFailpoint(when) && (when!.delayMs === 0 || when!.event === 'function')
+  when !== undefined && isFailpoint(when) && (when.delayMs === 0 || when.event === 'function')
 
-/** Returns whether a node waits at its failpoint until the fault is injected. Other faults need it to run, and only begin soon after. */
+/**
+ * Returns whether a node waits at its failpoint until the fault is injected. The other kinds of fault need a running
+ * node, so they begin only shortly after the failpoint.
+ */
 export const holdsNode = ({ fault: { when }, traits }: CompiledFault): boolean =>
   holdsDuringDelay(when) && (stopsNodes(traits) || (traits.link !== undefined && !traits.ends))
 
@@ -173,9 +180,9 @@ function whyNoBoundary(name: string, { calendar = [] }: TestnetFacts): string | 
 export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): string {
   const { when, stage } = fault
   if (when) return `${stage ? `in stage ${stage.number}, ` : ''}${whenText(fault, when, nodes)}`
-  return stage
-    ? `${timeInStage(fault) > 0 ? `${span(timeInStage(fault))} into` : 'at the start of'} stage ${stage.number}`
-    : ''
+  if (!stage) return ''
+  const atMs = timeInStage(fault)
+  return `${atMs > 0 ? `${span(atMs)} into` : 'at the start of'} stage ${stage.number}`
 }
 
 function whenText(fault: ExperimentFault, when: Trigger, nodes: readonly RunNode[]): string {
@@ -197,13 +204,21 @@ function aimText({ boundary, blocks = 0 }: Trigger): string | undefined {
   return `the chain is ${place} the next boundary of ${boundary}`
 }
 
-/** Names the nodes at which the fault's event counts: one by its name, `all` for the whole testnet, or else `some` and a list. */
+/**
+ * Names the nodes at which the fault's event counts. It gives the name of a single node, the text `all` for the whole
+ * testnet, or else the text `some` followed by a list.
+ */
 export function watchedText(fault: ExperimentFault, nodes: readonly RunNode[], all: string, some: string): string {
   const names = watchedNodes(fault, nodes).map(({ name }) => name)
-  return names.length === 1 ? names[0]! : names.length === nodes.length ? all : `${some} ${listed(names)}`
+  const [first] = names
+  if (first !== undefined && names.length === 1) return first
+  return names.length === nodes.length ? all : `${some} ${listed(names)}`
 }
 
-/** Says that the calendar lacks a name. `suitable` are the entries that could take its place, and `fix` is the advice without a typo. */
+/**
+ * Says that the calendar has no entry of this name. `suitable` lists the entries that could take its place, and `fix`
+ * is the advice to give if the name does not look like a typo.
+ */
 export function noEntryText(name: string, suitable: readonly string[], fix: string): string {
   const only = suitable.length > 0 ? `, only ${listed(suitable.map(each => `\`${each}\``))}` : ''
   return `the calendar of the testnet has no \`${name}\`${only}: ${didYouMean(name, suitable) ?? fix}`

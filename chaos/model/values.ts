@@ -1,4 +1,4 @@
-// An experiment as values, for the runner and the verdict.
+// An experiment after its file has been parsed and checked, in the form that the runner and the judge read.
 
 import type { UserCommand } from '../../api/experiment/commands.ts'
 import type { FailpointTerms } from '../../api/experiment/failpoints.ts'
@@ -9,7 +9,7 @@ import type { Select } from './select.ts'
 
 /** What a fault waits for, in this order: the end of another fault, a height, a boundary or an event, and a delay. */
 export interface Trigger extends FailpointTerms {
-  /** `periodMs`: the least time since that fault began. */
+  /** The fault that must end first. `periodMs` is the least time since that fault began. */
   readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
   /** The height of the highest head. */
   readonly height?: number | undefined
@@ -17,12 +17,12 @@ export interface Trigger extends FailpointTerms {
   readonly boundary?: string | undefined
   readonly blocks?: number | undefined
   readonly event?: TriggerEvent | undefined
-  /** Where the event counts. */
+  /** The nodes at which the event counts. */
   readonly nodes?: Select | undefined
-  /** Time limit for the height, the boundary or the event. */
+  /** The time limit for the height, the boundary or the event. */
   readonly withinMs?: number | undefined
   readonly delayMs: number
-  /** After all that, it waits until its targets halt for an upgrade. */
+  /** After all other conditions, the fault waits until its targets halt for an upgrade. */
   readonly halt?: true
 }
 
@@ -44,21 +44,23 @@ export interface ExperimentFault<Action = ActionValues> {
   readonly name: string
   /** The time after the start of the injection phase. With `when` or in a later stage, the earliest start. */
   readonly atMs: number
-  /** Absent in the first stage. `atMs`: the earliest start of the stage. */
+  /** The fault's stage, which is absent in the first stage. `atMs` is the earliest start of the stage. */
   readonly stage?: { readonly number: number; readonly atMs: number } | undefined
   readonly when?: Trigger | undefined
   readonly repetition?: Repetition | undefined
-  /** null: until the end of the run. Of a step, its timeout. */
+  /** It is null for a fault that lasts until the end of the run. For a user's step, it is the timeout. */
   readonly durationMs: number | null
-  /** Present when it hits this other testnet of the run. Its action then does nothing here. */
+  /**
+   * The name of another testnet of the run, if the fault hits that testnet. Its action then does nothing in this one.
+   */
   readonly elsewhere?: string
-  /** Present when the file does not have it, and Trellis adds it because the testnet needs it. */
+  /** It is present if the fault is not in the file, and Trellis adds it because the testnet needs it. */
   readonly isImplied?: true
   readonly select: Select
   readonly action: Action
 }
 
-/** Plain JSON: it is stored in the record of a run. */
+/** An experiment is plain JSON, because the record of a run stores it. */
 export interface Experiment {
   readonly name: string
   readonly testnet: string
@@ -68,15 +70,18 @@ export interface Experiment {
   readonly faults: readonly ExperimentFault[]
   readonly limits?: readonly Limit[] | undefined
   readonly checks?: readonly UserCheck[] | undefined
-  /** The team's own. Its timeout is that for an operation. */
+  /** The user's own workload. Its timeout applies to each operation. */
   readonly workload?: UserCommand | undefined
   /** Absent when the network is expected to heal. */
   readonly expect?: 'apart' | undefined
   readonly heal: {
     readonly withinMs: number
-    /** Raises `withinMs` to so many block intervals, once these are measured. */
+    /** Raises `withinMs` to this many block intervals, once the interval has been measured. */
     readonly withinBlocks?: number | undefined
-    /** Raises `withinMs` after faults that end when they are done: to that of the first step whose `lastsMs` none has exceeded. */
+    /**
+     * Raises `withinMs` after faults that end when they are done. The first step whose `lastsMs` no such fault has
+     * exceeded gives the limit.
+     */
     readonly steps?: readonly { readonly lastsMs: number; readonly withinMs: number }[] | undefined
     /** The limit of the file, or its default, where Trellis may raise it. */
     readonly askedMs?: number | undefined
@@ -101,7 +106,10 @@ export const repetitionName = (name: string, number: number): string => `${name}
 /** Returns the name that the fault has in the file, which its repetitions share. */
 export const writtenName = ({ name, repetition }: ExperimentFault): string => repetition?.of ?? name
 
-/** False for the second and later repetitions. The others correspond to `spec.faults`, in its order, and implied ones follow. */
+/**
+ * Returns false for the second and later repetitions of a fault. The remaining faults correspond to `spec.faults` in
+ * its order, followed by the implied faults.
+ */
 export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
 
 /** The most faults of a run, with their repetitions. Each has a window in the record. */
@@ -123,7 +131,7 @@ export const triggerEvents = [
 
 export type TriggerEvent = (typeof triggerEvents)[number]
 
-/** Returns whether the node is held at the event. */
+/** Returns whether the event is a failpoint, which is a place at which the node is held until Trellis releases it. */
 export const isFailpoint = (when: Pick<Trigger, 'event'> | undefined): boolean =>
   when?.event === 'disk' || when?.event === 'log' || when?.event === 'function'
 

@@ -1,4 +1,6 @@
-// What a check says: answers that are true, false or unknown. The worst of them becomes its finding.
+// The result of a check is a list of answers. Each answer is one sentence that is true (it passes), false (it fails) or
+// unknown (it is a doubt). The worst answer becomes the check's finding. This file also turns a failure into a doubt
+// when an excuse (excuses.ts) or a late machine explains it.
 
 import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/results/verdict.ts'
 import type { BugSymptom, KnownBug } from '../../api/testnet/known-bugs.ts'
@@ -9,64 +11,75 @@ import { lateMs, latenessText } from '../history/lateness.ts'
 import type { TimeSpan } from '../model/network/connectivity.ts'
 import { type Excuse, excusedTime, findExcuse, othersSuffice, type Premise } from './excuses.ts'
 
-/** What happened. `limit` replaces that of the check, and names the field that changes it. */
+/** What happened. `limit` replaces the limit of the check, and names the field with which a user can change it. */
 export interface Statement
   extends Partial<Pick<Finding, 'at' | 'causedAt' | 'nodes' | 'limit' | 'evidence' | 'operations'>> {
   /** One plain sentence that stands by itself, because it may become the reason of the verdict. */
   readonly text: string
   /** The time in which the cause of a failure lies. By default that is `at`, or else the whole run. */
   readonly arose?: TimeSpan
-  /** What a failure takes for granted, where that is not the same for all answers of its check. */
+  /** What a failure takes for granted. It is set if that is not the same for all answers of the check. */
   readonly premises?: readonly Premise[]
-  /** The nodes that can have caused a failure, if not `nodes`. Empty for any node. */
+  /** The nodes that can have caused a failure, if they are not `nodes`. An empty list stands for any node. */
   readonly suspects?: readonly string[]
-  /** Lets a known bug of the release that `nodes` ran at `causedAt` or `at` explain it. It must fit all that failed. */
+  /**
+   * A known bug with this symptom can explain the failure, if it lists the release that `nodes` ran at `causedAt` or
+   * `at`. The symptom must fit all that failed.
+   */
   readonly symptom?: BugSymptom
-  /** The kind of request that has shown it, to which a known bug can be limited. */
+  /** The kind of request that has shown the failure. A known bug can be limited to some kinds. */
   readonly request?: string
-  /** If it stands for several failures, the time of the last. A known bug must list all releases until then. */
+  /**
+   * The time of the last failure, if the statement stands for several. A known bug must list all releases until then.
+   */
   readonly lastAt?: number
 }
 
 export interface Answer extends Statement {
-  /** null when the record does not show it. */
+  /** Whether the promise was kept. It is null if the record does not show that. */
   readonly holds: boolean | null
   /** The ground of a failure, or the kind of a doubt. */
   readonly cause?: FindingCause
-  /** A longer observation can change it, so the runner goes on. */
+  /** A longer observation can change the answer, so the runner keeps observing. */
   readonly isOpen: boolean
-  /** Whether the next stage must wait while it is open. By default it must for a failure, and for a doubt that time resolves. With false, it counts only at the end of the run. */
+  /**
+   * Whether the next stage must wait while the answer is open. By default it must wait for a failure, and for a doubt
+   * that time resolves. With false, the answer counts only at the end of the run.
+   */
   readonly delaysStage?: boolean
-  /** Only the judge sets it, on a failure that this bug explains. */
+  /** The known bug that explains this failure. Only the judge sets it. */
   readonly known?: KnownBug
 }
 
 /** Without answers, a check does not apply to the run and gives no finding. */
 export interface CheckResult {
   readonly answers: readonly Answer[]
-  /** What is demanded, for people. */
+  /** What the check demands, in words for the user. */
   readonly limit?: string
   readonly figures?: Readonly<Record<string, number>>
   readonly evidence?: readonly string[]
-  /** What is worth knowing and decides nothing. */
+  /** Observations that are worth knowing, but do not change the result. */
   readonly remarks?: readonly string[]
-  /** What it could not test. gaps.ts decides what that means for the run. */
+  /** What the check could not test. gaps.ts decides what that means for the run. */
   readonly gaps?: readonly Gap[]
-  /** What a pass rests on. With a count of 0 there is no tick. */
+  /** What a pass is based on. With a count of 0, the finding is not shown as passed. */
   readonly checked?: Finding['checked']
   /** Replaces the title of a pass where the usual one would be untrue, as after a loss that is allowed. */
   readonly passTitle?: string | false
   readonly output?: string | undefined
 }
 
+/** Returns an answer that passes. With `isOpen`, it also keeps the run going. */
 export const passes = (text: string, isOpen = false): Answer => ({ holds: true, text, isOpen })
 
 const stated = (said: string | Statement): Statement => (typeof said === 'string' ? { text: said } : said)
 
+/** Returns an answer that fails. */
 export function fails(cause: Ground, said: string | Statement, isOpen = false): Answer {
   return { ...stated(said), holds: false, cause, isOpen }
 }
 
+/** Returns an answer that is unknown. By default it is open only if the observation was too short. */
 export function doubts(cause: Doubt, said: string | Statement, isOpen = cause === 'too-short'): Answer {
   return { ...stated(said), holds: null, cause, isOpen }
 }
@@ -84,26 +97,32 @@ export const proofsOf = (violations: readonly Violation[]): Answer[] =>
 
 /** A time limit that was not kept. */
 export interface Miss extends TimeSpan {
-  /** How much of the time must have been lost for the limit to hold without it. */
+  /** How much of the span must have been lost to lateness or interruptions for the limit to count as kept. */
   readonly missedMs: number
-  /** The node that owed the work; all nodes when absent. */
+  /** The node that had to do the work. If it is absent, all nodes had to. */
   readonly node?: string | undefined
-  /** Whether the work was still owed without these nodes in that part of the time. By default it needs all, or `node` and a quorum. */
+  /**
+   * Returns whether the work was still due without these nodes in that part of the span. By default the work needs all
+   * nodes, or `node` and a quorum.
+   */
   readonly canSpare?: (nodes: ReadonlySet<string>, part: TimeSpan) => boolean
   readonly isOpen?: boolean
 }
 
-/** Returns the answer on a missed time limit: a broken promise, unless a late machine or an interruption accounts for it. */
+/**
+ * Returns the answer on a missed time limit. It is a broken promise, unless a late machine or an interruption accounts
+ * for the miss.
+ */
 export function missedLimit(
   history: RunHistory,
   { missedMs, node, canSpare, isOpen = false, ...time }: Miss,
   said: string | Statement,
 ): Answer {
-  const given = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
-  const alone = longestWithoutPeers(history, time, given.nodes)
+  const plain = { at: time.from, ...(node && { nodes: [node] }), ...stated(said) }
+  const alone = longestWithoutPeers(history, time, plain.nodes)
   const statement = alone
-    ? { ...given, text: `${given.text}; ${alone.node} had no peers for ${span(alone.ms)}` }
-    : given
+    ? { ...plain, text: `${plain.text}; ${alone.node} had no peers for ${span(alone.ms)}` }
+    : plain
   const lostMs = lateMs(history, time, node)
   if (lostMs === 0 || lostMs < missedMs) {
     const spares: Miss['canSpare'] =
@@ -119,10 +138,14 @@ export function missedLimit(
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
 }
 
+/** Returns the doubt that a failure becomes under this excuse. */
 export const excusedBy = ({ doubt, text }: Excuse, said: Statement, isOpen = false): Answer =>
   doubts(doubt, { ...said, text: `${said.text}, but ${text}` }, isOpen)
 
-/** Turns a failure into a doubt if one of its premises did not hold. `ofProofs`: those of the check's proofs. */
+/**
+ * Turns a failure into a doubt if one of its premises did not hold. `ofProofs` are the default premises of the check's
+ * proofs. Any other failure assumes `calm` by default.
+ */
 export function unlessExcused(history: RunHistory, answer: Answer, ofProofs: readonly Premise[] = []): Answer {
   if (answer.holds !== false) return answer
   const {
@@ -144,7 +167,10 @@ interface MissCount extends Pick<Miss, 'from' | 'node'> {
   readonly certain?: number
 }
 
-/** Returns the answer on misses since a time after the faults. Too few may be chance, and more may be made up for until `heal.within`. */
+/**
+ * Returns the answer on a count of misses since a time after the faults. Fewer than the limit may be chance. More may
+ * still be made up for until `heal.within` is over.
+ */
 export function missedCount(history: RunHistory, misses: MissCount, said: string | Statement): Answer {
   const { from, node, count, limit, certain = count } = misses
   if (count < limit) return doubts('too-short', said)

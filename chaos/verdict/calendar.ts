@@ -21,13 +21,13 @@ export function calendarReports(history: RunHistory): CalendarReport[] {
   const crossings = Map.groupBy(crossingsOf(history), ({ boundary }) => boundary.name)
   const missed = owedBoundaries(history).filter(({ crossedAt }) => crossedAt === undefined)
   return (history.record.testnet.calendar ?? []).flatMap(({ name }) => {
-    const own = crossings.get(name) ?? []
-    const last = own.at(-1)
+    const ofEntry = crossings.get(name) ?? []
+    const last = ofEntry.at(-1)
     const owed = missed.find(({ boundary }) => boundary.name === name)
     if (!last && !owed) return []
     return {
       name,
-      crossings: own.length,
+      crossings: ofEntry.length,
       ...(last && { last: boundaryText(last.boundary) }),
       ...(owed && { unreached: unreachedText(history, owed) }),
     }

@@ -1,5 +1,6 @@
 // What the record shows of the effect of each fault. The module of a fault knows its counters.
 
+import { required } from '../../foundation/required.ts'
 import type { FaultEffect } from '../faults/effect.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { unlessMissed } from '../faults/missed-targets.ts'
@@ -14,9 +15,13 @@ import { stopsNodes } from '../model/traits.ts'
 
 export type WindowEffect = FaultEffect & { readonly window: Window }
 
-/** The effects that a runner has already found. It looks after every stage, and each effect takes a pass over the whole run. */
+/**
+ * Caches the effects that are already proven. The runner judges after every stage, and each effect takes a pass over
+ * the whole run.
+ */
 const proven = new WeakMap<RunHistory['observations'], Map<string, FaultEffect>>()
 
+/** Returns the effect of each fault that was injected, in the order of `history.windows`. */
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
   history.windows.map((window, index) => {
     // The counters of a fault are collected at its end.
@@ -25,10 +30,11 @@ export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
     const known = proven.getOrInsertComputed(history.observations, () => new Map())
     const earlier = known.get(window.record.fault)
     if (earlier) return { window, ...earlier }
-    const own = window.compiled.isOnServices ? serviceHistoryOf(history) : history
-    const counted = faultTypeOf(window.compiled.fault.action).effect(own, own.windows[index]!)
+    const targetHistory = window.compiled.isOnServices ? serviceHistoryOf(history) : history
+    const targetWindow = required(targetHistory.windows[index], 'the window of fault', window.record.fault)
+    const counted = faultTypeOf(window.compiled.fault.action).effect(targetHistory, targetWindow)
     const late = whyFailpointMissed(history, window)
-    const effect = late ? { ...counted, holds: false, text: late } : unlessMissed(own, own.windows[index]!, counted)
+    const effect = late ? { ...counted, holds: false, text: late } : unlessMissed(targetHistory, targetWindow, counted)
     // Late reports may still contradict the effect of a fault that has just ended.
     if (effect.holds && window.gone + ENDING_MS < history.lastRoundAt) known.set(window.record.fault, effect)
     return { window, ...effect }

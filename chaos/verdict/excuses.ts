@@ -7,6 +7,7 @@ import { shutdownOf } from '../../api/observing/node-exit.ts'
 import { isRateLimit } from '../../api/observing/observation.ts'
 import type { Doubt } from '../../api/results/verdict.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { traitsOf } from '../faults/table.ts'
@@ -29,16 +30,19 @@ import { watchedNodes } from '../model/triggers.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt } from './health.ts'
 
-/** Something that was done to a node in this time, and that is no fault of the experiment. */
+/** Something that was done to a node in this time, and that is not one of the experiment's faults. */
 export interface Excuse extends TimeSpan {
   readonly node: string
-  /** It only kept the node waiting, disturbed it as a fault does, took its data, or left it in an unknown state. */
+  /**
+   * What it did to the node: only kept it waiting, disturbed it as a fault does, took its data, or left it in an
+   * unknown state.
+   */
   readonly harm: 'wait' | 'disturbance' | 'lost-data' | 'unknown'
   /** It may have begun this much earlier than it was noticed. */
   readonly unnoticedMs?: number
   /** It began when the nodes were no longer observed, so it can explain only the user's last checks. */
   readonly isAfterRecord?: boolean
-  /** A new node keeps no other from its work. */
+  /** It excuses no time. That applies to a new node, which keeps no other node from its work. */
   readonly takesNoTime?: boolean
   readonly doubt: Doubt
   readonly text: string
@@ -103,7 +107,10 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
   }),
 ]
 
-/** Until the last jump of the time reaches a node, it has a clock that no fault announces. A process confirms a jump within a moment. */
+/**
+ * Returns an excuse for each node that the last jump of the time reached late. Until then, the node has a wrong clock
+ * that no fault announces. A process normally confirms a jump almost immediately.
+ */
 function missedJumps(history: RunHistory): Excuse[] {
   const { timeJumps } = history.record
   const last = timeJumps?.at(-1)
@@ -123,7 +130,7 @@ function missedJumps(history: RunHistory): Excuse[] {
   })
 }
 
-/** Returns the user's commands of which the record does not show what they have done to attached nodes. */
+/** Returns excuses for the user's commands on attached nodes, if the record does not show what those commands did. */
 function unknownCommands(history: RunHistory): Excuse[] {
   const { record, compiled, stops, stopped, names, lastRoundAt } = history
   if (can(record.testnet, 'supervisor')) return []
@@ -148,7 +155,10 @@ function unknownCommands(history: RunHistory): Excuse[] {
   return [...unproven, ...neverBack, ...history.windows.flatMap(window => unprovenHeal(history, window))]
 }
 
-/** Only a block that crosses a former cut shows that the user's command has healed it. */
+/**
+ * Returns excuses if nothing proves that the user's command has healed a cut. Only a block that crosses the former cut
+ * proves it.
+ */
 function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, from, to }: Window): Excuse[] {
   if (!compiled.traits.splitsNetwork || isLasting(compiled) || to >= lastRoundAt) return []
   const sides = (compiled.sides ?? []).filter(side => side.some(node => !stopped.has(node)))
@@ -162,7 +172,10 @@ function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, 
     .map(node => ({ node, from: to, to: Infinity, harm: 'disturbance', doubt: 'failed-command', text }))
 }
 
-/** Returns the restarts that Trellis made for a failpoint in a shutdown, where the fault then did not hit that node. No window shows them. */
+/**
+ * Returns excuses for the restarts that Trellis made to reach a failpoint in a shutdown, if the fault then did not hit
+ * that node. No fault window shows these restarts.
+ */
 function failpointRestarts(history: RunHistory): Excuse[] {
   const { starts = [], exits = [], windows, testnet } = history.record
   return starts.flatMap(({ fault: name }) => {
@@ -186,7 +199,10 @@ function failpointRestarts(history: RunHistory): Excuse[] {
   })
 }
 
-/** Returns the ends of wrappers whose client may have run on, so that the next one finds its ports and data taken. */
+/**
+ * Returns excuses for kills that ended only a wrapper. Its client may have kept running, so that the next client finds
+ * its ports and data in use.
+ */
 function endedWrappers({ record, stops }: RunHistory): Excuse[] {
   const outside = nodesOutOfReach(record)
   return stops.flatMap(({ node, how, from }) => {
@@ -198,15 +214,15 @@ function endedWrappers({ record, stops }: RunHistory): Excuse[] {
 }
 
 /**
- * Returns what faults on services may have done to nodes. A node owes no work without its signer or its database, and must
- * recover only if that comes back with its data.
+ * Returns excuses for what faults on services may have done to nodes. A node need not work without its signer or its
+ * database, and must recover only if that service comes back with its data.
  */
 function missingServices(history: RunHistory): Excuse[] {
   const { record, compiled, names } = history
   return record.windows.flatMap(({ fault, targets, plannedStart: from, endedAt }) => {
     const needing = nodesNeeding(record.testnet, targets)
     if (!needing) return []
-    const { fault: written, outage } = compiled.get(fault)!
+    const { fault: written, outage } = required(compiled.get(fault), 'fault', fault)
     const traits = traitsOf(written.action)
     const to = endedAt ?? (outage === 'throughout' || written.durationMs !== null ? Infinity : from)
     return names.map((node): Excuse => {
@@ -217,14 +233,17 @@ function missingServices(history: RunHistory): Excuse[] {
         record.exits?.some(it => it.node === node && !it.askedBy && isDuring(it)) && !answers.some(({ at }) => at > to)
       const isKnown = needing.includes(node)
       const isUnclear = losesData(traits) || to === Infinity || staysDown || crashes.some(isDuring)
-      const harm = losesData(traits) && isKnown ? 'lost-data' : isUnclear ? 'unknown' : 'wait'
+      const harmWithoutLoss = isUnclear ? 'unknown' : 'wait'
+      const harm = losesData(traits) && isKnown ? 'lost-data' : harmWithoutLoss
       const text = `the fault ${fault} hit ${listed(targets)}, which ${node} ${isKnown ? 'needs' : 'may need; if so, write that in `depends_on`'}`
       return { node, from, to, harm, doubt: 'missing-data', text }
     })
   })
 }
 
-/** Returns the times without an answer, and the refused readings, of nodes that found Trellis' requests too many. */
+/**
+ * Returns excuses for the silences and the refused readings of nodes that applied a rate limit to Trellis' requests.
+ */
 function rateLimits(history: RunHistory): Excuse[] {
   return history.names.flatMap(node => {
     const refused = history.record.history.filter(it => it.node === node && isRateLimit(it.problem ?? ''))
@@ -255,7 +274,10 @@ function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
     .filter(time => time.to - time.from > SPELL_MS && partsInside(refusals, time).length > 0)
 }
 
-/** Returns the parts of a node's holds in which a watchdog may have fired. What comes after a hold is the client's own. */
+/**
+ * Returns excuses for the times in which a thread of the node was held for so long that a watchdog may have fired. What
+ * happens after a hold is the client's responsibility.
+ */
 const longHolds = (history: RunHistory, node: string): Excuse[] =>
   (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, noticedFrom, to }): Excuse | [] => {
     const text = `Trellis had held one of its threads for more than ${span(noticedFrom - from)}, at which a watchdog may end a sound client; shorten the hold, or turn the watchdog off`
@@ -264,7 +286,10 @@ const longHolds = (history: RunHistory, node: string): Excuse[] =>
 
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'
 
-/** Returns until when a node may still be affected. One that has lost its data may never vote again. */
+/**
+ * Returns until when a node may still be affected. A node that has lost its data may never vote again. With
+ * `hasFullTime`, a disturbance lasts for all of `heal.within`, even if the node follows the chain sooner.
+ */
 function affectedUntil(history: RunHistory, excuse: Excuse, hasFullTime: boolean): number {
   const { node, to, harm } = excuse
   if (harm !== 'disturbance') return harm === 'wait' ? to : Infinity
@@ -273,21 +298,24 @@ function affectedUntil(history: RunHistory, excuse: Excuse, hasFullTime: boolean
   return Math.min(settledAt, to + experiment.heal.withinMs)
 }
 
-/** Returns what can explain a failure of these nodes, or without any of the whole chain, that arose in this time. */
+/**
+ * Returns the first excuse that can explain a failure which arose in this time and assumes this premise, or undefined
+ * if there is none. Without `nodes`, the failure is one of the whole chain.
+ */
 export function findExcuse(history: RunHistory, premise: Premise, nodes: readonly string[], time: TimeSpan) {
   // A node cannot miss its data before it has started again, and the loss is known by then.
   const mayBeEarlier = premise === 'calm' || premise === 'chain'
   const earlier = listExcuses(history)
     .filter(({ isAfterRecord }) => !isAfterRecord || time.to > history.ended)
     .filter(({ harm, from, unnoticedMs = 0 }) => harm !== 'wait' && from <= time.to + (mayBeEarlier ? unnoticedMs : 0))
-  const own = earlier.filter(({ node }) => nodes.length === 0 || nodes.includes(node))
+  const ofNodes = earlier.filter(({ node }) => nodes.length === 0 || nodes.includes(node))
   switch (premise) {
     case 'calm':
-      return own.find(each => time.from <= affectedUntil(history, each, false))
+      return ofNodes.find(each => time.from <= affectedUntil(history, each, false))
     case 'start':
-      return own.find(it => mayHaveLostData(it) && time.from <= followsAgainAt(history, it.node, it.to) + POLL_MS)
+      return ofNodes.find(it => mayHaveLostData(it) && time.from <= followsAgainAt(history, it.node, it.to) + POLL_MS)
     case 'disk':
-      return own.find(mayHaveLostData)
+      return ofNodes.find(mayHaveLostData)
     case 'threads':
       return nodes.flatMap(node => longHolds(history, node)).find(it => it.from <= time.to && time.from <= it.to)
     case 'chain': {
@@ -312,8 +340,9 @@ export function othersSuffice(history: RunHistory, taken: ReadonlySet<string>, t
 }
 
 /**
- * Returns how much of a time is excused, and the first excuse in it. The `blamed` nodes have as long to recover from a
- * disturbance as from a fault. A time in which the work `canSpare` the affected nodes does not count.
+ * Returns how many milliseconds of a span are excused, and the first excuse in it. Returns undefined if none are. The
+ * `blamed` nodes get as long to recover from a disturbance as from a fault. A time does not count if `canSpare` says
+ * that the work did not need the affected nodes.
  */
 export function excusedTime(
   history: RunHistory,
@@ -326,7 +355,7 @@ export function excusedTime(
     .flatMap(by => partsInside([{ from: by.from, to: affectedUntil(history, by, blamed.includes(by.node)), by }], time))
   const edges = [...new Set(parts.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
   const lost = edges.slice(1).flatMap((to, before) => {
-    const from = edges[before]!
+    const from = required(edges[before], 'edge', before)
     const taken = parts.flatMap(part => (isWithin([part], from) ? part.by : []))
     return taken[0] && !canSpare?.(new Set(taken.map(({ node }) => node)), { from, to })
       ? { from, to, by: taken[0] }

@@ -1,4 +1,4 @@
-// Which types of transactions a run has exercised. It decides nothing.
+// Reports which types of generated transactions a run has exercised. It does not change the result.
 
 import type { ExercisedType } from '../../api/results/verdict.ts'
 import { generates } from '../faults/transactions/action.ts'
@@ -6,19 +6,19 @@ import type { RunHistory } from '../history/history.ts'
 import { type FollowedDraft, followDrafts } from '../history/workload/drafts.ts'
 import { isSent } from '../model/drafts.ts'
 
-/** Returns all types that the generator knows; none unless a fault has generated. */
+/** Returns an item for each type that the generator knows, or none if no fault has generated transactions. */
 export function exercisedTypes({ record, windows }: RunHistory): ExercisedType[] {
   if (!windows.some(({ compiled }) => generates(compiled))) return []
   const byType = new Map<string, FollowedDraft[]>()
   for (const each of followDrafts(record))
     for (const type of new Set([each.draft.type, ...(each.alsoTypes ?? [])])) byType.getOrInsert(type, []).push(each)
   return (record.generator?.types ?? []).map(({ name, whyLeftOut }) => {
-    const own = byType.get(name) ?? []
-    const sent = own.filter(({ draft, node }) => isSent(draft) && node !== undefined).length
-    const succeeded = own.filter(({ result }) => result === 'succeeded').length
+    const drafts = byType.get(name) ?? []
+    const sent = drafts.filter(({ draft, node }) => isSent(draft) && node !== undefined).length
+    const succeeded = drafts.filter(({ result }) => result === 'succeeded').length
     // A fork during the run can bring a type that was left out at its start.
     if (whyLeftOut !== undefined && succeeded === 0) return { name, sent: 0, succeeded, whyLeftOut }
-    const usualError = findUsualError(own)
+    const usualError = findUsualError(drafts)
     return { name, sent, succeeded, ...(usualError !== undefined && { usualError }) }
   })
 }

@@ -1,5 +1,5 @@
-// The gaps that will take away the pass, as far as they are certain before the first fault (ADR 133). Each comes from
-// the module of its check, and the judge's own rule decides whether it blocks.
+// Predicts the gaps that will keep a run from passing, as far as they are certain before the first fault (ADR 133).
+// Each gap comes from the module of its check, and the judge's own rule decides whether it blocks.
 
 import type { Lacks } from '../../api/abilities.ts'
 import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/results/verdict.ts'
@@ -40,7 +40,10 @@ export function foreseeGaps(
   return all.filter(({ status }) => status === 'blocking')
 }
 
-/** Returns the same as obstacles. Their advice accepts all of them together, because a file has only one such list. */
+/**
+ * Returns the gaps of `foreseeGaps` as obstacles. Their advice is to accept all of them together, because a file has
+ * only one `acceptGaps` list.
+ */
 export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObstacle[] {
   const gaps = foreseeGaps(run, steady)
   const accepted = run.testnet.acceptGaps ?? []
@@ -52,8 +55,9 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
 }
 
 /**
- * Returns what a node or a service lacks if it has run without the watch on its writes. A power loss then takes only
- * what the node writes during the run, which is enough where the gap that this leaves does not block a pass.
+ * Returns the abilities that a node or a service lacks if its writes have not been watched since its first start. A
+ * power loss then takes only what the node writes during the run. That is enough if the resulting gap does not block a
+ * pass.
  */
 export function lacksWithoutWatch(testnet: TestnetFacts, node: string): Lacks {
   const { nodes, acceptGaps = [] } = testnet

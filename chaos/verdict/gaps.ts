@@ -1,4 +1,5 @@
-// The one rule for what a run could not test: a gap in a promise that one of its faults tests takes away the pass.
+// A gap is a promise that a run could not test. This file has the one rule for gaps: if one of the run's faults tests
+// that promise, the run cannot pass.
 
 import { type Finding, type FindingId, findingIds, type Gap, type JudgedGap } from '../../api/results/verdict.ts'
 import { plural } from '../../foundation/text/format.ts'
@@ -34,7 +35,10 @@ export function judgeGap(id: Finding['id'], gap: Gap, { acceptGaps = [] }: Testn
   return { id, reason, fix: `${fix}, or write ${acceptanceOf([...acceptGaps, id])}`, status: 'blocking' }
 }
 
-/** Returns a sentence for each gap that the file shows, and that keeps these faults from passing; by default any. */
+/**
+ * Returns a sentence for each gap that the file shows and that keeps these faults from passing. By default it assumes a
+ * fault that tests all that a restart does.
+ */
 export const gapWarnings = (testnet: TestnetFacts, faults: Faults = [{ tests: restartPromises }]): string[] =>
   findingIds
     .flatMap(id => knownGaps(testnet, id).map(gap => judgeGap(id, gap, testnet, faults)))
@@ -57,8 +61,8 @@ export function acceptedClause(gaps: readonly JudgedGap[]): string {
 }
 
 /**
- * Applies the rule to the result of a check. A failure shows that the promise was tested, so it leaves no gap.
- * Otherwise a blocking gap becomes a doubt, and a check that has any gap or has checked nothing gets no tick.
+ * Applies the rule for gaps to the result of a check. A failure shows that the promise was tested, so it leaves no gap.
+ * Otherwise a blocking gap becomes a doubt. A check that has any gap, or has checked nothing, is not shown as passed.
  */
 export function withGapsJudged(
   result: NamedResult,

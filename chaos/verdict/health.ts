@@ -1,9 +1,12 @@
-// When each node owes its work. A node is healthy from the end of the testnet's start on, except while a fault touches it and until it has recovered.
+// Decides when each node is healthy, and so "owes" its work: the checks may then demand that it answers and takes part
+// in the chain. A node is healthy once the testnet has started up, except while a fault touches it and until it has
+// recovered.
 
 import { can } from '../../api/abilities.ts'
 import { composeLinks, type Link, linkValue, openLink } from '../../api/control/link.ts'
 import { LONGEST_LATENCY_MS } from '../../api/testnet/geography.ts'
 import { mayHaveLeader } from '../../api/testnet/promises.ts'
+import { required } from '../../foundation/required.ts'
 import { onlySends } from '../faults/transactions/action.ts'
 import { holdsQuorum } from '../history/chain/validator-sets.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../history/constants.ts'
@@ -54,9 +57,9 @@ const withWaits =
     unionOf([...cuts, ...(record.upstream?.waits ?? [])])
 
 /**
- * Returns the faults that delay traffic no more than the Internet does, and with a round trip that fits between two blocks. More than that
- * can exceed the fixed timeouts of a sound client. Where short delays add up to a long one, the later fault disturbs its targets.
- * Of two that start together, that is the one with fewer targets.
+ * Returns the faults that delay traffic no more than the Internet does, and whose round trip fits between two blocks. A
+ * longer delay can exceed the fixed timeouts of a sound client. If short delays add up to a long one, the later fault
+ * counts as disturbing its targets. If two start together, the one with fewer targets counts as the later.
  */
 function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWindow[] {
   const limitMs = Math.min(LONGEST_LATENCY_MS, testnet.blockIntervalMs / 2) - (testnet.latencyMs ?? 0)
@@ -76,7 +79,10 @@ function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWind
   return ordinary.map(({ record }) => record)
 }
 
-/** Returns when each node owes answers. Unless these may need a leader, it does so in a cut too, and only its end disturbs it. */
+/**
+ * Returns when each node owes answers. It also owes them during a cut, and only the end of the cut disturbs it, unless
+ * its answers may need a leader.
+ */
 export const answersOwed = oncePerHistory(history =>
   // A command of the user may cut a node from its observer too.
   mayHaveLeader(history.record.testnet) || !can(history.record.testnet, 'linkRules')
@@ -91,9 +97,10 @@ interface AnsweredRequest {
 }
 
 /**
- * Returns when a node owes a kind of request: while it is healthy and keeps up with the chain. While the chain waits, as in an election,
- * a request may wait with it. So that time counts only if the node is alone, or if others have `answered` such requests throughout.
- * After damage to its files, an error is the right answer.
+ * Returns when a node owes a kind of request, which is while it is healthy and keeps up with the chain. While the chain
+ * waits, as in an election, a request may wait too. So that time counts only if the node is alone, or if other nodes
+ * have `answered` such requests throughout. The time after damage to its files does not count, because an error is then
+ * the right answer.
  */
 export function servingTimes(history: RunHistory, node: string, answered: readonly AnsweredRequest[]): TimeSpan[] {
   const { incomplete, damagedAt } = timelineOf(history, node)
@@ -132,7 +139,11 @@ const paceOf = oncePerHistory(history => {
     })
 })
 
-/** `disturbing`: returns the disturbances of a node that is cut off in these times. `harmless`: faults that disturb no node. */
+/**
+ * Returns the times in which each node was undisturbed.
+ * @param disturbing Returns the disturbances of a node that is cut off in the given times.
+ * @param harmless The faults that disturb no node.
+ */
 function undisturbed(
   history: RunHistory,
   disturbing: (cuts: TimeSpan[]) => TimeSpan[],
@@ -174,7 +185,10 @@ function probingOf({ record: { generator }, began, injecting }: RunHistory, name
   return [{ from: began, to: Math.min(generator.readyAt, injecting), isUnproven: true }]
 }
 
-/** Every fault touches its targets, unless it only sends or found nothing to act on. `cutOffSpans` covers a plain cut, and the timelines an upgrade. */
+/**
+ * Returns when faults touched each node. Every fault touches its targets, unless it only sends transactions or found
+ * nothing to act on. A plain cut is left to `cutOffSpans`, and an upgrade to the timelines.
+ */
 function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Disturbance & { readonly node: string })[] {
   return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
@@ -203,8 +217,9 @@ function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Distur
 }
 
 /**
- * Returns when each node was cut off from the quorum, or had a link that was cut only in one direction or while a way around it remained.
- * Protocols that do not relay their messages promise nothing then. Without the quorum there is no leader, who may be needed for an answer.
+ * Returns when each node was cut off from the quorum. A link that was cut in only one direction, or with a way around
+ * it, counts too, because protocols that do not relay their messages promise nothing then. Without the quorum there is
+ * no leader, and an answer may need one.
  */
 function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
   const { blocks, finality } = history.record.testnet
@@ -243,7 +258,7 @@ const leadFinder = oncePerHistory(({ rounds, connectivity }): ((answer: NodeAnsw
     leads
       .getOrInsertComputed(round, () => new Map())
       .getOrInsertComputed(connectivity.at(at).heardBy(chain.name), heard =>
-        highestOf([chain, ...rounds[round]!.views.filter(({ name }) => heard.has(name))]),
+        highestOf([chain, ...required(rounds[round], 'round', round).views.filter(({ name }) => heard.has(name))]),
       )
 })
 
@@ -262,8 +277,9 @@ export function followsAgainAt(history: RunHistory, name: string, to: number): n
 }
 
 /**
- * A node has recovered when it follows the chain with a new block: its timeouts may have grown under any fault. If other faults go
- * on, it must do so within `heal.within`.
+ * Returns when a node has recovered from a disturbance that ended at `to`. It has recovered when it follows the chain
+ * with a new block, because its timeouts may have grown under any fault. If other faults go on, it must recover within
+ * `heal.within`.
  */
 function recoveredAt(history: RunHistory, name: string, to: number): number {
   const followsAt = followsAgainAt(history, name, to)

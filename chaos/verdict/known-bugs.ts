@@ -1,12 +1,17 @@
-// The one rule for `promises.knownBugs`: a failure that a listed bug explains decides nothing, and takes away the tick.
+// The one rule for `promises.knownBugs`: a failure that a listed bug explains does not fail the run, but its check is
+// not shown as passed either.
 
 import { type KnownFind, MAX_EVIDENCE } from '../../api/results/verdict.ts'
 import { listsVersion } from '../../api/testnet/known-bugs.ts'
+import { groupByKey } from '../history/groups.ts'
 import type { RunHistory } from '../history/history.ts'
 import { versionsIn } from '../history/nodes/versions.ts'
 import type { Answer, NamedResult } from './answer.ts'
 
-/** Marks a failure or a doubt as known if a listed bug has its symptom, and the release that each of its nodes ran. */
+/**
+ * Marks a failure or a doubt as known if a listed bug has its symptom, and lists the release that each of its nodes
+ * ran.
+ */
 export function unlessKnown(history: RunHistory, answer: Answer): Answer {
   const { holds, symptom, request = '', nodes = [], at = Infinity, causedAt = at, lastAt = causedAt } = answer
   const { knownBugs } = history.record.testnet
@@ -21,17 +26,19 @@ export function unlessKnown(history: RunHistory, answer: Answer): Answer {
 
 /** Returns one find for each known bug that a check has met. */
 export function knownFinds({ id, answers }: NamedResult): KnownFind[] {
-  const met = answers.filter(({ known }) => known)
-  return [...Map.groupBy(met, ({ known }) => `${known!.symptom} ${known!.issue}`).values()].map(same => ({
+  const met = answers.flatMap(({ known, nodes = [], text }) => (known ? { known, nodes, text } : []))
+  return [...groupByKey(met, ({ known }) => `${known.symptom} ${known.issue}`).values()].map(same => ({
     id,
-    ...same[0]!.known!,
-    versions: [...new Set(same.flatMap(({ known }) => known!.versions))],
-    nodes: [...new Set(same.flatMap(({ nodes }) => nodes!))],
+    ...same[0].known,
+    versions: [...new Set(same.flatMap(({ known }) => known.versions))],
+    nodes: [...new Set(same.flatMap(({ nodes }) => nodes))],
     evidence: same.slice(0, MAX_EVIDENCE).map(({ text }) => text),
   }))
 }
 
-/** Returns the answers that make the finding. Beside a known bug, only failures and doubts remain. */
+/**
+ * Returns the answers that make up the finding. If the check has met a known bug, only its failures and doubts remain.
+ */
 export const withoutKnown = (answers: readonly Answer[]): readonly Answer[] =>
   answers.some(({ known }) => known) ? answers.filter(({ holds }) => !holds) : answers
 

@@ -7,7 +7,7 @@ import { hasRotation, hasSlots, isFinalByVotes } from '../../api/testnet/promise
 import { sumOfWeights } from '../model/chain/quorum.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-/** Only a schedule promises each validator a block. */
+/** Returns whether each validator is promised a block, which only a schedule does. */
 const promisesTurns = (testnet: TestnetFacts): boolean =>
   (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0
 
@@ -33,7 +33,7 @@ export const unknownValidatorNames = (example: string): Gap => ({
   fix: "let `exec.setup` write each node's name in the set as its `validator` into trellis-identities.json (docs/guides/validators.md#addresses)",
 })
 
-/** The gap of a chain whose file says nothing about its finality. Each line of the fix closes it. */
+/** The gap of a chain whose file says nothing about its finality. Each of the three settings in the fix closes it. */
 export const unknownFinality: Gap = {
   reason: 'no node named a final block',
   fix: 'write `chain.promises.finality: instant` if each block is final at once, as with BFT, or `none` if no block ever is, or `chain.promises.finalityDistance: N` if finality comes N blocks later',

@@ -2,6 +2,7 @@
 
 import { isRateLimit } from '../../api/observing/observation.ts'
 import type { Operation } from '../../api/workload/operations.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import { REPEATS } from '../history/constants.ts'
 import { respondsWithinMs } from '../history/heal.ts'
@@ -18,11 +19,11 @@ export interface Try {
   readonly node: string
   readonly start: number
   readonly end: number
-  /** What was asked, such as "the read of KEY". The repetitions of a request have the same text. */
+  /** The request in words, such as "the read of KEY". The repetitions of a request have the same text. */
   readonly request: string
   readonly failed?: boolean | undefined
   readonly reason?: string | undefined
-  /** Shown with a failure. */
+  /** The operation that is shown as evidence of a failure. */
   readonly operation?: Operation
 }
 
@@ -33,19 +34,19 @@ export interface RequestKind {
   readonly nameOfMost?: string
   /** One answer shows that a restarted process is ready for all such requests. */
   readonly needsNoIndex?: boolean
-  /** The groups that owe it although none of their nodes has ever answered it. */
+  /** The groups that must serve this kind even if none of their nodes has ever answered it. */
   readonly owedBy?: readonly (string | undefined)[]
   /** The longest time for which a request may fail, and the field that sets it. By default that is `respondsWithin`. */
   readonly within?: { readonly ms: number; readonly field: string }
 }
 
-/** Failed tries of one process, without a success between them. */
+/** The failed tries of one request at one process, without a success between them. */
 interface Streak {
   readonly request: string
   readonly tries: Try[]
-  /** The errors before this time are those of a start. */
+  /** Errors before this time are excused, because the process was still starting. */
   readonly owedFrom: number
-  /** How many answers have followed its last try, up to the next streak of its request. */
+  /** How many successful answers have followed the streak's last try, up to the next streak of its request. */
   answers: number
 }
 
@@ -63,15 +64,15 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
   const groupOf = (node: string) => history.nodeOf(node)?.group
   const offering = new Set([...answered.map(({ node }) => groupOf(node)), ...(kind.owedBy ?? [])])
   const counted = tries.filter(({ reason = '' }) => !isRateLimit(reason)).sort((a, b) => a.start - b.start)
-  return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, own]) => {
-    if (!history.full.includes(node) || !offering.has(groupOf(node)) || !own.some(({ failed }) => failed)) return []
+  return [...Map.groupBy(counted, ({ node }) => node)].flatMap(([node, ofNode]) => {
+    if (!history.full.includes(node) || !offering.has(groupOf(node)) || !ofNode.some(({ failed }) => failed)) return []
     const serving = servingTimes(history, node, answered)
     const starts = startsOf(history, node)
-    const byProcess = Map.groupBy(own, ({ start }) => lastIndexUpTo(starts, at => at, start))
+    const byProcess = Map.groupBy(ofNode, ({ start }) => lastIndexUpTo(starts, at => at, start))
     return [...byProcess].flatMap(([index, ofProcess]) => {
       if (index < 0) return []
       // A process may build its index after its start. It has as long for that as for any recovery.
-      const readyAt = starts[index]! + history.record.experiment.heal.withinMs
+      const readyAt = required(starts[index], 'start', index) + history.record.experiment.heal.withinMs
       const streaks = findStreaks(ofProcess, kind, readyAt, index > 0)
       const answers = [...streaks, ...joinStreaks(streaks, kind)].flatMap(
         streak => judgeStreak(history, streak, kind, serving) ?? [],
@@ -102,21 +103,26 @@ function findStreaks(tries: readonly Try[], kind: RequestKind, readyAt: number, 
       } else if (streak?.answers === 0) streak.tries.push(attempt)
       else {
         // After a restart, an index may have its newest blocks long before the old ones.
-        const proof = !isRestart ? kind.name : kind.needsNoIndex ? request : attempt.request
-        streaks.push({ request, tries: [attempt], owedFrom: answered.has(proof) ? -Infinity : readyAt, answers: 0 })
-        newest.set(request, streaks.at(-1)!)
+        const proofAfterRestart = kind.needsNoIndex ? request : attempt.request
+        const proof = isRestart ? proofAfterRestart : kind.name
+        const begun = { request, tries: [attempt], owedFrom: answered.has(proof) ? -Infinity : readyAt, answers: 0 }
+        streaks.push(begun)
+        newest.set(request, begun)
       }
     }
   return streaks
 }
 
-/** Returns the series of long streaks of the whole kind that only one or two answers separate, each as one streak. */
+/**
+ * Joins long streaks of the whole kind that only one or two answers separate, and returns each such series as one
+ * streak.
+ */
 function joinStreaks(streaks: readonly Streak[], { name, nameOfMost }: RequestKind): Streak[] {
   if (nameOfMost === undefined) return []
   const series: Streak[][] = [[]]
   for (const streak of streaks.filter(({ request }) => request === name)) {
     const isLong = oneAfterAnother(streak.tries).length >= REPEATS
-    if (isLong) series.at(-1)!.push(streak)
+    if (isLong) required(series.at(-1), 'the last series').push(streak)
     if (!isLong || streak.answers >= REPEATS) series.push([])
   }
   return series
@@ -124,11 +130,12 @@ function joinStreaks(streaks: readonly Streak[], { name, nameOfMost }: RequestKi
     .map(parts => ({
       request: nameOfMost,
       tries: parts.flatMap(({ tries }) => tries),
-      owedFrom: parts[0]!.owedFrom,
-      answers: parts.at(-1)!.answers,
+      owedFrom: required(parts[0], 'the first streak of a series').owedFrom,
+      answers: required(parts.at(-1), 'the last streak of a series').answers,
     }))
 }
 
+/** Returns the answer on one streak, or undefined if the streak proves nothing and cannot grow any more. */
 function judgeStreak(
   history: RunHistory,
   streak: Streak,
@@ -137,12 +144,12 @@ function judgeStreak(
 ): Answer | undefined {
   const { record, lastRoundAt, injecting } = history
   const { ms: limitMs, field } = within ?? { ms: respondsWithinMs(record.testnet), field: 'promises.respondsWithin' }
-  const { node, start: beganAt } = streak.tries[0]!
+  const { node, start: beganAt } = required(streak.tries[0], 'the first try of a streak')
   const owed = oneAfterAnother(
     streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)),
   )
   // The next try of a request that hangs takes as long as the last one.
-  const newest = streak.tries.at(-1)!
+  const newest = required(streak.tries.at(-1), 'the last try of a streak')
   const isRecent = newest.end + (newest.end - newest.start) > lastRoundAt - limitMs
   const mayGoOn = streak.answers === 0 && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
   // The runner repeats a failed request as long as the run lasts, also where no try can count.
@@ -150,8 +157,8 @@ function judgeStreak(
   const isOpen = mayGoOn && lastRoundAt < Math.max(beganAt, healthyAt, streak.owedFrom) + REPEATS * limitMs
   if (owed.length < REPEATS) return isOpen ? passes('no request kept failing', true) : undefined
 
-  const first = owed[0]!
-  const last = owed.at(-1)!
+  const first = required(owed[0], 'the first try that counts')
+  const last = required(owed.at(-1), 'the last try that counts')
   const time = { from: first.start, to: last.start }
   const failed = `${node} failed ${streak.request} for ${span(last.start - first.start)}`
   const said = {
@@ -172,7 +179,7 @@ function judgeStreak(
   return { ...answer, isOpen: mayGoOn }
 }
 
-/** Returns the tries that came one after the other. Those that were open together count once. */
+/** Returns the tries that came one after the other. Tries that overlap in time count once. */
 export function oneAfterAnother<T extends Pick<Try, 'start' | 'end'>>(tries: readonly T[]): T[] {
   const turns: T[] = []
   for (const attempt of tries) if (attempt.start >= (turns.at(-1)?.end ?? -Infinity)) turns.push(attempt)

@@ -1,5 +1,6 @@
 // Judges harm that an experiment demands, such as a least depth of a reorg.
 
+import { required } from '../../foundation/required.ts'
 import { onlySends } from '../faults/transactions/action.ts'
 import type { RunHistory, Window } from '../history/history.ts'
 import { isCutOffInFaults } from '../history/history.ts'
@@ -7,9 +8,9 @@ import type { TimeSpan } from '../model/network/connectivity.ts'
 import { type Answer, doubts, fails } from './answer.ts'
 import { effectsOf, unprovenBarriers } from './effects.ts'
 
-/** Whether the faults of these times are known to have done their harm, so that a limit may demand that harm. */
+/** Returns whether the faults in these spans are known to have taken effect, so that a limit may demand their harm. */
 function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
-  // The recovery is the work of all faults.
+  // All faults count for the recovery.
   const isInside = (window: Window): boolean =>
     spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.calm.from))
   // That transactions were executed says nothing about the faults beside them.
@@ -21,9 +22,11 @@ function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
 }
 
 /** Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults took effect. */
-export const missedHarm = (history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer =>
-  didHarm(history, spans)
-    ? fails('promise', { text, arose: { from: history.began, to: spans.at(-1)!.to }, suspects: [] }, isOpen)
-    : isCutOffInFaults(history.record)
-      ? doubts('aborted', `${text}, but the journal ends during the faults`)
-      : doubts('no-effect', `${text}, but a fault may have had no effect`)
+export function missedHarm(history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer {
+  if (didHarm(history, spans)) {
+    const { to } = required(spans.at(-1), 'the last span of a limit')
+    return fails('promise', { text, arose: { from: history.began, to }, suspects: [] }, isOpen)
+  }
+  if (isCutOffInFaults(history.record)) return doubts('aborted', `${text}, but the journal ends during the faults`)
+  return doubts('no-effect', `${text}, but a fault may have had no effect`)
+}

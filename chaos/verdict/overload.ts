@@ -2,11 +2,17 @@
 
 import type { Verdict } from '../../api/results/verdict.ts'
 
-/** Whether the machine may have been too slow for the run. That also keeps a testnet from its steady state. */
+/**
+ * Returns whether the machine may have been too slow for the run. A slow machine can also keep a testnet from its
+ * steady state.
+ */
 export const wasOverloaded = ({ findings }: Pick<Verdict, 'findings'>): boolean =>
   findings.some(({ cause }) => cause === 'late-machine' || cause === 'no-steady-state')
 
-/** Whether a late machine made the run inconclusive. What then had too little time is no further reason. */
+/**
+ * Returns whether only a late machine made the run inconclusive. Checks that then had too little time do not count as
+ * another reason.
+ */
 export function isOnlyOverloaded({ result, findings }: Pick<Verdict, 'result' | 'findings'>): boolean {
   const doubts = new Set(findings.flatMap(({ passed, cause }) => (passed || cause === 'too-short' ? [] : [cause])))
   return result === 'inconclusive' && doubts.size === 1 && doubts.has('late-machine')

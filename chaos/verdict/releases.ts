@@ -1,4 +1,5 @@
-// What shows that the releases of a run differ. It decides nothing, because two builds may report one version.
+// Reports the evidence that the releases of a run really differ. It does not change the result, because two builds may
+// report the same version.
 
 import { type RanImage, UNREADABLE } from '../../api/results/ran-images.ts'
 import { MAX_EVIDENCE, type ReleaseReport } from '../../api/results/verdict.ts'
@@ -22,7 +23,10 @@ export function releaseReports(history: RunHistory): ReleaseReport[] {
   return [...alike.values()].map(nodes => ({ nodes, ...shownBy(nodes[0] ?? '') }))
 }
 
-/** Compares the contents, because a copy of a program has another path, and one image can have several names. */
+/**
+ * Compares the programs that a node ran before and after the faults. It compares their contents, because a copy of a
+ * program has another path, and one image can have several names.
+ */
 function comparePrograms({ imagesBefore = [], images = [] }: RunRecord, node: string): ReleaseReport['programs'] {
   const digestsIn = (all: readonly RanImage[]) =>
     new Set(all.flatMap(({ digest, users }) => (users.includes(node) ? digest : [])))

@@ -1,10 +1,12 @@
-// Where a node gave up a block that it had finalized, although no fault deleted or damaged its data. A power loss and a failing disk
-// excuse nothing: a node must have synced a block before it calls it final.
+// Finds setbacks: moments at which a node gave up a block that it had finalized, although no fault deleted or damaged
+// its data. A power loss or a failing disk is no excuse, because a node must have synced a block to disk before it
+// calls it final.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { shortHash } from '../../api/values/hash.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
-import { containing } from '../history/chain/chains.ts'
+import { containmentTest } from '../history/chain/chains.ts'
 import type { RunHistory } from '../history/history.ts'
 import { crashesIn, type NodeTimeline, timelinesOf } from '../history/nodes/timeline.ts'
 import { oncePerHistory } from '../history/once.ts'
@@ -13,9 +15,9 @@ import { blocksAbove } from '../model/chain/convergence.ts'
 import type { CheckResult, Violation } from './answer.ts'
 
 export interface Setback extends Violation {
-  /** A new process came back with less. Otherwise a running one went back. */
+  /** It is true if a new process came back with fewer final blocks, and false if a running process went back. */
   readonly isRestart: boolean
-  /** One sample alone may have been recorded out of order. */
+  /** It is false if only one sample shows the setback, because that sample may have been recorded out of order. */
   readonly isCertain: boolean
 }
 
@@ -29,11 +31,14 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
   }),
 )
 
-/** Dates each loss by the end of the process before it. The loss often shows only after the fork that it has caused. */
+/**
+ * Sets `causedAt` of each answer to the end of the process before the loss. A loss often shows only after the fork that
+ * it has caused.
+ */
 export function datedByRestart(history: RunHistory, result: CheckResult): CheckResult {
   const ends = [
     ...history.stops.filter(({ how }) => how !== 'pause'),
-    // A crash stays ahead of what it has lost.
+    // The added millisecond makes the verdict name a crash before the loss that it has caused.
     ...crashesIn(history).map(({ node, at }) => ({ node, from: at + 1 })),
   ]
   const answers = result.answers.map(answer => {
@@ -48,12 +53,20 @@ function* setbacksIn(
   history: RunHistory,
   { name, processes, damagedAt, partlyEnded }: NodeTimeline,
 ): Generator<Setback> {
-  /** `wasOnChain`: a node that syncs may know of a final block before it has it. */
-  let best: { block: BlockRef; isOn: ReturnType<typeof containing>; wasOnChain: boolean; since: number } | undefined
+  /**
+   * The node's highest final block so far. `wasOnChain` is needed because a node that syncs may know of a final block
+   * before it has that block.
+   */
+  let best:
+    | { block: BlockRef; isOn: ReturnType<typeof containmentTest>; wasOnChain: boolean; since: number }
+    | undefined
   for (const [index, { answers, mayHaveLostData, mayLackBlocks }] of processes.entries()) {
     const before = processes[index - 1]?.answers.at(-1)?.chain
     const lost =
-      before && best ? blocksAbove(before, answers[0]!.chain.height) - blocksAbove(before, best.block.height) : 0
+      before && best
+        ? blocksAbove(before, required(answers[0], 'the first answer of a process of', name).chain.height) -
+          blocksAbove(before, best.block.height)
+        : 0
     if (mayHaveLostData || (mayLackBlocks > 0 && lost <= mayLackBlocks)) best = undefined
     let isRestart = true
     let previous: Setback | undefined
@@ -89,7 +102,7 @@ function* setbacksIn(
       previous = undefined
       if (finalized.height === 0) continue
       const same = finalized.hash === best?.block.hash ? best : undefined
-      const isOn = same?.isOn ?? containing(history, finalized)
+      const isOn = same?.isOn ?? containmentTest(history, finalized)
       best = { block: finalized, isOn, wasOnChain: same?.wasOnChain || isOn(chain) === true, since: same?.since ?? at }
     }
   }

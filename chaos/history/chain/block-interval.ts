@@ -1,20 +1,30 @@
 // Measures the mean time between blocks, and compares it with the one that the testnet's file declares. Pure.
 
 import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { blocksAbove, isOneHead, type SampleRound } from '../../model/chain/convergence.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
-/** The scatter of fewer waits for a new head says nothing. */
+/** With fewer waits for a new head than this, their scatter says nothing. */
 export const LEAST_WAITS = 8
 /** A declared interval may be off by this factor. The judge allows for that much, and a busy machine can cause it. */
 const TOLERATED_FACTOR = 1.5
-/** Chance explains a difference less often than this. It is that small because the comparison is repeated with each block. */
+/**
+ * A difference is certain if chance explains it with less than this probability. It is so small because the comparison
+ * is repeated with each block.
+ */
 const BY_CHANCE = 1e-6
-/** The same in standard errors. These are estimated from few waits, so it takes more of them than for a normal distribution. */
+/**
+ * A difference is also certain at this many standard errors. They are estimated from few waits, so it takes more of
+ * them than for a normal distribution.
+ */
 const CERTAIN_ERRORS = 7
-/** The same for the evenness of waits. It is smaller still, because the rounds make waits look more even than they are. */
+/**
+ * Waits are too even for a lottery if chance explains them with less than this probability. It is smaller than
+ * `BY_CHANCE`, because the rounds make waits look more even than they are.
+ */
 const EVEN_BY_CHANCE = 1e-8
 
 export interface MeasuredInterval {
@@ -24,7 +34,10 @@ export interface MeasuredInterval {
   readonly blocks: number
   /** How often a new head was seen. Several blocks may come between two rounds. */
   readonly waits: number
-  /** Nothing is promised, and the waits are not too even for a lottery. A small `error` may then be chance. */
+  /**
+   * It is true if the chain promises no schedule, and the waits are not too even for a lottery. A small `error` may
+   * then be chance.
+   */
   readonly mayBeLottery: boolean
 }
 
@@ -45,7 +58,9 @@ export function measureInterval(
     if (height !== undefined) heads.push({ at: lead.seenAt, blocks: blocksAbove(lead, height) })
     height = lead.height
   }
-  const waits = heads.slice(1).map(({ at, blocks }, before) => ({ ms: at - heads[before]!.at, blocks }))
+  const waits = heads
+    .slice(1)
+    .map(({ at, blocks }, before) => ({ ms: at - required(heads[before], 'head', before).at, blocks }))
   const ms = waits.reduce((sum, wait) => sum + wait.ms, 0)
   const blocks = waits.reduce((sum, wait) => sum + wait.blocks, 0)
   if (ms <= 0) return undefined
@@ -59,7 +74,7 @@ export function measureInterval(
   return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length, mayBeLottery }
 }
 
-/** Whether the measurement is too far from the declared interval, which may still be chance. */
+/** Returns whether the measurement is too far from the declared interval. That may still be chance. */
 export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boolean =>
   Math.max(meanMs / declaredMs, declaredMs / meanMs) > TOLERATED_FACTOR
 
@@ -76,7 +91,9 @@ export function contradictionOf(measured: MeasuredInterval, declaredMs: number):
   return `spec.chain.blockInterval is ${span(declaredMs)}, but the chain made a block every ${span(meanMs)} (${blocks} blocks in ${span(blocks * meanMs)}): write \`blockInterval: ${Math.round(Number(meanMs.toPrecision(2)))}ms\`, or leave it out and Trellis measures it`
 }
 
-/** Returns the longest interval that a run may have to work with, where it has this time for its steady state. */
+/**
+ * Returns the longest block interval that a run may have to work with, if it has `steadyMs` to reach its steady state.
+ */
 export const longestIntervalMs = (
   { blockIntervalMs, blockIntervalFrom }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalFrom'>,
   steadyMs: number,
@@ -89,7 +106,7 @@ export const longestMeasuredMs = ({
 }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
   blockIntervalMs * Math.exp(3 * blockIntervalError)
 
-/** Some node reports some block sooner than this, also on a busy machine. */
+/** At least one node reports at least one block sooner than this after it was made, even on a busy machine. */
 const OLD_TIME_MS = 4_000
 
 /** Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a new block. */

@@ -1,6 +1,8 @@
-// The blocks of all branches as one tree, from samples, events and the workload's readings.
+// The blocks of all branches as one tree, built from the samples, the events and the results that the workload has
+// read.
 
 import { hashKey } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { oncePerHistory } from '../once.ts'
 import { lastIndexUpTo } from '../spans.ts'
 import { workloadOf } from '../workload/workload.ts'
@@ -8,18 +10,18 @@ import type { ReadBlock } from '../workload/workload-log.ts'
 
 export interface TreeBlock {
   readonly height: number
-  /** Undefined if no node gave them. */
+  /** The results of the block's transactions, or undefined if no node gave them. */
   readonly results?: ReadBlock | undefined
   parent?: TreeBlock
-  /** Its highest descendant, or itself. Blocks with the same tip form a branch. */
+  /** The block's highest descendant, or the block itself. Blocks with the same tip form a branch. */
   tip: TreeBlock
-  /** The block at which its branch leaves a longer one. */
+  /** The block at which this block's branch leaves a longer branch. */
   fork?: TreeBlock | undefined
 }
 
 interface Level {
   readonly height: number
-  /** The newest block of each branch at this height. It is a lower one where the branch skips the height. */
+  /** The newest block of each branch at this height. For a branch that skips the height, it is a lower block. */
   readonly blocks: TreeBlock[]
 }
 
@@ -27,6 +29,9 @@ interface Level {
 export const indexAtHeight = (entries: readonly { readonly height: number }[], height: number): number =>
   lastIndexUpTo(entries, entry => entry.height, height)
 
+/**
+ * Returns the tree of a history. `blocks` and `levels` are ordered by height, and `find` takes a hash in any spelling.
+ */
 export const blockTreeOf = oncePerHistory(history => {
   const read = workloadOf(history).log.blocks
   const byHash = new Map<string, TreeBlock>()
@@ -35,10 +40,12 @@ export const blockTreeOf = oncePerHistory(history => {
   const add = (hash: string, height: number): TreeBlock =>
     byHash.getOrInsertComputed(hashKey(hash), key => (height > 0 ? leaf(height, read.get(key)) : genesis))
   const find = (hash: string): TreeBlock | undefined => byHash.get(hashKey(hash))
+  /** Like `find`, for a block that the workload has read or that has a recorded parent. It throws for an unknown hash. */
+  const get = (hash: string): TreeBlock => required(find(hash), 'block', hash)
   for (const { hash, height } of read.values()) add(hash, height)
   for (const [hash, height] of history.blocks.heights) add(hash, height)
   for (const [hash, parent] of [...history.blocks.parents, ...read.values().map(it => [it.hash, it.parent] as const)]) {
-    const block = find(hash)!
+    const block = get(hash)
     const below = add(parent, block.height - 1)
     if (below.height < block.height) block.parent = below
   }
@@ -57,7 +64,7 @@ export const blockTreeOf = oncePerHistory(history => {
   /** Returns the newest block at a height of each branch that grows at least to the height `reaching`. */
   const at = (height: number, reaching = 0): TreeBlock[] =>
     levels[indexAtHeight(levels, height)]?.blocks.filter(({ tip }) => tip.height >= Math.max(height, reaching)) ?? []
-  return { blocks, levels, find, between, at }
+  return { blocks, levels, find, get, between, at }
 })
 
 function leaf(height: number, results?: ReadBlock): TreeBlock {

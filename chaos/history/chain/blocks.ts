@@ -1,6 +1,7 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { heightAtDepth, highestHead, highestOf, type NodeChain } from '../../model/chain/convergence.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
@@ -12,17 +13,17 @@ export interface BlockFacts {
   readonly hash: string
   readonly parent: string
   readonly height: number
-  /** The most that a node reported: a client may show a block before it has its body. */
+  /** The highest number of transactions that a node reported. A client may show a block before it has its body. */
   readonly transactions: number
-  /** Whether its transactions were counted, and no node has found any. */
+  /** Whether nodes have counted its transactions, and none has found any. */
   readonly isEmpty: boolean
-  /** Node that made it; undefined when no event names one of the testnet. */
+  /** The node that made the block, or undefined if no event names a node of the testnet. */
   readonly maker: string | undefined
   /** Whether an event names a producer, which may be an attacker or a validator from outside. */
   readonly isSigned: boolean
-  /** It was made after this time, at which its maker and the node that showed it first did not have it yet. */
+  /** The block was made after this time, at which neither its maker nor the node that showed it first had it. */
   readonly notBefore: number
-  /** It was made before this time, at which a node first showed it. */
+  /** The block was made before this time, at which a node first showed it. */
   readonly seenAt: number
   /** The time in its header. That may be the time of a template, of a slot or of a skewed clock. */
   readonly stampedAt: number
@@ -33,11 +34,14 @@ export interface BlockFacts {
 }
 
 export interface BlockHistory {
-  /** Blocks of which an event was recorded, by hash. */
+  /** The blocks for which an event was recorded, by hash. */
   readonly known: ReadonlyMap<string, BlockFacts>
-  /** Parent by hash, by the events and by the chains that the samples list. */
+  /** The parent of each block by hash, from the events and from the chains that the samples list. */
   readonly parents: ReadonlyMap<string, string>
-  /** Height by hash, from the same sources. Where they differ it is the highest, so that one wrong answer makes no gap. */
+  /**
+   * The height of each block by hash, from the same sources. If they differ, the highest counts, so that one wrong
+   * answer makes no gap.
+   */
   readonly heights: ReadonlyMap<string, number>
 }
 
@@ -46,17 +50,20 @@ type Sighting = NodeChain & { readonly seenAt: number }
 
 const receivedAt = ({ event }: BlockReport): number => event.receivedAt ?? event.at
 
-/** Collects the blocks as reports and rounds come. It derives the facts of a block again only when these can change them. */
+/**
+ * Collects the blocks as events and rounds arrive. It derives the facts of a block again only when the new data can
+ * change them.
+ */
 export class BlockLog {
   readonly history = {
     known: new Map<string, BlockFacts>(),
     parents: new Map<string, string>(),
     heights: new Map<string, number>(),
   }
-  /** The names of the nodes, by all that an event may give as the producer. */
+  /** The name of each node, by every name, peer id or key that an event may give as the producer. */
   readonly #makers: ReadonlyMap<string, string>
   readonly #reports = new Map<string, BlockReport[]>()
-  /** What the chains of the samples say about a block. `first` is the one that listed it first. */
+  /** What the chains of the samples say about each block. `first` is the chain that listed the block first. */
   readonly #listings = new Map<string, { readonly first: Sighting; height: number; parent?: string | undefined }>()
   readonly #views = new Map<string, Sighting[]>()
   /** The highest head of the first answers. */
@@ -76,11 +83,11 @@ export class BlockLog {
     for (const round of rounds)
       for (const view of round.views) {
         this.#oldHeight ??= highestHead(round)
-        const own = this.#views.getOrInsert(view.name, [])
+        const sightings = this.#views.getOrInsert(view.name, [])
         // Most rounds show the same chain as the one before, as the same list.
-        if (own.at(-1)?.recent !== view.recent) for (const hash of this.#list(view)) changed.add(hash)
+        if (sightings.at(-1)?.recent !== view.recent) for (const hash of this.#list(view)) changed.add(hash)
         // The age of an answer may date it before the previous one, and a search by time needs them in order.
-        own.splice(own.findLastIndex(({ seenAt }) => seenAt <= view.seenAt) + 1, 0, view)
+        sightings.splice(sightings.findLastIndex(({ seenAt }) => seenAt <= view.seenAt) + 1, 0, view)
         earliest = Math.min(earliest, view.seenAt)
       }
     for (const { hash, seenAt } of known.values()) if (seenAt >= earliest) changed.add(hash)
@@ -100,7 +107,8 @@ export class BlockLog {
     for (const [depth, hash] of view.recent.entries()) {
       const height = heightAtDepth(view, depth)
       // An earlier list has shown the rest of this one.
-      if (this.#listings.get(hash)?.height === height && this.#listings.has(view.recent.at(-1)!)) return
+      const oldest = required(view.recent.at(-1), 'the oldest block of node', view.name)
+      if (this.#listings.get(hash)?.height === height && this.#listings.has(oldest)) return
       const listing = this.#listings.getOrInsert(hash, { first: view, height })
       listing.height = Math.max(height, listing.height)
       listing.parent = view.recent[depth + 1] ?? listing.parent
@@ -109,18 +117,18 @@ export class BlockLog {
   }
 
   #derive(hash: string, all: readonly BlockReport[], listing: Sighting | undefined): BlockFacts {
-    const own = all.find(({ event }) => event.from === 'self')
-    const first = own ?? all.reduce((a, b) => (receivedAt(b) < receivedAt(a) ? b : a))
+    const ofMaker = all.find(({ event }) => event.from === 'self')
+    const first = ofMaker ?? all.reduce((a, b) => (receivedAt(b) < receivedAt(a) ? b : a))
     const { parent, height, delayMs } = first.event
     const producer = all.find(({ event }) => event.producer)?.event.producer ?? ''
-    const maker = own?.node ?? this.#makers.get(producer)
-    const isListedFirst = !own && listing !== undefined && listing.seenAt < receivedAt(first)
+    const maker = ofMaker?.node ?? this.#makers.get(producer)
+    const isListedFirst = !ofMaker && listing !== undefined && listing.seenAt < receivedAt(first)
     const [witness, seenAt] = isListedFirst ? [listing.name, listing.seenAt] : [first.node, receivedAt(first)]
     const lackedAt = (node: string): number =>
       height <= (this.#oldHeight ?? 0)
         ? Number.NEGATIVE_INFINITY
         : lastSeenBelow(this.#views.get(node) ?? [], height, seenAt)
-    const notBefore = own ? seenAt : Math.min(lackedAt(witness), lackedAt(maker ?? witness))
+    const notBefore = ofMaker ? seenAt : Math.min(lackedAt(witness), lackedAt(maker ?? witness))
     const stampedAt = receivedAt(first) - delayMs
     const latestFirst = all.toSorted((a, b) => receivedAt(b) - receivedAt(a))
     const arrivals = new Map(latestFirst.map(report => [report.node, receivedAt(report)]))
@@ -135,7 +143,7 @@ export class BlockLog {
 /** Returns the last time before `until` at which a node's head was below a height. */
 function lastSeenBelow(views: readonly Sighting[], height: number, until: number): number {
   let index = lastIndexUpTo(views, ({ seenAt }) => seenAt, until)
-  while (index >= 0 && views[index]!.height >= height) index--
+  while (index >= 0 && required(views[index], 'sighting', index).height >= height) index--
   return views[index]?.seenAt ?? Number.NEGATIVE_INFINITY
 }
 
@@ -161,11 +169,13 @@ interface SeenChain {
   readonly finalChain: ReadonlyMap<number, string>
 }
 
-/** Returns the blocks of the final chain of which an event was recorded, oldest first. */
+/** Returns the blocks of the final chain for which an event was recorded, oldest first. */
 export const keptBlocks = ({ blocks, finalChain }: Pick<SeenChain, 'blocks' | 'finalChain'>): BlockFacts[] =>
   [...finalChain.values()].flatMap(hash => blocks.known.get(hash) ?? []).reverse()
 
-/** Returns the recorded parent of a block. One whose height is not recorded is taken to be right below. */
+/**
+ * Returns the recorded parent of a block. If the parent's height is not recorded, it is assumed to be directly below.
+ */
 export function parentOf({ parents, heights }: BlockHistory, { hash, height }: BlockRef): BlockRef | undefined {
   const parent = parents.get(hash)
   if (parent === undefined) return undefined
@@ -182,9 +192,12 @@ export function ancestry({ blocks }: Pick<SeenChain, 'blocks'>, { hash, height }
   return chain
 }
 
-/** Returns the ancestor of a block at a height, or in a gap the one below; undefined when the record does not reach back to it. */
+/**
+ * Returns the hash of a block's ancestor at a height, or of the one below if the chain skips that height. Returns
+ * undefined if the record does not reach back that far.
+ */
 export function ancestorAt(history: { readonly blocks: BlockHistory }, block: BlockRef, height: number) {
-  const oldest = ancestry(history, block, height).at(-1)!
+  const oldest = required(ancestry(history, block, height).at(-1), 'block', block.hash)
   return oldest.height <= height ? oldest.hash : undefined
 }
 
@@ -198,15 +211,19 @@ export function lastChain(blocks: BlockHistory, rounds: readonly RunRound[]): Re
   )
 }
 
-/** Returns a test of whether the chain is recorded at a height, which may be one of its gaps. */
+/**
+ * Returns a function that says whether a height lies within the recorded part of the chain. Skipped heights count too.
+ */
 export function recordedHeights(chain: ReadonlyMap<number, string>): (height: number) => boolean {
   const heights = [...chain.keys()]
-  return height => heights.length > 0 && height <= heights[0]! && height >= heights.at(-1)!
+  const [highest = -Infinity] = heights
+  const lowest = heights.at(-1)
+  return height => lowest !== undefined && height <= highest && height >= lowest
 }
 
 /** Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in the span too. */
 export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
-  // An estimate may lie before that of the parent. It must not make the next gap longer.
+  // The estimated time of a block may lie before that of its parent. That must not make the next gap longer.
   let latest = Number.NEGATIVE_INFINITY
   return keptBlocks(history).flatMap(({ parent, madeAt, notBefore }) => {
     // An old block without a time is dated by when a node synced it, which may be late in the run.

@@ -1,4 +1,5 @@
-// The boundaries of the calendar that a run has crossed, and those that it still owes after its last fault (ADR 153).
+// The boundaries of the chain's calendar that a run has crossed, and those that it must still cross after its last
+// fault (ADR 153).
 
 import {
   BOUNDARY_BLOCKS,
@@ -29,7 +30,7 @@ export interface OwedBoundary {
   readonly boundary: Boundary
   /** Whether it is near enough for the run to wait for it. */
   readonly isInReach: boolean
-  /** Undefined until the chain has crossed it. */
+  /** When the chain crossed the boundary, or undefined if it has not yet. */
   readonly crossedAt: number | undefined
 }
 
@@ -83,15 +84,15 @@ export const owedBoundaries = oncePerHistory((history): OwedBoundary[] => {
 
 /** The wait of a healed network for the boundaries within its reach. Times are on the clock of the record. */
 export interface BoundaryWait {
-  /** The first that it has not crossed yet, or else the last that it has. */
+  /** The first boundary that the network has not crossed yet, or else the last one that it has. */
   readonly boundary: Boundary
-  /** When it crossed the last one. Until then, the time at which the run gives up. */
+  /** When the network crossed the last boundary. Until it has, this is the time at which the run gives up. */
   readonly crossedBy: number
-  /** Until when it is observed, so that a node which fails at the boundary shows. */
+  /** Until when the network is observed, so that a node which fails at the boundary is noticed. */
   readonly observedUntil: number
 }
 
-/** Returns undefined when the run waits for no boundary. */
+/** Returns the run's wait for boundaries, or undefined if it waits for none. */
 export function boundaryWaitOf(history: RunHistory): BoundaryWait | undefined {
   const { experiment, testnet } = history.record
   const owed = owedBoundaries(history).filter(({ isInReach }) => isInReach)
@@ -114,6 +115,6 @@ export function lastCrossedAt(history: RunHistory): number {
   return Math.max(...owed.map(({ crossedAt = Infinity }) => crossedAt).filter(at => at <= crossedBy))
 }
 
-/** Whether the healed chain has yet to cross a boundary within its reach, or to be observed beyond it. */
+/** Returns whether the healed chain has yet to cross a boundary within its reach, or to be observed beyond it. */
 export const isBeforeBoundary = (history: RunHistory): boolean =>
   history.lastRoundAt < (boundaryWaitOf(history)?.observedUntil ?? 0)

@@ -1,4 +1,4 @@
-// Whether a node was on the branch of a block when it answered a query.
+// Decides whether a node was on the branch of a block when it answered a query.
 
 import type { Operation } from '../../../api/workload/operations.ts'
 import type { RunHistory } from '../history.ts'
@@ -7,7 +7,10 @@ import { type HeadRange, headRangesOf, indexWithinMs } from './head-ranges.ts'
 
 type Query = Pick<Operation, 'node' | 'start' | 'end'>
 
-/** Returns the node's range from `indexWithin` before a query on. An index has as long to forget a block as to learn one. */
+/**
+ * Returns the heads that the node can have had from `indexWithin` before a query until its end. An index has as much
+ * time to forget a block as to learn one.
+ */
 export const indexRangeOf = (history: RunHistory, { node, start, end }: Query): HeadRange =>
   headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
 
@@ -33,11 +36,14 @@ export function isAboveHeads(history: RunHistory, range: HeadRange, height: numb
 export function mayHaveHad(history: RunHistory, range: HeadRange, block: TreeBlock): boolean {
   const { floor, heads, low, rounds, isCertain, wasSlowed, mayHaveUnseen } = range
   if (!isCertain || wasSlowed || heads.some(head => mayBuildOn(head, block))) return true
-  // A node that catches up may execute far ahead of its head, but one that stands still would have shown the block.
-  if (buildsOn(block, heads.at(-1)!)) return heads.length > 1 || !isAboveHeads(history, range, block.height)
-  if (!sharedBlock(block, floor) || buildsOn(block, floor!)) return true
+  // A node that is catching up may execute far ahead of its head, but a node that stands still would have shown the
+  // block.
+  const lastHead = heads.at(-1)
+  if (!lastHead || buildsOn(block, lastHead)) return heads.length > 1 || !isAboveHeads(history, range, block.height)
+  if (!floor || !sharedBlock(block, floor) || buildsOn(block, floor)) return true
   // Between two polls it may have switched to a rival chain and back, but only to one that some node was on.
   const tree = blockTreeOf(history)
-  const isRival = (head: TreeBlock | undefined): boolean => buildsOn(head, block) && head!.height >= low
+  const isRival = (head: TreeBlock | undefined): boolean =>
+    head !== undefined && buildsOn(head, block) && head.height >= low
   return mayHaveUnseen && rounds.some(({ digests }) => digests.values().some(it => isRival(tree.find(it.head.hash))))
 }

@@ -1,4 +1,4 @@
-// Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
+// Answers questions about chains beyond the 64 blocks of a sample, by following all parents that the record contains.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { blocksAbove, hashAt, type NodeChain } from '../../model/chain/convergence.ts'
@@ -10,12 +10,15 @@ type Parents = Pick<RunHistory, 'blocks'>
 /** Returns whether a node's chain contains the block; undefined when the record does not reach back to its height. */
 export function chainContains(history: Parents, chain: NodeChain, { hash, height }: BlockRef): boolean | undefined {
   if (height > chain.height) return false
-  const own = hashAt(chain, height) ?? ancestorAt(history, headOfChain(chain), height)
-  return own === undefined ? undefined : own === hash
+  const hashThere = hashAt(chain, height) ?? ancestorAt(history, headOfChain(chain), height)
+  return hashThere === undefined ? undefined : hashThere === hash
 }
 
-/** Returns `chainContains` for many chains that grow from each other: it walks back only to a head that it has seen. */
-export function containing(history: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
+/**
+ * Returns a function like `chainContains` for one block and many chains that continue each other. It is faster, because
+ * it walks back only to a head that it has already seen.
+ */
+export function containmentTest(history: Parents, block: BlockRef): (chain: NodeChain) => boolean | undefined {
   const known = new Map<string, boolean | undefined>()
   return chain => {
     const above = blocksAbove(chain, block.height)

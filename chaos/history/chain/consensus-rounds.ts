@@ -3,7 +3,7 @@ import type { ConsensusRound } from '../../../api/observing/observation.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunRecord, Sample } from '../../journal/record.ts'
 
-/** Names that a line lists, of the nodes and of the validators that they miss. */
+/** A line lists at most this many nodes, and at most this many missing validators. */
 const MAX_NAMES = 4
 const byName = new Intl.Collator('en', { numeric: true }).compare
 
@@ -24,21 +24,24 @@ export function roundLines(
   })
 }
 
-/** Returns those lines for the nodes that answered at a time of a run. */
+/** Returns the `roundLines` of the nodes that answered at a time of a run. */
 export function recordedRoundLines({ samples }: RunRecord, at: number): string[] {
   const byNode = Map.groupBy(
     samples.filter(sample => sample.at <= at),
     ({ node }) => node,
   )
-  return roundLines([...byNode].map(([name, own]) => ({ name, consensus: lastRound(own) })))
+  return roundLines([...byNode].map(([name, ofNode]) => ({ name, consensus: lastRound(ofNode) })))
 }
 
-/** Returns a node's round after its samples, which have it only where it changed. It holds until a restart, or a head of its height. */
+/**
+ * Returns the consensus round that a node is in after these samples, which contain it only when it has changed. A round
+ * is valid until the node restarts, or its head reaches the round's height.
+ */
 export function lastRound(samples: readonly Sample[]): ConsensusRound | undefined {
   const last = samples.at(-1)?.status
-  const told = samples.findLast(({ status }) => status?.consensus)?.status
-  if (!last || told?.startedAt !== last.startedAt) return undefined
-  return told.consensus!.height > last.head.height ? told.consensus : undefined
+  const reported = samples.findLast(({ status }) => status?.consensus)?.status
+  if (!last || !reported?.consensus || reported.startedAt !== last.startedAt) return undefined
+  return reported.consensus.height > last.head.height ? reported.consensus : undefined
 }
 
 /** Returns whether any node of the run has reported a round. */

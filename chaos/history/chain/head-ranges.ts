@@ -1,8 +1,10 @@
-// Which heads a node can have had in a time. Only samples and events show its head, and both come late.
+// Computes which heads a node can have had in a span of time. Only samples and events show its head, and both come
+// late, so the checks of reads and lookups must accept a whole range of heads.
 
 import { can } from '../../../api/abilities.ts'
 import { UNKNOWN_SENDER, UNSEEN } from '../../../api/observing/observation.ts'
 import { milliseconds } from '../../../api/values/units.ts'
+import { required } from '../../../foundation/required.ts'
 import { highestHead } from '../../model/chain/convergence.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
@@ -17,20 +19,25 @@ import { blockTreeOf, indexAtHeight, sharedBlock, type TreeBlock } from './block
 import { madeAfter } from './blocks.ts'
 
 export interface HeadRange {
-  /** The newest block that was on the node's chain all the time. */
+  /** The newest block that was on the node's chain during the whole span. */
   readonly floor: TreeBlock | undefined
-  /** The heads that it showed, each once. The last one is that of its last answer. */
+  /** The heads that the node showed, each once. The last one is the head of its last answer. */
   readonly heads: readonly TreeBlock[]
-  /** The rounds from its first answer to its last. */
+  /** The rounds from the node's first answer in the range to its last. */
   readonly rounds: readonly RunRound[]
-  /** The heights of the oldest state that `readLag` allows it to serve, and of the newest one that it can have had. */
+  /**
+   * `low` is the height of the oldest state that `readLag` allows the node to serve. `high` is that of the newest state
+   * that it can have had.
+   */
   readonly low: number
   readonly high: number
-  /** One process was seen at work before and after the time. Otherwise the node may have been anywhere else too. */
+  /**
+   * The same process was seen working before and after the span. Otherwise the node may also have had any other head.
+   */
   readonly isCertain: boolean
-  /** It may have had a block above `floor` that was reverted before anybody saw it. */
+  /** The node may have had a block above `floor` that was reverted before a sample or an event showed it. */
   readonly mayHaveUnseen: boolean
-  /** A fault paused it, or slowed its CPU or its disk. */
+  /** A fault paused the node, or slowed its CPU or its disk. */
   readonly wasSlowed: boolean
 }
 
@@ -79,11 +86,12 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   const eventsUpTo = (time: number): number => lastIndexUpTo(events, ({ at }) => at, time) + 1
   const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]
 
-  // While a sidecar reads new blocks, it shows them with the date of its previous poll. Their events have the true one.
+  // While a sidecar reads new blocks, it shows them with the time of its previous poll. Their events have the true
+  // time.
   const reports = Map.groupBy(events, ({ hash }) => hash)
   let latest = -Infinity
   const hadBy = answers.map(({ at, status: { head, startedAt } }, index) => {
-    const isNew = index > 0 && head.hash !== answers[index - 1]!.status.head.hash
+    const isNew = index > 0 && head.hash !== required(answers[index - 1], 'answer', index - 1).status.head.hash
     const reportedAt = reports.get(head.hash)?.find(event => event.at >= startedAt)?.at
     latest = Math.max(latest, at, reportedAt ?? (isNew ? at + POLL_MS : at))
     return latest
@@ -96,14 +104,20 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     return highest
   }
 
-  /** Returns the range between two answers. An end of the process after the answer `soon` cannot explain anything. */
+  /**
+   * Returns the range from the answer with the index `first` to the one with `last`. An end of the process after the
+   * answer `soon` cannot explain anything.
+   */
   function rangeOf(first: number, soon: number, last: number): HeadRange {
     const seen = answers.slice(first, last + 1)
-    const before = seen[0]!
-    const after = seen.at(-1)!
+    const before = required(seen[0], 'answer', first)
+    const after = required(seen.at(-1), 'answer', first)
     const time = { from: before.at - CLOCK_MS, to: after.at + CLOCK_MS }
     const overlaps = ({ from, to }: TimeSpan): boolean => from <= (answers[soon]?.at ?? Infinity) && to >= time.from
-    const shown = [...events.slice(eventsUpTo(hadBy[first]!), eventsUpTo(time.to)), ...seen.map(it => it.status.head)]
+    const shown = [
+      ...events.slice(eventsUpTo(required(hadBy[first], 'the time of answer', first)), eventsUpTo(time.to)),
+      ...seen.map(it => it.status.head),
+    ]
     const had = [...new Set(shown.map(({ hash }) => tree.find(hash)).reverse())].reverse()
     const floor = had.reduce(sharedBlock)
     let oldest = floor
@@ -116,7 +130,10 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
       (!can(history.record.testnet, 'starts') && after.round - before.round >= seen.length) ||
       (floor?.height === 0 && before.status.startedAt > history.began)
     // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar.
-    const highest = highestMade(highestByRound[after.round]!, answers[soon - 1]?.at ?? after.at)
+    const highest = highestMade(
+      required(highestByRound[after.round], 'the highest head of round', after.round),
+      answers[soon - 1]?.at ?? after.at,
+    )
     return {
       floor,
       heads: had.filter(head => head !== undefined),

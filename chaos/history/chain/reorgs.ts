@@ -1,6 +1,7 @@
 // How many blocks each node reverted.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import type { NodeChain } from '../../model/chain/convergence.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import type { RunHistory } from '../history.ts'
@@ -9,14 +10,17 @@ import { isWithin } from '../spans.ts'
 import { headOfChain, parentOf } from './blocks.ts'
 import { chainContains } from './chains.ts'
 
-/** Returns by node the most blocks that it reverted at once in the time. Samples count too, because events may be missing. */
+/**
+ * Returns, for each node, the most blocks that it reverted in one reorg during the span. Samples count too, because
+ * events may be missing.
+ */
 export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, number> {
   const sampled = [...timelinesOf(history).values()].flatMap(({ name: node, answers }) =>
     answers.slice(1).flatMap(({ round, chain, status }, index) => {
-      const before = answers[index]!
-      // A new process may have lost its data, which reverts nothing. It reports reorganisations as events.
+      const before = required(answers[index], 'answer', index)
+      // A new process may have lost its data, which is not a reorg. It reports its real reorgs as events.
       const hasMoved = before.status.startedAt === status.startedAt && before.chain.recent !== chain.recent
-      const isCounted = hasMoved && isWithin([span], history.rounds[round]!.at)
+      const isCounted = hasMoved && isWithin([span], required(history.rounds[round], 'round', round).at)
       return isCounted ? { node, depth: revertedBlocks(history, before.chain, chain) } : []
     }),
   )
@@ -25,7 +29,10 @@ export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, 
   return new Map(all.sort((a, b) => a.depth - b.depth).flatMap(({ node, depth }) => (depth > 0 ? [[node, depth]] : [])))
 }
 
-/** Counts the blocks of a chain that a later one is known not to contain. A client that prunes lists too few to show that by itself. */
+/**
+ * Counts the blocks of a chain that a later chain is known not to contain. It follows the recorded parents, because a
+ * client that prunes lists too few blocks.
+ */
 function revertedBlocks(history: RunHistory, before: NodeChain, after: NodeChain): number {
   let depth = 0
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.

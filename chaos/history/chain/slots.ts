@@ -1,4 +1,4 @@
-// Chains with slots: which ones stayed empty, and distances that count those too.
+// For chains with slots: finds the slots that stayed empty, and measures distances that count those too.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { hasSlots } from '../../../api/testnet/promises.ts'
@@ -9,7 +9,7 @@ import type { RunHistory } from '../history.ts'
 import { type BlockFacts, keptBlocks } from './blocks.ts'
 
 export interface EmptySlot {
-  /** When it began. */
+  /** When the slot began. */
   readonly at: number
   /** The node that should have proposed; undefined when no client said so. */
   readonly node: string | undefined
@@ -28,7 +28,10 @@ export function distance({ record, blocks, blocksBetween }: RunHistory, upper: B
 export const distanceText = ({ blocks }: Pick<TestnetFacts, 'blocks'>, count: number): string =>
   plural(count, blocks === 'duties' ? 'slot' : 'block')
 
-/** Returns the slots without a block on the final chain, oldest first. The time in a header names its slot. Returns null for a chain without slots, or without recorded blocks. */
+/**
+ * Returns the slots without a block on the final chain, oldest first. The time in a header gives the block's slot.
+ * Returns null for a chain without slots, or without recorded blocks.
+ */
 export function emptySlots(history: RunHistory): EmptySlot[] | null {
   const { record, ended, events } = history
   if (!hasSlots(record.testnet)) return null
@@ -60,10 +63,13 @@ export function emptySlots(history: RunHistory): EmptySlot[] | null {
 export const whoMissed = (slots: readonly EmptySlot[]): string =>
   [...Map.groupBy(slots, ({ node }) => node)]
     .toSorted(([, a], [, b]) => b.length - a.length)
-    .flatMap(([node, own]) => (node === undefined ? [] : [`${node} missed ${own.length}`]))
+    .flatMap(([node, missed]) => (node === undefined ? [] : [`${node} missed ${missed.length}`]))
     .slice(0, 3)
     .join(', ')
 
-/** Returns the time between the slots of two blocks. Their headers give it, as far as the samples allow, because a clock may be skewed. */
+/**
+ * Returns the time between the slots of two blocks. It comes from their headers, but is bounded by the samples, because
+ * a clock may be skewed.
+ */
 const slotsApartMs = (older: BlockFacts, newer: BlockFacts): number =>
   Math.min(newer.seenAt - older.notBefore, Math.max(newer.notBefore - older.seenAt, newer.stampedAt - older.stampedAt))

@@ -1,4 +1,5 @@
-// Collects the validator sets that nodes report into one list by height. validator-sets.ts answers the judge's questions from it.
+// Collects the validator sets that nodes report into one list of eras. An era is a range of heights that one set signs.
+// validator-sets.ts answers the judge's questions from that list.
 
 import { can } from '../../../api/abilities.ts'
 import type { RunRecord, Sample } from '../../journal/record.ts'
@@ -9,7 +10,10 @@ export interface ValidatorEra {
   /** The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none. */
   readonly fromHeight: number
   readonly toHeight: number
-  /** When the runner first received it. The chain had it by then, which the date of a sample does not ensure. */
+  /**
+   * When the runner first received the set. The chain certainly had it by then, which is not certain at the timestamp
+   * of a sample.
+   */
   readonly at: number
   /** Equal sets are the same object. */
   readonly weights: Weights
@@ -83,7 +87,10 @@ export class EraLog {
     return [{ ...first, toHeight }]
   }
 
-  /** Whether the chain began with the validators of the file, but calls them all by names that Trellis does not know. */
+  /**
+   * Returns whether the chain began with the validators of the file, but calls them all by names that Trellis does not
+   * know.
+   */
   #hasOtherNames(eras: readonly ValidatorEra[]): boolean {
     const { nodes } = this.#testnet
     return can(this.#testnet, 'members') && !eras.some(({ weights }) => nodes.some(({ name }) => weights.has(name)))

@@ -8,17 +8,17 @@ import type { RunNode, TestnetFacts } from '../../model/testnet-facts.ts'
 import { lastIndexUpTo } from '../spans.ts'
 import type { ValidatorEra } from './validator-eras.ts'
 
-/** A time in which one set had to sign the next block. */
+/** A term is a time in which one validator set had to sign the next block. */
 interface ValidatorTerm extends TimeSpan {
   readonly weights: Weights
-  /** The set before it, if the samples do not show which of the two had to sign. */
+  /** The previous set, if the samples do not show which of the two had to sign. */
   readonly orEarlier?: Weights | undefined
 }
 
 /** The terms of a run in order. They cover all time, without gaps. */
 export type ValidatorTerms = readonly [ValidatorTerm, ...ValidatorTerm[]]
 
-/** What these functions need of a history, which is built with them. */
+/** The part of a history that these functions need. It is not `RunHistory`, because that is built with them. */
 interface SetHistory {
   readonly record: { readonly testnet: TestnetFacts }
   readonly eras: readonly ValidatorEra[]
@@ -57,7 +57,10 @@ export function termsOf(
 
 const termIndexAt = ({ terms }: Terms, at: number): number => lastIndexUpTo(terms, ({ from }) => from, at)
 
-/** Returns the set that had to sign the next block at a time, by default at the end. Of two that may have, it is the later one. */
+/**
+ * Returns the set that had to sign the next block at a time, by default at the end of the run. If two sets are
+ * possible, it returns the later one.
+ */
 export const validatorsAt = (history: Terms, at = Infinity): Weights =>
   (history.terms[termIndexAt(history, at)] ?? history.terms[0]).weights
 
@@ -79,15 +82,20 @@ export function validatorsOfHeight({ eras, terms, record }: SetHistory, height: 
   return era && height <= era.toHeight ? era.weights : undefined
 }
 
-/** Whether these nodes certainly hold the quorum throughout that time. Nothing says that a validator without a node is at work. */
+/**
+ * Returns whether these nodes certainly hold the quorum throughout that time. A validator without a node does not count
+ * for them, because nothing shows that it is working.
+ */
 export const holdsQuorum = (history: SetHistory, names: ReadonlySet<string>, time: TimeSpan | number): boolean =>
   validatorSetsIn(history, time).every(weights => votingPower(names, history.record.testnet, weights).hasQuorum)
 
-/** Whether the node was a validator throughout that time. */
+/** Returns whether the node was a validator throughout that time. */
 export const isValidatorIn = (history: Terms, name: string, time: TimeSpan | number): boolean =>
   validatorSetsIn(history, time).every(weights => weights.has(name))
 
-/** Returns since when the node has been a validator without a break; Infinity if it is none at the end. */
+/**
+ * Returns since when the node has been a validator without a break, or Infinity if it is not a validator at the end.
+ */
 export const validatorSince = ({ terms }: Terms, name: string): number =>
   terms.findLast(({ weights, orEarlier = weights }) => !weights.has(name) || !orEarlier.has(name))?.to ?? -Infinity
 

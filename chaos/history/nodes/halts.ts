@@ -1,6 +1,7 @@
 // Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 79).
 
 import { PANIC_ALARM } from '../../../api/client/alarm.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRecord, StatusDigest } from '../../journal/record.ts'
 import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
@@ -9,14 +10,14 @@ import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import type { FaultTraits } from '../../model/traits.ts'
 import { ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
 
-/** The time in which a node waited for its next release. `to` is Infinity while nothing has ended it. */
+/** The time in which a node waited for its next release. `to` is Infinity if the wait has not ended. */
 export interface Halt extends TimeSpan {
   readonly node: string
   /** The height of the upgrade. The node's head is that block or the one before it. */
   readonly height: number
   /** The fault that gave the node another build, or that declares its own restart. */
   readonly fault?: string
-  /** The halt then ends when the node has gone on, or when the time for that is over. */
+  /** The node restarts by itself. The halt then ends when the node has continued, or when the time for that is over. */
   readonly restartsItself?: true
 }
 
@@ -45,7 +46,7 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
   return climbs.flatMap(({ node, answers, swaps, signs }) => {
     const halts: Halt[] = []
     for (const [index, height] of heights.entries()) {
-      const since = Math.max(farUntil[index]!, halts.at(-1)?.to ?? 0)
+      const since = Math.max(required(farUntil[index], 'the approach to height', height), halts.at(-1)?.to ?? 0)
       const upgrades = faults.filter(each => each.targets.includes(node) && haltHeightOf(each, record) === height)
       const seen = { answers, swaps, willStartAgain: upgrades.length > 0 }
       const sign = signs.find(each => each.at >= since && showsHalt(each, seen, height, record.testnet))
@@ -57,8 +58,9 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
       const wentOnAt = answers.find(({ at, status }) => at > sign.at && status.head.height > top)?.at ?? Infinity
       const declared = upgrades.find(({ traits }) => traits.halt?.backWithinMs)
       const swap = swaps.find(each => each.from >= sign.at)
-      if (declared) {
-        const to = Math.min(wentOnAt, from + declared.traits.halt!.backWithinMs!)
+      const backWithinMs = declared?.traits.halt?.backWithinMs
+      if (declared && backWithinMs) {
+        const to = Math.min(wentOnAt, from + backWithinMs)
         halts.push({ node, height, from, to, fault: declared.fault.name, restartsItself: true })
       } else if (wentOnAt >= (swap?.from ?? Infinity)) {
         const to = swap?.from ?? Infinity
@@ -78,7 +80,7 @@ interface SampledStatus {
   readonly status: StatusDigest
 }
 
-/** Something with which a node may have announced its halt. */
+/** A problem, a panic or an exit with which a node may have announced its halt. */
 interface Sign {
   readonly at: number
   readonly words: string
@@ -86,7 +88,7 @@ interface Sign {
   readonly isClean?: boolean
 }
 
-/** One way of a node up the chain, on which it can halt once at each height. */
+/** One pass of a node up the chain, in which it can halt once at each height. A wipe may start another pass. */
 interface Climb {
   readonly node: string
   readonly answers: readonly SampledStatus[]
@@ -107,7 +109,7 @@ function climbsOf(
     const end = wipes[index]?.from ?? Infinity
     const answers = all.filter(({ at }) => wipe.to < at && at <= end)
     const swaps = allSwaps.filter(({ from }) => wipe.from < from && from <= end)
-    // What another build says is no halt.
+    // A message of another build does not announce a halt.
     const isOwn = ({ at }: Sign): boolean =>
       wipe.from < at && at <= end && swaps.every(({ from, to }) => at <= from || at > to)
     return { node, answers, swaps, signs: signsOf(record, node, answers).filter(isOwn) }
@@ -142,7 +144,10 @@ const hitsOf = (
     )
     .sort((a, b) => a.from - b.from)
 
-/** Whether the sign has the words of a halt and its height, or is a clean end with one of the last two blocks. */
+/**
+ * Returns whether a sign shows a halt. It does if it has the words of a halt and its height, or if it is a clean exit
+ * at one of the last two blocks.
+ */
 function showsHalt(
   sign: Sign,
   { answers, swaps, willStartAgain }: Pick<Climb, 'answers' | 'swaps'> & { readonly willStartAgain: boolean },
@@ -161,6 +166,7 @@ function showsHalt(
   // It may have ended before a sample showed its last block. The data with which its next process starts then decides.
   const next = answers.find(({ status }) => status.startedAt > sign.at)?.status
   if (next) return (next.startedWith?.head.height ?? 0) >= height - 1
-  // A node that syncs may take any number of blocks between two samples. It then needs its next release before its data can tell.
+  // A node that syncs may take any number of blocks between two samples. Its data can then show the halt only after it
+  // has got its next release.
   return head >= height - unseenBlocks(testnet) || willStartAgain
 }

@@ -1,4 +1,5 @@
-// What Kubernetes or a person did to nodes during a run. verdict/excuses.ts decides which failures that can explain.
+// An interruption is something that Kubernetes, a container engine or a person did to a node during a run. This file
+// reads and describes them, and verdict/excuses.ts decides which failures they can explain.
 
 import { listed } from '../../../foundation/text/listed.ts'
 import type { Interruption, RunRecord } from '../../journal/record.ts'
@@ -39,7 +40,10 @@ export function findNextStart({ events }: Pick<RunRecord, 'events'>, node: strin
   return undefined
 }
 
-/** Returns the interruption for a change. All but a restart last until the end of the run. */
+/**
+ * Returns the interruption for a change that a person made. Every change except a restart lasts until the end of the
+ * run.
+ */
 export function changeAt(from: number, node: string, change: NonNullable<Interruption['change']>): Interruption {
   const to = change === 'restarted' ? from : null
   const endsProcess = change !== 'joined' && change !== 'reconfigured' && change !== 'paused'
@@ -55,7 +59,10 @@ export function addressChangeAt(at: number, node: string, before: string, after:
 }
 export const isAddressChange = ({ reasons }: Interruption): boolean => reasons[0]?.reason === MOVED
 
-/** Tells whether an interruption makes a run no valid test. A new process may hide a hang, so even a short one does. */
+/**
+ * Returns whether an interruption makes a run an invalid test. Even a short one does, because a new process may hide a
+ * hang.
+ */
 export const isDisturbance = ({ isRequested, to }: Interruption): boolean => !isRequested || to === null
 
 /** Tells whether an interruption began before the record ended, so that the record can show its effects. */
@@ -77,7 +84,10 @@ export const interruptionStops = (record: RunRecord, interruptions: readonly Int
       data,
     }))
 
-/** Returns when a process may end badly, because it was stopped from outside or has lost another container. */
+/**
+ * Returns the times in which a process may end badly, because it was stopped from outside or has lost another
+ * container.
+ */
 export const takenSpans = (interruptions: readonly Interruption[]): TimeSpan[] =>
   interruptions
     .filter(each => isDisturbance(each) && each.takes === 'process')
@@ -93,8 +103,8 @@ export function interruptionText(interruption: Interruption): string {
   const [first] = reasons
   if (first && [DEFECT, NO_MEMORY].includes(first.reason))
     return `${first.reason} interrupted ${node} (it ${first.message})`
-  if (isAddressChange(interruption))
-    return `the engine moved ${node} ${reasons[0]!.message}, where its peers may not find it; give its container a fixed address`
+  if (first && isAddressChange(interruption))
+    return `the engine moved ${node} ${first.message}, where its peers may not find it; give its container a fixed address`
   const why = reasons.map(platformReasonText).at(isRequested ? -1 : 0) ?? 'no reason is given'
   if (interruption.isRunning) return `Kubernetes kept ${node} out of reach (${why})`
   if (data === 'lost' && interruption.takes === 'process')
@@ -109,8 +119,8 @@ export function interruptionText(interruption: Interruption): string {
 /** Returns a text such as `miner-6, miner-7 joined; miner-0 was restarted`. */
 export const changesText = (changes: readonly Interruption[]): string =>
   [...Map.groupBy(changes, ({ change, data }) => `${change}${data === 'lost' ? ' without data' : ''}`)]
-    .map(([what, own]) => {
-      const nodes = [...new Set(own.map(({ node }) => node))]
+    .map(([what, alike]) => {
+      const nodes = [...new Set(alike.map(({ node }) => node))]
       return `${listed(nodes)} ${what === 'joined' ? '' : nodes.length > 1 ? 'were ' : 'was '}${what}`
     })
     .join('; ')

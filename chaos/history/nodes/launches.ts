@@ -7,12 +7,15 @@ import { CLOCK_MS } from '../constants.ts'
 import { findNextStart } from './interruptions.ts'
 import { type ProcessStop, startedAgain } from './stops.ts'
 
-/** `to` is Infinity while the client has not started. */
+/** The wait for the start of one client. `to` is Infinity if the client has not started. */
 export interface LaunchWait extends TimeSpan {
   readonly node: string
 }
 
-/** Returns the launch after each stop, for clients that report it. A service is left out: it waits for its nodes. */
+/**
+ * Returns the wait for the launch after each stop, for clients that report their starts. Services are left out, because
+ * they wait for their nodes.
+ */
 export function findLaunches(
   record: RunRecord,
   stops: readonly ProcessStop[],

@@ -1,5 +1,6 @@
 // Finds the figures of nodes and services that grow with each repetition of a fault.
 
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { figures } from '../../model/limits.ts'
@@ -9,15 +10,21 @@ import type { RunHistory, Window } from '../history.ts'
 import { isWithin } from '../spans.ts'
 import { countedFigures, type UsageSample } from './usage-figures.ts'
 
-/** Pools and caches fill up in the first repetitions. */
+/** A leak is reported only after this many repetitions, because pools and caches fill up in the first ones. */
 export const MIN_LEAK_REPETITIONS = 4
-/** A sample may come just before or after a step, so not every repetition has to show one. */
+/**
+ * This share of the repetitions must show growth. It is less than all, because a sample may come just before or after a
+ * step.
+ */
 const RISING_SHARE = 0.75
 const MAX_LEAKS = 5
 const MIB = 2 ** 20
 /** The heap of a young process grows too, but ever more slowly. So memory must gain this much in the later half of the repetitions. */
 const MIN_LATE_GROWTH_MIB = 16
-/** The words in the names of gauges that follow the chain, the clock or the memory of a young process. */
+/**
+ * A metric with one of these words in its name grows without a leak: it follows the chain, the clock or the memory of a
+ * young process.
+ */
 const GROWS_BY_NATURE = [
   'height',
   'head',
@@ -56,7 +63,7 @@ export function usageSeries(record: RunRecord): UsageSeries[] {
   const usage = [...record.usage, ...(record.services?.usage ?? [])]
   const reached = usage.filter(it => !it.isOutOfReach)
   const scraped = usage.filter(it => it.metrics)
-  const names = new Set(scraped.flatMap(({ metrics }) => Object.keys(metrics!)))
+  const names = new Set(scraped.flatMap(({ metrics = {} }) => Object.keys(metrics)))
   return [
     {
       title: figures.memory.title,
@@ -74,7 +81,7 @@ export function usageSeries(record: RunRecord): UsageSeries[] {
   ]
 }
 
-/** Returns one sentence for each figure that leaks, those first that grew by the largest factor. */
+/** Returns one sentence for each figure that leaks. Those that grew by the largest factor come first. */
 export function findLeaks(history: RunHistory): { title: string; text: string }[] {
   const repeated = [...Map.groupBy(history.windows, ({ compiled }) => writtenName(compiled.fault))]
     .filter(([, windows]) => windows.length >= MIN_LEAK_REPETITIONS)
@@ -83,11 +90,11 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
   const leaks = usageSeries(history.record).flatMap(({ title, kind, points }) => {
     const isMetric = kind === 'metric'
     if (isMetric && title.split('_').some(word => GROWS_BY_NATURE.includes(word))) return []
-    const found = [...Map.groupBy(points, ({ node }) => node)].flatMap(([node, own]) =>
+    const found = [...Map.groupBy(points, ({ node }) => node)].flatMap(([node, ofNode]) =>
       repeated.flatMap(({ fault, periods }) => {
-        const growth = steadyGrowth(own, periods)
+        const growth = steadyGrowth(ofNode, periods)
         if (!growth || (kind === 'memory' && growth.inLaterHalf < MIN_LATE_GROWTH_MIB)) return []
-        return isMetric && growsWithoutFaults(history, own, periods) ? [] : { node, fault, ...growth }
+        return isMetric && growsWithoutFaults(history, ofNode, periods) ? [] : { node, fault, ...growth }
       }),
     )
     const [worst] = found.sort((a, b) => b.factor - a.factor)
@@ -102,27 +109,43 @@ export function findLeaks(history: RunHistory): { title: string; text: string }[
   return leaks.sort((a, b) => Number(a.isMetric) - Number(b.isMetric) || b.factor - a.factor).slice(0, MAX_LEAKS)
 }
 
-/** Returns the time before the first repetition, and from each to the next. The last is as long as the one before. */
+/**
+ * Returns the time before the first repetition, and the time from each repetition to the next. The last period is as
+ * long as the one before it.
+ */
 function periodsOf(windows: readonly Window[]): TimeSpan[] {
-  const ends = [...windows.map(({ from }) => from), 2 * windows.at(-1)!.from - windows.at(-2)!.from]
+  const starts = windows.map(({ from }) => from)
+  const last = required(starts.at(-1), 'the last repetition')
+  const previous = required(starts.at(-2), 'the repetition before the last')
+  const ends = [...starts, 2 * last - previous]
   return ends.map((to, index) => ({ from: ends[index - 1] ?? Number.NEGATIVE_INFINITY, to }))
 }
 
-/** Returns the first and the last value, if most periods ended with a new peak, and also one of the last two. */
+/**
+ * Returns the growth of a figure, if most periods ended with a new peak, including one of the last two. Otherwise it
+ * returns undefined.
+ */
 function steadyGrowth(points: readonly UsagePoint[], periods: readonly TimeSpan[]) {
   const values = periods.flatMap(period => points.findLast(({ at }) => isWithin([period], at))?.value ?? [])
   const rises = values.slice(1).map((value, before) => value > Math.max(...values.slice(0, before + 1)))
   const needed = RISING_SHARE * Math.max(rises.length, MIN_LEAK_REPETITIONS)
   const first = values[0] ?? 0
   const last = values.at(-1) ?? 0
-  if (rises.filter(Boolean).length < needed || last <= values.at(-3)!) return undefined
+  if (rises.filter(Boolean).length < needed || last <= required(values.at(-3), 'the third value from the end'))
+    return undefined
   const middle = values[Math.floor(values.length / 2)] ?? last
   return { first, last, inLaterHalf: last - middle, factor: last / Math.max(1, first) }
 }
 
-/** Whether it also grew after the last repetition, or, where that time has too few samples, before the faults. */
+/**
+ * Returns whether the figure also grew after the last repetition. If that time has too few samples, the time before the
+ * faults decides.
+ */
 function growsWithoutFaults(history: RunHistory, points: readonly UsagePoint[], periods: readonly TimeSpan[]): boolean {
-  const calm = [points.filter(({ at }) => at >= periods.at(-1)!.to), points.filter(({ at }) => at < history.injecting)]
-  const own = calm.find(({ length }) => length > 1)
-  return own !== undefined && own.at(-1)!.value > own[0]!.value
+  const { to: repeatedUntil } = required(periods.at(-1), 'the last period')
+  const calm = [points.filter(({ at }) => at >= repeatedUntil), points.filter(({ at }) => at < history.injecting)]
+  const compared = calm.find(({ length }) => length > 1) ?? []
+  const [first] = compared
+  const last = compared.at(-1)
+  return first !== undefined && last !== undefined && last.value > first.value
 }

@@ -1,6 +1,8 @@
-// Nodes that join a testnet later and synchronise from genesis. Until such a node has caught up with the chain for the first
-// time, it only has to start when it is due and to make progress.
+// A newcomer is a node that joins a testnet later and syncs from genesis. Until it has caught up with the chain for the
+// first time, it only has to start when it is due and to make progress.
+
 import { hasCome, type JoinTime } from '../../../api/testnet/join-time.ts'
+import { required } from '../../../foundation/required.ts'
 import type { StatusDigest } from '../../journal/record.ts'
 import {
   blocksAbove,
@@ -12,10 +14,10 @@ import {
 } from '../../model/chain/convergence.ts'
 import type { RunNode } from '../../model/testnet-facts.ts'
 
-/** Time in which a node must answer once it is due: a cluster may have to pull its image first. */
+/** A node must answer within this time once it is due. A cluster may have to pull its image first. */
 export const JOIN_MS = 30_000
 
-/** True when the node should have answered by now; a height is converted to a time by the nominal block rate. */
+/** Returns whether the node should have answered by now. A height is converted to a time by the nominal block rate. */
 export const isOverdue = (
   { height = 0, at }: JoinTime,
   highest: number,
@@ -29,9 +31,9 @@ export interface Newcomer {
   /** When it was due to start. */
   readonly dueAt?: number
   readonly answeredAt?: number
-  /** Start of its first process, by its own clock. */
+  /** The start of its first process, by its own clock. */
   readonly startedAt?: number
-  /** Start of its newest process, which may have to start over. */
+  /** The start of its newest process, which may have to sync from the beginning. */
   readonly restartedAt?: number
   /** The highest head of its newest process until it followed the chain, and when it first had that head. */
   readonly height: number
@@ -40,7 +42,7 @@ export interface Newcomer {
   readonly followsAt?: number
 }
 
-/** Returns the nodes without those that join later and have never answered. No check has seen anything of these. */
+/** Returns the nodes without the newcomers that have never answered. No check has seen anything of those. */
 export const withoutAbsent = (names: readonly string[], newcomers: ReadonlyMap<string, Newcomer>): string[] =>
   names.filter(name => !newcomers.has(name) || newcomers.get(name)?.answeredAt !== undefined)
 
@@ -58,13 +60,13 @@ export class Newcomers {
     return this.#byName
   }
 
-  /** True for a node that joins later and has not answered yet. */
+  /** Returns whether the node joins later and has not answered yet. */
   isAwaited(node: string): boolean {
     const newcomer = this.#byName.get(node)
     return newcomer !== undefined && newcomer.answeredAt === undefined
   }
 
-  /** True for every node that should have the same head as the others. */
+  /** Returns whether the node should have the same head as the others. */
   takesPart(node: string): boolean {
     const newcomer = this.#byName.get(node)
     return newcomer === undefined || newcomer.followsAt !== undefined
@@ -96,7 +98,7 @@ function progressAfter(
   // Another node without a block may be waiting for a snapshot too.
   const leaders = others.some(({ height }) => height > 0) ? others.filter(({ height }) => height > 0) : others
   const follows = leaders.some(other => blocksAbove(other, view.height) <= MAX_LAG_BLOCKS && sameChain(view, other))
-  const process = digests.get(view.name)!.startedAt
+  const process = required(digests.get(view.name), 'the status of node', view.name).startedAt
   const isNew = process !== restartedAt
   return {
     answeredAt: answeredAt ?? at,

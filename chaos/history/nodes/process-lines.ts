@@ -36,7 +36,7 @@ export const processEntries = (history: RunHistory): { at: number; node: string;
   ...watchLines(history),
 ]
 
-/** Returns the beginning of each watch that led to a power loss. */
+/** Returns a line for each time that the tracer began to watch a node's writes for a power loss. */
 function watchLines({ record }: RunHistory) {
   const text = 'is traced for a power loss from now on, with a seccomp filter and no_new_privs'
   const lines = record.windows
@@ -52,7 +52,7 @@ function endLine(exit: NodeExit): string {
   return `${exit.reason} (asked by ${askers[exit.askedBy]}${isCrash(exit) ? '; the shutdown failed' : ''})`
 }
 
-/** Continues a sentence that begins with the node. */
+/** Describes the start of a client, as words that follow the name of its node. */
 export function clientStartText(start: ClientStart): string {
   const { data, kept = [], trusted, maintained, stored, heldMs, ranOut, nice } = start
   const found = stored?.height === undefined ? '' : ` up to height ${stored.height}`

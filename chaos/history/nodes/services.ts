@@ -1,4 +1,5 @@
-// What the runner and the judge both know of services. Pure.
+// What the runner and the judge both need to know about services, which are programs beside the chain such as an
+// indexer. Pure.
 
 import { SERVICE_ROLE } from '../../../api/testnet/roles.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -7,7 +8,10 @@ import type { RecordedReading } from '../../journal/record.ts'
 import { servicesOf } from '../../model/select.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
-/** Returns the facts with the services in the place of the nodes, for code that samples processes or reads their lives. */
+/**
+ * Returns the facts with the services in place of the nodes, so that the code for samples and timelines also works for
+ * services.
+ */
 export const withServicesAsNodes = (testnet: TestnetFacts): TestnetFacts => ({
   ...testnet,
   nodes: servicesOf(testnet.nodes).map(({ name, peerId, host }) => ({
@@ -21,7 +25,10 @@ export const withServicesAsNodes = (testnet: TestnetFacts): TestnetFacts => ({
   })),
 })
 
-/** Returns how a reading falls short of this height, to follow the name of the service; undefined when it has caught up. */
+/**
+ * Returns how a reading falls short of the height `goal`, as words that follow the name of the service. Returns
+ * undefined if the service has caught up.
+ */
 export function whyBehind(
   { silence, progress, progressFailure, node }: RecordedReading,
   goal: number,
@@ -37,5 +44,5 @@ export function whyBehind(
 /** Returns the nodes that are known to need one of these services; undefined when no node can need any. */
 export function nodesNeeding({ nodes }: TestnetFacts, services: readonly string[]): string[] | undefined {
   const hit = servicesOf(nodes).filter(({ name, neededBy }) => neededBy && services.includes(name))
-  return hit.length > 0 ? [...new Set(hit.flatMap(({ neededBy }) => neededBy!))] : undefined
+  return hit.length > 0 ? [...new Set(hit.flatMap(({ neededBy = [] }) => neededBy))] : undefined
 }

@@ -1,12 +1,14 @@
-// The life of each node: its processes, what faults did to them, what it reported, and when it was silent. This is the only place
-// that decides whether a node was down, and whether that was allowed.
+// The timeline of each node: its processes, what faults did to them, what it reported, and when it was silent. This is
+// the only place that decides whether a node was down, and whether that was allowed.
 
 import { isCrash, shutdownOf } from '../../../api/observing/node-exit.ts'
+import { required } from '../../../foundation/required.ts'
 import type { FaultWindow, NodeExit, StatusDigest } from '../../journal/record.ts'
 import { chainOf, type NodeChain } from '../../model/chain/convergence.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import type { FaultTraits } from '../../model/traits.ts'
 import { CLOCK_MS, ENDING_MS, POLL_MS, SPELL_MS } from '../constants.ts'
+import { groupByKey } from '../groups.ts'
 import type { RunHistory } from '../history.ts'
 import { oncePerHistory } from '../once.ts'
 import { isWithin, partsOutside } from '../spans.ts'
@@ -17,7 +19,7 @@ import type { ProcessStop } from './stops.ts'
 /** One answer of a node, with its chain. */
 export interface NodeAnswer {
   readonly at: number
-  /** The place of its round in `RunHistory.rounds`. */
+  /** The index of the answer's round in `RunHistory.rounds`. */
   readonly round: number
   readonly chain: NodeChain
   readonly status: StatusDigest
@@ -27,22 +29,28 @@ export interface NodeAnswer {
 interface SeenProcess {
   readonly pid: number
   readonly startedAt: number
-  /** Why it follows another one: a `fault` or the platform ended that, or a fault `allowed` it to end. With `none`, the other one has crashed. */
+  /**
+   * Why this process has started. With `fault`, a fault or the platform ended the previous process. With `allowed`, a
+   * fault allowed that process to end. With `none`, that process crashed.
+   */
   readonly cause: 'first' | 'fault' | 'allowed' | 'none'
   /** Whether a fault may have deleted or damaged the data of the process before it. */
   readonly mayHaveLostData: boolean
-  /** How many of the newest blocks of that process a fault allowed it to lose. */
+  /** How many of the newest blocks of the previous process a fault allowed this one to lack. */
   readonly mayLackBlocks: number
-  /** In order. After a restart they begin with what the client started with. */
+  /** Its answers in order. After a restart, the first one shows the blocks that the client started with. */
   readonly answers: readonly NodeAnswer[]
 }
 
-/** From one answer of a running process until its next one, or until something stopped it. */
+/**
+ * A silence lasts from one answer of a running process until its next answer, or until something stopped the process.
+ */
 export interface Silence extends TimeSpan {
-  /** It lasts until the last round. */
+  /** The silence lasts until the last round. */
   readonly isOpen: boolean
 }
 
+/** What happened to one node. In the comments below, "it" is the node. */
 export interface NodeTimeline {
   readonly name: string
   readonly answers: readonly NodeAnswer[]
@@ -51,21 +59,25 @@ export interface NodeTimeline {
   /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
   /**
-   * When a failpoint held one of its threads, each with the id of that failpoint. Until `noticedFrom` a hold is shorter than the
-   * time between two polls, as is many a pause of a healthy client. So only a longer one explains anything.
+   * When a failpoint held one of its threads, with the id of that failpoint. Until `noticedFrom`, a hold is shorter
+   * than the time between two polls, and a healthy client often pauses for that long. So only a longer hold explains
+   * anything.
    */
   readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
   /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
   readonly mayEnd: readonly TimeSpan[]
-  /** When a fault kept one of its processes from the others, which may then give up and be started again. */
+  /** When a fault cut one of its processes off from the others. Those may then give up and be started again. */
   readonly incomplete: readonly TimeSpan[]
-  /** Those of these times in which one of its processes did end, while its sidecar ran on. */
+  /** The times among `incomplete` in which one of its processes did end, while its sidecar kept running. */
   readonly partlyEnded: readonly TimeSpan[]
-  /** The ends that nobody asked for and nothing allows, and the shutdowns that failed. */
+  /** The exits that nobody asked for and nothing allows, and the shutdowns that failed. */
   readonly crashes: readonly NodeExit[]
   /** When a fault first damaged its files; Infinity when none did. */
   readonly damagedAt: number
-  /** When a start may lack writes that a crash alone would have left. A failed write or damage may show at any later one. */
+  /**
+   * When a new process may lack writes that a crash alone would have kept. A failed write or damage may show at any
+   * later start.
+   */
   readonly lossOfWrites: readonly TimeSpan[]
   readonly silences: readonly Silence[]
   /** When its events may be missing although its process ran. */
@@ -75,13 +87,20 @@ export interface NodeTimeline {
 /** Returns the timelines of all nodes by name. A node that joins later has no answers until it follows the chain. */
 export const timelinesOf = oncePerHistory((history): ReadonlyMap<string, NodeTimeline> => {
   const answers = history.rounds.flatMap(({ views, digests }, round) =>
-    views.map(chain => ({ at: chain.seenAt, round, chain, status: digests.get(chain.name)! })),
+    views.map(chain => ({
+      at: chain.seenAt,
+      round,
+      chain,
+      status: required(digests.get(chain.name), 'the status of node', chain.name),
+    })),
   )
   const byNode = Map.groupBy(answers, ({ chain }) => chain.name)
   return new Map(history.names.map(name => [name, timeline(history, name, byNode.get(name) ?? [])]))
 })
 
-export const timelineOf = (history: RunHistory, node: string): NodeTimeline => timelinesOf(history).get(node)!
+/** Returns the timeline of a node in `history.names`, and throws for any other name. */
+export const timelineOf = (history: RunHistory, node: string): NodeTimeline =>
+  required(timelinesOf(history).get(node), 'the timeline of node', node)
 
 type TraitTest = (traits: FaultTraits) => unknown
 const losing = (what: FaultTraits['loses']) => (traits: FaultTraits) => traits.loses === what
@@ -89,13 +108,14 @@ const endsOneProcess: TraitTest = ({ oneProcess }) => oneProcess?.does === 'kill
 
 function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): NodeTimeline {
   const { record, compiled, halts } = history
-  const own = <T extends { readonly node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => node === name)
+  const ofNode = <T extends { readonly node: string }>(all: readonly T[]): T[] =>
+    all.filter(({ node }) => node === name)
   const windows = (has: TraitTest): FaultWindow[] =>
     record.windows.filter(({ fault, targets }) => has(compiled.get(fault)?.traits ?? {}) && targets.includes(name))
   const spans = (has: TraitTest, moreMs = 0): TimeSpan[] =>
     windows(has).map(({ plannedStart, endedAt }) => ({ from: plannedStart, to: (endedAt ?? Infinity) + moreMs }))
-  const hits = (has: TraitTest): number[] => windows(has).flatMap(({ hits = [] }) => own(hits).map(({ at }) => at))
-  const stops = own(history.stops).sort((a, b) => a.from - b.from)
+  const hits = (has: TraitTest): number[] => windows(has).flatMap(({ hits = [] }) => ofNode(hits).map(({ at }) => at))
+  const stops = ofNode(history.stops).sort((a, b) => a.from - b.from)
   const damages = hits(losing('integrity')).map(from => {
     const wipedAt = hits(losing('chain')).find(at => at > from)
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
@@ -103,19 +123,19 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
   // The service may need time to start, and only the node's next answer shows that it has.
   const unserved = record.windows.flatMap(({ fault, targets, plannedStart: from, injectedAt, endedAt }) => {
     if (!nodesNeeding(record.testnet, targets)?.includes(name)) return []
-    const { outage } = compiled.get(fault)!
+    const { outage } = required(compiled.get(fault), 'fault', fault)
     const backAt = endedAt ?? (outage === 'brief' ? injectedAt : null) ?? Infinity
     return { outage, from, to: answers.find(({ at }) => at > backAt + ENDING_MS)?.at ?? Infinity }
   })
   const outages = unserved.filter(({ outage }) => outage)
   // A span does not include its end, and the old release may end in the very moment of its swap.
-  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...outages, ...own(halts)].map(it => ({
+  const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...outages, ...ofNode(halts)].map(it => ({
     ...it,
     to: it.to + 1,
   }))
-  const exits = own(record.exits ?? []).sort((a, b) => a.at - b.at)
+  const exits = ofNode(record.exits ?? []).sort((a, b) => a.at - b.at)
   const { allowed = [], crashes = [] } = Object.groupBy(exits.filter(isCrash), ({ at }) =>
-    isWithin([...mayEnd, ...takenSpans(own(history.interruptions))], at) ? 'allowed' : 'crashes',
+    isWithin([...mayEnd, ...takenSpans(ofNode(history.interruptions))], at) ? 'allowed' : 'crashes',
   )
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.
@@ -154,11 +174,14 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
       ...[...spans(losing('failed-writes')), ...damages].map(({ from }) => ({ from, to: Infinity })),
     ],
     silences: silencesOf(history, answers, away),
-    eventGaps: own(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
+    eventGaps: ofNode(record.gaps).filter(({ to }) => to > joinedAt && !isWithin(reconnects, to)),
   }
 }
 
-/** A hold is over when the node says so, when its process ends, or at its time limit. `ends`: the times at which processes ended. */
+/**
+ * Returns when failpoints held threads of the node. A hold is over when the node reports its release, when the process
+ * ends, or at its time limit. `ends` are the times at which processes ended.
+ */
 function heldThreadsOf({ events }: RunHistory, name: string, ends: readonly number[]): NodeTimeline['heldThreads'] {
   return events('failpoint').flatMap(({ node, event: { id, at: from, threadUntil } }) => {
     if (node !== name || threadUntil === undefined) return []
@@ -179,8 +202,9 @@ export function mayHaveLostWrites({ answers, lossOfWrites }: NodeTimeline, { fro
 }
 
 /**
- * Each end starts one process, which no sample may have seen. So a process belongs to the end that is nearest to its start, and later
- * processes belong to later ends.
+ * Groups the answers by process, and finds out why each process has started. Each end starts one process, which no
+ * sample may have seen. So a process belongs to the end that is nearest to its start, and later processes belong to
+ * later ends.
  */
 function processesOf(
   answers: readonly NodeAnswer[],
@@ -193,25 +217,29 @@ function processesOf(
     ...allowed.map(({ at }) => ({ from: at, to: at, pid: null })),
   ].sort((a, b) => a.from - b.from)
   const groups = [...Map.groupBy(answers, ({ status }) => status.startedAt).values()].flatMap(same => [
-    ...Map.groupBy(same, ({ status }) => status.pid).values(),
+    ...groupByKey(same, ({ status }) => status.pid).values(),
   ])
-  return groups.map((own, index) => {
-    const first = own[0]!
+  return groups.map((ofProcess, index) => {
+    const [first] = ofProcess
     const previous = groups[index - 1]?.at(-1)
     const { pid, startedAt, startedWith } = first.status
-    if (!previous) return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: own }
-    // An end after its first answer is its own. One with its id started it only where all processes have the same id, as in pods.
+    if (!previous)
+      return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: ofProcess }
+    // An end after the process's first answer is that process's own end. An end with its id can have started it only if
+    // all processes have the same id, as in pods.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
     // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
     // A new container uses the same ids again, so only the first such end counts, and only until another process has that id.
-    const reuse = groups.slice(index).find(([answer]) => answer?.status.pid === previous.status.pid)
-    const reusedAt = reuse?.[0]?.status.startedAt ?? Infinity
+    const reuse = groups.slice(index).find(([answer]) => answer.status.pid === previous.status.pid)
+    const reusedAt = reuse?.[0].status.startedAt ?? Infinity
     const named = ends.find(end => end.pid === previous.status.pid && end.from < reusedAt)
     const [end] = ends
       .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || end === named)
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
     if (end) ends = ends.slice(ends.indexOf(end) + 1)
-    const cause = end && 'how' in end ? 'fault' : end || isWithin(mayEnd, startedAt) ? 'allowed' : 'none'
+    const isAllowed = end !== undefined || isWithin(mayEnd, startedAt)
+    const causeWithoutFault = isAllowed ? 'allowed' : 'none'
+    const cause = end && 'how' in end ? 'fault' : causeWithoutFault
     const between = stops.filter(
       stop => stop === end || (stop.from >= previous.at - POLL_MS && stop.from <= first.at + POLL_MS),
     )
@@ -219,11 +247,14 @@ function processesOf(
     const mayLackBlocks = between.reduce((sum, { losesBlocks = 0 }) => sum + losesBlocks, 0)
     const chain = startedWith && chainOf(first.chain.name, [startedWith.head])
     const start = chain ? [{ ...first, chain, status: { ...first.status, ...startedWith } }] : []
-    return { pid, startedAt, cause, mayHaveLostData, mayLackBlocks, answers: [...start, ...own] }
+    return { pid, startedAt, cause, mayHaveLostData, mayLackBlocks, answers: [...start, ...ofProcess] }
   })
 }
 
-/** A time without news is a silence only if the node was asked in it. A sidecar repeats its last answer for a while, with its age. */
+/**
+ * Returns the node's silences. A time without news counts only if the node was polled in it. A sidecar repeats its last
+ * answer for a while, and states the age of that answer.
+ */
 function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeAnswer[], away: readonly TimeSpan[]) {
   return answers.flatMap(({ at: from, round, status }, index): Silence[] => {
     const previous = answers[index - 1]
@@ -239,17 +270,20 @@ function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeA
   })
 }
 
-/** Whether events of the node may be missing in the time although its process ran. */
+/** Returns whether events of the node may be missing in the span, although its process ran. */
 export const hasEventGap = (history: RunHistory, node: string, time: TimeSpan): boolean =>
   timelineOf(history, node).eventGaps.some(({ from, to }) => from <= time.to && time.from <= to)
 
-/** Returns when a fault ended a process of the node, or allowed it to end. It may run until the next one has started. */
+/**
+ * Returns when a fault ended a process of the node, or allowed it to end. The process may keep running until the next
+ * one has started.
+ */
 export function processEnds({ stops, mayEnd, partlyEnded, processes }: NodeTimeline): TimeSpan[] {
   const starts = processes.flatMap(({ cause, startedAt: at }) => (cause === 'fault' ? { from: at, to: at } : []))
   return [...stops.filter(({ how }) => how !== 'pause'), ...mayEnd, ...partlyEnded, ...starts]
 }
 
-/** Whether a fault kept the node from running in all of these times, apart from their edges. */
+/** Returns whether a fault kept the node from running in all of these spans, apart from their edges. */
 export function wasDown(history: RunHistory, node: string, spans: readonly TimeSpan[]): boolean {
   const { stops, answers } = timelineOf(history, node)
   const waited = history.newcomers.has(node) ? [{ from: Number.NEGATIVE_INFINITY, to: answers[0]?.at ?? Infinity }] : []

@@ -1,7 +1,8 @@
-// What the nodes used of their machines in a part of a run.
+// The memory, CPU time and other resources that the nodes used in a part of a run.
 
 import type { NodeUsageFigures, PhaseFigures } from '../../../api/results/verdict.ts'
 import { largest } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { isWithin } from '../spans.ts'
@@ -22,7 +23,7 @@ export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsag
     const peak = (field: (typeof countedFigures)[number]) => largest(inside.flatMap(it => it[field] ?? [])) ?? undefined
     // The CPU time of a new process begins at zero.
     const steps = all.slice(1).flatMap(({ at, cpuMs }, index) => {
-      const before = all[index]!
+      const before = required(all[index], 'usage sample', index)
       return isWithin(spans, at)
         ? [{ ms: at - before.at, cpuMs: cpuMs >= before.cpuMs ? cpuMs - before.cpuMs : cpuMs }]
         : []
@@ -30,8 +31,8 @@ export function usageIn(record: RunRecord, spans: readonly TimeSpan[]): NodeUsag
     const ms = steps.reduce((sum, step) => sum + step.ms, 0)
     return {
       node,
-      memoryBytes: largest(inside.map(({ memoryBytes }) => memoryBytes))!,
-      diskBytes: largest(inside.map(({ diskBytes }) => diskBytes))!,
+      memoryBytes: required(largest(inside.map(({ memoryBytes }) => memoryBytes)), 'the memory of node', node),
+      diskBytes: required(largest(inside.map(({ diskBytes }) => diskBytes)), 'the disk space of node', node),
       ...Object.fromEntries(countedFigures.map(field => [field, peak(field)])),
       cpuShare: ms > 0 ? steps.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / ms : null,
     }

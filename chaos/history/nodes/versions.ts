@@ -1,4 +1,4 @@
-// The versions that the nodes reported. A sample has one only when it has changed.
+// The versions that the nodes reported. A sample contains the version only when it has changed.
 
 import type { RunHistory } from '../history.ts'
 import { oncePerHistory } from '../once.ts'
@@ -7,16 +7,18 @@ import { oncePerHistory } from '../once.ts'
 const releasesOf = oncePerHistory(({ record }) => {
   const releases = new Map<string, { at: number; version: string }[]>()
   for (const { node, at, status } of record.samples) {
-    const own = releases.getOrInsert(node, [])
+    const versions = releases.getOrInsert(node, [])
     const version = status?.version
-    if (version !== undefined && version !== own.at(-1)?.version) own.push({ at, version })
+    if (version !== undefined && version !== versions.at(-1)?.version) versions.push({ at, version })
   }
   return releases
 })
 
-/** Returns the versions that the node ran in this time, in order. One that it did not report is empty. */
+/**
+ * Returns the versions that the node ran in this time, in order. A version that it did not report is an empty string.
+ */
 export function versionsIn(history: RunHistory, node: string, from: number, to: number): string[] {
-  const own = releasesOf(history).get(node) ?? []
-  const ran = [own.findLast(({ at }) => at <= from), ...own.filter(({ at }) => at > from && at <= to)]
+  const versions = releasesOf(history).get(node) ?? []
+  const ran = [versions.findLast(({ at }) => at <= from), ...versions.filter(({ at }) => at > from && at <= to)]
   return ran.map(release => release?.version ?? '')
 }

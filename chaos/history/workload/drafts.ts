@@ -1,9 +1,9 @@
-// The drafts of generated transactions, each with what has last become known of it.
+// Joins each draft with its latest result. A draft is a transaction that a generator has proposed.
 
 import type { DraftResult } from '../../../api/workload/generator-calls.ts'
 import type { RecordedDraft, RunRecord } from '../../journal/record.ts'
 
-/** It has no `result` if it still waited when its fault ended. */
+/** A draft with its latest result. It has no `result` if it was still waiting when its fault ended. */
 export type FollowedDraft = RecordedDraft & Partial<Omit<DraftResult, 'label'>>
 
 /** Returns the drafts in the order in which they became due. */

@@ -1,6 +1,8 @@
-// The value of each key after each block of each branch, from the effects of the transactions (ADR 113).
+// Replays the blocks: computes the value of each key after each block of each branch, from the effects of the
+// transactions (ADR 113). The judge compares the nodes' reads with these values.
 
 import type { StateChange } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { blockTreeOf, buildsOn, indexAtHeight, type TreeBlock } from '../chain/block-tree.ts'
 import type { RunHistory } from '../history.ts'
 import { oncePerHistory } from '../once.ts'
@@ -10,8 +12,8 @@ import type { RecordedExecution } from './workload-log.ts'
 type Result = RecordedExecution['result']
 
 /**
- * The value to which later additions apply. It is absent at the beginning, and after an unread block or a transaction
- * of unknown effect. Only reads can tell it then.
+ * The value to which later additions apply. It is unknown at the beginning, after a block that was not read, and after
+ * a transaction whose effect is unknown. Only reads can then reveal it.
  */
 export interface BaseValue {
   readonly value?: string | null
@@ -20,11 +22,11 @@ export interface BaseValue {
 export interface KeyState {
   readonly base: BaseValue
   readonly added: bigint
-  /** The id of the transaction that changed it last. */
+  /** The id of the transaction that last changed the key. */
   readonly by?: string
 }
 
-/** A part of the tree in which all effects are known. It has the state with which each key began. */
+/** A part of the block tree in which all effects are known. It maps each key to the state with which it began. */
 type Stretch = Map<string, KeyState>
 
 interface Version extends KeyState {
@@ -33,7 +35,7 @@ interface Version extends KeyState {
   readonly stretch: Stretch
 }
 
-/** Returns a value as a whole number; undefined if it is none. A key that does not exist counts as 0. */
+/** Returns a value as a whole number, or undefined if it is not one. A key that does not exist counts as 0. */
 export const amountIn = (value: string | null): bigint | undefined =>
   value === null || /^(-?\d+|0x[\da-f]+)$/i.test(value) ? BigInt(value ?? 0) : undefined
 
@@ -45,7 +47,9 @@ export function sumByKey(changes: readonly StateChange[]): Map<string, bigint> {
   return sums
 }
 
-/** The transactions that a lookup has called failed, which a block that lists only ids does not show. */
+/**
+ * Returns the transactions that a lookup has reported as failed. A block that lists only ids does not show failures.
+ */
 const calledFailed = oncePerHistory(history => {
   const { operations = [] } = history.record
   const lookups = operations.filter(it => it.kind === 'lookup').filter(({ succeeded }) => succeeded === false)
@@ -54,15 +58,16 @@ const calledFailed = oncePerHistory(history => {
 
 /** Returns the effects that the sender of a transaction declared, as far as they hold for this execution. */
 export function declaredEffects(history: RunHistory, block: TreeBlock, result: Result): Partial<Result> | undefined {
-  const transaction = workloadOf(history).log.find(result.id)!
+  const transaction = workloadOf(history).log.get(result.id)
   const { sends, executions } = transaction
   const send = sends.find(({ changes, events }) => changes || events)
-  // A failed transfer may have paid a fee, and a repeated transaction may have been skipped without a word.
+  // A failed transfer may have paid a fee, and a repeated transaction may have been skipped silently.
   if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
-  const isEarlier = (other: RecordedExecution): boolean =>
-    other.result !== result &&
-    other.result.failure === undefined &&
-    buildsOn(block, blockTreeOf(history).find(other.block.hash)!)
+  const isEarlier = (other: RecordedExecution): boolean => {
+    if (other.result === result || other.result.failure !== undefined) return false
+    const executedIn = blockTreeOf(history).find(other.block.hash)
+    return !executedIn || buildsOn(block, executedIn)
+  }
   return executions.some(isEarlier) || calledFailed(history).has(transaction) ? undefined : send
 }
 
@@ -100,19 +105,31 @@ export class StateReplay {
 
   /** Returns the state of a key after a block. */
   stateAt(key: string, block: TreeBlock): KeyState {
-    const versions = this.#versions.get(key)!
-    const stretch = this.#stretches.get(block)!
-    let index = indexAtHeight(versions, block.height)
-    while (index >= 0 && !buildsOn(block, versions[index]!.block)) index--
-    if (index >= 0 && versions[index]!.stretch === stretch) return versions[index]!
+    const versions = this.#versionsOf(key)
+    const stretch = this.#stretchOf(block)
+    // The newest version on the block's own branch counts, unless an unknown effect has come since.
+    for (let index = indexAtHeight(versions, block.height); index >= 0; index--) {
+      const version = required(versions[index], 'a version of key', key)
+      if (!buildsOn(block, version.block)) continue
+      if (version.stretch === stretch) return version
+      break
+    }
     return stretch.getOrInsertComputed(key, () => ({ base: {}, added: 0n }))
   }
 
   /** Yields all states that a key has from one height to another, after the blocks that count. */
   *statesBetween(key: string, low: number, high: number, counts = (_: TreeBlock) => true): Generator<KeyState> {
     for (const block of this.#tree.at(low)) if (counts(block)) yield this.stateAt(key, block)
-    for (const version of within(this.#versions.get(key)!, low, high)) if (counts(version.block)) yield version
+    for (const version of within(this.#versionsOf(key), low, high)) if (counts(version.block)) yield version
     for (const block of within(this.#breaks, low, high)) if (counts(block)) yield this.stateAt(key, block)
+  }
+
+  #versionsOf(key: string): Version[] {
+    return required(this.#versions.get(key), 'the replay of key', key)
+  }
+
+  #stretchOf(block: TreeBlock): Stretch {
+    return required(this.#stretches.get(block), 'the stretch of the block at height', block.height)
   }
 
   #apply(block: TreeBlock, change: StateChange, by: string): void {
@@ -122,7 +139,7 @@ export class StateReplay {
       'add' in change ? this.#sum(block, change) : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
     // No node may show the state in the middle of a block.
     if (versions.at(-1)?.block === block) versions.pop()
-    versions.push({ base, added, by, block, height: block.height, stretch: this.#stretches.get(block)! })
+    versions.push({ base, added, by, block, height: block.height, stretch: this.#stretchOf(block) })
   }
 
   #sum(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
@@ -135,6 +152,9 @@ export class StateReplay {
 
 /** Yields the entries above one height and up to another. */
 function* within<T extends { readonly height: number }>(all: readonly T[], low: number, high: number): Generator<T> {
-  for (let index = indexAtHeight(all, low) + 1; index < all.length && all[index]!.height <= high; index++)
-    yield all[index]!
+  for (let index = indexAtHeight(all, low) + 1; index < all.length; index++) {
+    const entry = required(all[index], 'entry', index)
+    if (entry.height <= high) yield entry
+    else return
+  }
 }

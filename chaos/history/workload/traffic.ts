@@ -1,8 +1,10 @@
-// Throughput, errors, and the times to inclusion and to finality of the workload's transactions. Limits, the report and
-// the screens of a running experiment all get them from here. A time belongs to the moment of sending.
+// Measures the throughput, the errors, and the times to inclusion and to finality of the workload's transactions. The
+// limits, the report and the screens of a running experiment all get these figures from here. A transaction counts for
+// the moment at which it was sent.
 
 import type { TrafficSeries, WaitStage, Waits } from '../../../api/results/traffic.ts'
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { SPELL_MS } from '../constants.ts'
 import type { RunHistory } from '../history.ts'
@@ -11,16 +13,22 @@ import { highestFinalized } from '../rounds.ts'
 import { isWithin, lastIndexUpTo } from '../spans.ts'
 import { type WorkloadHistory, workloadOf } from './workload.ts'
 import type { TransactionFacts } from './workload-log.ts'
+import { firstSendOf } from './workload-log.ts'
 
-/** When a transaction reached each stage on the final chain; Infinity if it was not seen to. */
+/**
+ * When a transaction reached each stage on the final chain. A time is Infinity if it was not seen to reach that stage.
+ */
 interface Transit extends Readonly<Record<WaitStage, number>> {
   readonly sentAt: number
   readonly isError: boolean
-  /** It had reached no further stage until then. Undefined if nobody waits for it, as after a refusal. */
+  /**
+   * The transaction had reached no further stage by this time. It is undefined if nobody waits for the transaction, as
+   * after a refusal.
+   */
   readonly watchedUntil: number | undefined
 }
 
-/** Whether the chain has finality. Clients that report no final block may have none. */
+/** Returns whether the chain has finality. Clients that report no final block may have none. */
 export const hasFinality = ({ record, rounds }: RunHistory): boolean =>
   isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
 
@@ -33,7 +41,7 @@ const transitsOf = oncePerHistory((history): Transit[] => {
   const isInstant = history.record.testnet.finality === 'instant'
   const transits: Transit[] = []
   for (const transaction of log.sent) {
-    const { start: sentAt, id } = transaction.sends[0]!
+    const { start: sentAt, id } = firstSendOf(transaction)
     const accepted = transaction.sends.find(({ outcome }) => outcome === 'ok')
     const block = includedIn(transaction) ?? unreadAt.get(accepted?.height)
     if (!block && losers.has(transaction)) continue
@@ -41,7 +49,7 @@ const transitsOf = oncePerHistory((history): Transit[] => {
     const answeredAt = accepted?.height !== undefined && (block || isInstant) ? accepted.end : Infinity
     const inclusion = Math.min(block?.seenAt ?? Infinity, answeredAt)
     const finality = isInstant ? inclusion : (block?.finalAt ?? Infinity)
-    // It may be in the first block after it that nobody has read.
+    // The transaction may be in the first unread block after it was sent.
     const hiddenIn = block ? undefined : unread[lastIndexUpTo(unread, ({ seenAt }) => seenAt, sentAt) + 1]
     const isAwaited = inclusion < Infinity || (accepted && id !== undefined)
     const watchedUntil = isAwaited ? Math.min(history.ended, hiddenIn?.seenAt ?? Infinity) : undefined
@@ -53,28 +61,29 @@ const transitsOf = oncePerHistory((history): Transit[] => {
 /** Returns the transactions that lost a deliberate conflict, and those that needed them. They were meant to fail. */
 function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFacts | undefined> {
   const absent = log.sent.filter(transaction => !includedIn(transaction))
-  const bySpent = Map.groupBy(absent, ({ sends }) => sends[0]!.spends)
+  const bySpent = Map.groupBy(absent, transaction => firstSendOf(transaction).spends)
   const losers = new Set<TransactionFacts | undefined>()
   for (const transaction of absent.length > 0 ? log.sent : []) {
-    const { spends, isReplacement, start } = transaction.sends[0]!
+    const { spends, isReplacement, start } = firstSendOf(transaction)
     const rivals = spends === undefined || isReplacement ? undefined : bySpent.get(spends)
     if (!rivals || !includedIn(transaction)) continue
-    // What a node did not accept leaves its nonce to the next transaction, which is no conflict.
+    // A transaction that no node accepted leaves its nonce to the next transaction, which is not a conflict.
     for (const rival of rivals)
       if (rival.sends.some(({ outcome, end }) => outcome === 'ok' || end > start)) losers.add(rival)
     bySpent.delete(spends)
   }
   for (const transaction of absent) {
-    const { follows } = transaction.sends[0]!
+    const { follows } = firstSendOf(transaction)
     if (follows !== undefined && losers.has(log.find(follows))) losers.add(transaction)
   }
   return losers
 }
 
 /**
- * Returns the percentiles of the time until a stage. One that depends on transactions that have not arrived is open,
- * and counts them with the time that they have waited. Some are always on their way when a run ends. So those that were
- * sent less than the longest measured time before `endsAt` can raise a percentile, but do not leave it open.
+ * Returns the percentiles of the time until a stage. A percentile is open if it depends on transactions that have not
+ * arrived, and those count with the time that they have waited so far. Some transactions are always on their way when a
+ * run ends. So those that were sent less than the longest measured time before `endsAt` can raise a percentile, but do
+ * not leave it open.
  */
 function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number): Waits | undefined {
   const times: number[] = []
@@ -85,15 +94,15 @@ function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number)
   if (times.length + waiting.length === 0) return undefined
   const arrived = new Float64Array(times).sort()
   const overdue = waiting.filter(({ sentAt }) => sentAt < endsAt - (arrived.at(-1) ?? 0))
-  const withWaited = (some: readonly Transit[]): Float64Array =>
-    some.length === 0
-      ? arrived
-      : new Float64Array(times.concat(some.map(it => Math.min(endsAt, it.watchedUntil!) - it.sentAt))).sort()
+  const waitedMs = ({ watchedUntil, sentAt }: Transit): number =>
+    Math.min(endsAt, required(watchedUntil, 'the end of the wait for a transaction')) - sentAt
+  const withWaited = (pending: readonly Transit[]): Float64Array =>
+    pending.length === 0 ? arrived : new Float64Array(times.concat(pending.map(waitedMs))).sort()
   const due = withWaited(overdue)
   const all = overdue.length === waiting.length ? due : withWaited(waiting)
   const percentile = (part: number) => {
     const rankIn = ({ length }: Float64Array): number => Math.ceil(part * length) - 1
-    const ms = Math.max(0, all[rankIn(all)]!, due[rankIn(due)] ?? 0)
+    const ms = Math.max(0, required(all[rankIn(all)], 'the wait at percentile', part), due[rankIn(due)] ?? 0)
     return { ms: Math.round(ms), isOpen: (arrived[rankIn(due)] ?? Infinity) > ms }
   }
   const median = percentile(0.5)
@@ -121,11 +130,14 @@ export function trafficIn(history: RunHistory, spans: readonly TimeSpan[]) {
   return summarize(sent, hasFinality(history), endsAt)
 }
 
-/** Returns the figures from `history.began` on, in at most so many whole intervals; undefined when nothing was sent. */
+/**
+ * Returns the figures from `history.began` on, in at most `maxIntervals` whole intervals. Returns undefined if nothing
+ * was sent.
+ */
 export function trafficSeriesOf(history: RunHistory, maxIntervals: number): TrafficSeries | undefined {
   const { began, ended, record } = history
   const transits = transitsOf(history)
-  // With a part of a block interval, the throughput would swing.
+  // An interval is a whole number of block intervals, because the throughput would otherwise swing.
   const { blockIntervalMs } = record.testnet
   const blocks = Math.ceil(Math.max(SPELL_MS, (ended - began) / maxIntervals) / blockIntervalMs)
   const intervalMs = Math.ceil(blocks * blockIntervalMs)

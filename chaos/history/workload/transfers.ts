@@ -1,4 +1,4 @@
-// What the readings of a route say of each transfer.
+// Follows each transfer through the readings of a route, which is one direction of a bridge.
 
 import type { RouteProgress, Transfer } from '../../../api/testnet/bridge.ts'
 import type { RouteRecord } from '../../journal/record.ts'
@@ -7,15 +7,18 @@ import type { TimeSpan } from '../../model/network/connectivity.ts'
 const payments = ['arrived', 'refunded'] as const
 type Payment = (typeof payments)[number]
 
-/** The times are those of readings. */
+/** A transfer with its history. All times are those of the readings that showed a change. */
 export interface SeenTransfer extends Transfer {
   readonly seenAt: number
   readonly changedAt: number
-  /** When the source last began to have it. */
+  /** When the transfer last appeared on the source chain. */
   readonly sentAt?: number | undefined
-  /** When the source no longer had it; absent if it has it now, or never had. */
+  /**
+   * When the transfer disappeared from the source chain. It is absent if the source has the transfer now, or never had
+   * it.
+   */
   readonly goneAt?: number | undefined
-  /** Since when it has had more than one payment. */
+  /** Since when the transfer has had more than one payment. A payment is an arrival or a refund. */
   readonly overpaidAt?: number | undefined
   /** When each of its payments appeared. */
   readonly paidAt: Readonly<Record<Payment, readonly number[]>>
@@ -24,7 +27,10 @@ export interface SeenTransfer extends Transfer {
 
 /** A time in which a transfer had more than one payment, with the last payments that it had in it. */
 interface TakenBack extends TimeSpan, Pick<Transfer, Payment> {
-  /** The payments that it lost meanwhile, each with the time in which it was shown. A chain loses its newest first. */
+  /**
+   * The payments that the transfer lost in that time, each with the span in which it was shown. A chain loses its
+   * newest payment first.
+   */
   readonly lost: readonly LostPayment[]
 }
 type LostPayment = TimeSpan & { readonly kind: Payment }
@@ -36,7 +42,8 @@ export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTr
   for (const { at, transfers } of readings)
     for (const transfer of transfers) {
       const before = known.get(transfer.id)
-      const goneAt = transfer.sent !== undefined ? undefined : before?.sent === undefined ? before?.goneAt : at
+      const missingSince = before?.sent === undefined ? before?.goneAt : at
+      const goneAt = transfer.sent === undefined ? missingSince : undefined
       const overpaidAt = transfer.arrived.length + transfer.refunded.length > 1 ? (before?.overpaidAt ?? at) : undefined
       const takenBack = [...(before?.takenBack ?? [])]
       const timesOf = (kind: Payment): number[] => transfer[kind].map((_, index) => before?.paidAt[kind][index] ?? at)
@@ -63,7 +70,7 @@ export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTr
 
 export const isPaid = ({ arrived, refunded }: Transfer): boolean => arrived.length + refunded.length > 0
 
-/** Tells whether a relayer still has work to do for it. */
+/** Returns whether a relayer still has work to do for the transfer. */
 export const isInFlight = (transfer: Transfer): boolean =>
   transfer.isPending ?? (transfer.sent !== undefined && !isPaid(transfer))
 

@@ -3,12 +3,13 @@
 
 import { hashKey } from '../../../api/values/hash.ts'
 import type { BlockReading, BlockResults, OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRecord } from '../../journal/record.ts'
 
 /** A block with the results of its first reading. */
 export interface ReadBlock extends Readonly<BlockResults> {
-  /** All readings, the first one first. */
-  readonly readings: BlockReading[]
+  /** All readings of the block, in order. */
+  readonly readings: [BlockReading, ...BlockReading[]]
 }
 
 export interface RecordedExecution {
@@ -16,17 +17,21 @@ export interface RecordedExecution {
   readonly result: BlockResults['transactions'][number]
 }
 
-/** All that is known of one id. */
+/** All that is known about the transaction with one id. */
 export interface TransactionFacts {
-  /** Empty for a transaction of somebody else. */
+  /** The operations that sent it. The list is empty for a transaction that somebody else sent. */
   sends: readonly OperationOf<'send'>[]
-  /** On all branches, failed ones too. */
+  /** Its executions on all branches, including failed ones. */
   executions: readonly RecordedExecution[]
   /** The last lookup at each node that found it in no block. */
   absences?: Map<string, OperationOf<'lookup'>>
   /** The lookups that have found it nowhere, since a node last showed it in a mempool. */
   denials?: OperationOf<'lookup'>[]
 }
+
+/** Returns the first operation that sent a transaction of `WorkloadLog.sent`, and throws for one that nobody sent. */
+export const firstSendOf = ({ sends }: TransactionFacts): OperationOf<'send'> =>
+  required(sends[0], 'the first send of a transaction')
 
 const NONE: readonly never[] = []
 
@@ -40,14 +45,17 @@ function appended<T>(list: readonly T[], item: T): readonly T[] {
 export class WorkloadLog {
   readonly blocks = new Map<string, ReadBlock>()
   readonly transactions = new Map<string, TransactionFacts>()
-  /** The transactions that a workload sent, in the order of their first answers. A send without an id is one too. */
+  /**
+   * The transactions that a workload sent, in the order of their first answers. A send without an id counts as a
+   * transaction too.
+   */
   readonly sent: TransactionFacts[] = []
-  /** The transactions that spend the same, by what they spend. */
+  /** The transactions that conflict with each other, by what they all spend. */
   readonly conflicts = new Map<string, Set<TransactionFacts>>()
   /** The nodes at which a lookup has found a transaction in the mempool. */
   readonly nodesShowingPools = new Set<string>()
   readonly #firstSpenders = new Map<string, TransactionFacts>()
-  /** How many of each have been read. */
+  /** How many operations and readings have been read. */
   readonly #read = { operations: 0, readings: 0 }
 
   /** Reads what is new at the ends of the two lists. */
@@ -69,6 +77,11 @@ export class WorkloadLog {
   /** Returns what is known of an id in any spelling. */
   find(id: string): TransactionFacts | undefined {
     return this.transactions.get(hashKey(id))
+  }
+
+  /** Like `find`, for the id of a transaction in a block that was read. It throws for an unknown id. */
+  get(id: string): TransactionFacts {
+    return required(this.find(id), 'transaction', id)
   }
 
   #factsOf(id: string): TransactionFacts {
@@ -97,7 +110,7 @@ export class WorkloadLog {
     const known = this.blocks.get(hash)
     known?.readings.push(reading)
     if (known || !transactions) return
-    const block = { hash, parent: hashKey(reading.parent), height, transactions, readings: [reading] }
+    const block: ReadBlock = { hash, parent: hashKey(reading.parent), height, transactions, readings: [reading] }
     this.blocks.set(hash, block)
     for (const result of transactions) {
       const facts = this.#factsOf(result.id)

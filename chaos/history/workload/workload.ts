@@ -1,17 +1,18 @@
 // The final chain as the workload has read it: which of its blocks have results, and when each appeared and became
-// final. This takes time for each block and sample, and none for each operation.
+// final. The time to compute this grows with the blocks and samples, but not with the operations.
 
 import { hashKey } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunHistory } from '../history.ts'
 import { oncePerHistory } from '../once.ts'
 import type { ReadBlock, RecordedExecution, TransactionFacts, WorkloadLog } from './workload-log.ts'
 
-/** A block of the final chain. Neither of its times is after that of the next block. */
+/** A block of the final chain. Neither of its times is later than that of the next block. */
 export interface FinalChainBlock {
   /** In the form of `hashKey`. */
   readonly hash: string
   readonly height: number
-  /** Undefined if no node gave them. */
+  /** The results of the block's transactions, or undefined if no node gave them. */
   readonly results: ReadBlock | undefined
   /** When a node first showed it. This is the time of inclusion of its transactions. */
   readonly seenAt: number
@@ -22,15 +23,15 @@ export interface FinalChainBlock {
 export interface WorkloadHistory {
   readonly log: Omit<WorkloadLog, 'extend'>
   /**
-   * Oldest first, each block the parent of the next. It begins before the workload did, with unread blocks. Blocks that
-   * were read after the last sample extend it, as far as they do not fork.
+   * The blocks, oldest first, each the parent of the next. The chain begins before the workload did, with unread
+   * blocks. Blocks that were read after the last sample extend it, as long as they do not fork.
    */
   readonly chain: readonly FinalChainBlock[]
-  /** The same by hash. */
+  /** The same blocks by hash. */
   readonly onChain: ReadonlyMap<string, FinalChainBlock>
-  /** Returns the executions on the final chain, failed ones too, the lowest first. */
+  /** Returns the transaction's executions on the final chain, including failed ones, the lowest first. */
   keptExecutions(transaction: TransactionFacts): readonly RecordedExecution[]
-  /** Returns those of them that succeeded. */
+  /** Returns the transaction's successful executions on the final chain. */
   successes(transaction: TransactionFacts): readonly RecordedExecution[]
   /** Returns the first block of the final chain that has the transaction. */
   includedIn(transaction: TransactionFacts): FinalChainBlock | undefined
@@ -42,7 +43,7 @@ export const workloadOf = oncePerHistory((history): WorkloadHistory => {
   const onChain = new Map(chain.map(block => [block.hash, block]))
   const isKept = ({ block }: RecordedExecution): boolean => onChain.has(block.hash)
   const keptExecutions = ({ executions }: TransactionFacts): readonly RecordedExecution[] =>
-    executions.length === 1 && isKept(executions[0]!)
+    executions.length === 1 && executions.every(isKept)
       ? executions
       : executions.filter(isKept).sort((a, b) => a.block.height - b.block.height)
   const successes = (transaction: TransactionFacts): readonly RecordedExecution[] =>
@@ -59,7 +60,10 @@ export const blocksByKey = oncePerHistory(
   ({ blocks }) => new Map(blocks.known.values().map(it => [hashKey(it.hash), it])),
 )
 
-/** Returns the heights of the final chain by hash, newest first. Readings bridge what samples and events leave out. */
+/**
+ * Returns the heights of the final chain by hash, newest first. The workload's readings fill in what samples and events
+ * leave out.
+ */
 function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<string, number> {
   const chain = new Map<string, number>()
   const [head] = finalChain.values()
@@ -71,7 +75,7 @@ function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<st
   for (let next = children.get(hash); next?.length === 1; next = children.get(hash)) {
     // A node may name any parent, so the links can form a circle.
     children.delete(hash)
-    hash = next[0]!.hash
+    hash = required(next[0], 'the child of block', hash).hash
   }
   for (let height = Infinity; hash !== undefined && height > 0 && !chain.has(hash); ) {
     const read = log.blocks.get(hash)
@@ -91,8 +95,9 @@ function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
   for (const { event } of history.events('finalized')) note(final, event.hash, event.at)
   for (const { digests, answeredAt } of history.rounds)
     for (const [node, { head, finalized }] of digests) {
-      note(seen, head.hash, answeredAt.get(node)!)
-      note(final, finalized.hash, answeredAt.get(node)!)
+      const at = required(answeredAt.get(node), 'the answer of node', node)
+      note(seen, head.hash, at)
+      note(final, finalized.hash, at)
     }
   for (const times of [seen, final]) for (const [hash, at] of [...times]) note(times, hashKey(hash), at)
   const isInstant = history.record.testnet.finality === 'instant'
@@ -101,7 +106,7 @@ function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
   const newestFirst = [...linkChain(history, log)].map(([hash, height]) => {
     const results = log.blocks.get(hash)
     finalAt = Math.min(finalAt, final.get(hash) ?? Infinity)
-    seenAt = Math.min(seenAt, finalAt, seen.get(hash) ?? Infinity, results?.readings[0]?.end ?? Infinity)
+    seenAt = Math.min(seenAt, finalAt, seen.get(hash) ?? Infinity, results?.readings[0].end ?? Infinity)
     return { hash, height, results, seenAt, finalAt: isInstant ? seenAt : finalAt }
   })
   return newestFirst.reverse()

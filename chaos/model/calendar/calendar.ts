@@ -1,9 +1,13 @@
-// Where the boundaries of a chain's calendar lie, and how far away they are. Pure.
+// Computes where the boundaries of a chain's calendar lie, and how far away they are. The calendar lists the chain's
+// periods and forks, and a boundary is the end of a period or the place of a fork. Pure.
 
 import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { age, plural } from '../../../foundation/text/format.ts'
 
-/** A chain halts at the block before one that it cannot make, and what a block has caused may show only so many blocks after it. */
+/**
+ * The margin around a boundary, in blocks. A chain halts at the block before one that it cannot make, and the effect of
+ * a block may show only this many blocks later.
+ */
 export const BOUNDARY_BLOCKS = 2
 
 /** Where a chain is. `time` is that of its own clocks, in milliseconds since 1970. */
@@ -15,10 +19,10 @@ export interface ChainPosition {
 /** The end of a period, or a fork. `at` is a height or a time, as the unit says. */
 export type Boundary = Pick<CalendarEntry, 'name' | 'unit'> & { readonly at: number }
 
-/** True for a period and for a fork. */
+/** Returns whether the entry is a period or a fork. A wait has no boundaries. */
 export const hasBoundaries = ({ every, at }: CalendarEntry): boolean => (every ?? at) !== undefined
 
-/** Whether a run goes on beyond the next boundary of the entry, if that is near. */
+/** Returns whether a run continues beyond the entry's next boundary, provided that the boundary is near. */
 export const isAwaited = (entry: CalendarEntry): boolean => hasBoundaries(entry) && entry.wait !== false
 
 const valueAt = (unit: CalendarEntry['unit'], { height, time }: ChainPosition): number =>
@@ -62,7 +66,7 @@ export const calendarLengthMs = (unit: CalendarEntry['unit'], length: number, bl
 export const msUntil = ({ unit, at }: Boundary, position: ChainPosition, blockIntervalMs: number): number =>
   calendarLengthMs(unit, at - valueAt(unit, position), blockIntervalMs)
 
-/** Returns the position so many blocks later, or with a negative count earlier. */
+/** Returns the position `blocks` blocks later, or earlier if the count is negative. */
 export const movedBy = ({ height, time }: ChainPosition, blocks: number, blockIntervalMs: number): ChainPosition => ({
   height: height + blocks,
   time: time + blocks * blockIntervalMs,

@@ -11,7 +11,10 @@ type Faults = readonly Pick<CompiledFault, 'traits'>[]
 export const firstHaltOf = (testnet: TestnetFacts, faults: Faults): number =>
   Math.min(fixedHaltOf(testnet) ?? Infinity, ...faults.map(({ traits }) => traits.halt?.height ?? Infinity))
 
-/** Whether a halt or a fork is so near that the steady state must end without its optional evidence. */
+/**
+ * Returns whether a halt or a fork is so near that the wait for the steady state must end without its optional
+ * evidence.
+ */
 export function isNearFixedHeight(height: number, testnet: TestnetFacts, faults: Faults): boolean {
   const forks = (testnet.calendar ?? []).flatMap(entry => {
     const { unit, every, at = 0 } = entry

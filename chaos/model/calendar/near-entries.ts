@@ -5,7 +5,10 @@ import { boundaryReachMs } from '../run-length.ts'
 import type { TestnetFacts } from '../testnet-facts.ts'
 import { calendarLengthMs } from './calendar.ts'
 
-/** Returns the time of one period, of a wait, or until a fork at a height, in milliseconds. A fork at a time has none. */
+/**
+ * Returns the length of one period or of a wait, or the time until a fork at a height, in milliseconds. Returns
+ * Infinity for a fork at a time.
+ */
 export function entryMs({ unit, every, lasts, at }: CalendarEntry, { blockIntervalMs }: TestnetFacts): number {
   const untilFork = unit === 'blocks' ? (at ?? 0) : Number.POSITIVE_INFINITY
   return calendarLengthMs(unit, every ?? lasts ?? untilFork, blockIntervalMs)
@@ -21,6 +24,9 @@ export const nearForks = (testnet: TestnetFacts): CalendarEntry[] =>
 
 export const nearWindows = (testnet: TestnetFacts): CalendarEntry[] => nearEntries(testnet).filter(({ lasts }) => lasts)
 
-/** Returns the length of the longest of these entries, in milliseconds; 0 without any. Default: the near periods. */
+/**
+ * Returns the length of the longest of these entries in milliseconds, or 0 without any. By default the entries are the
+ * near periods.
+ */
 export const longestNearMs = (testnet: TestnetFacts, entries = nearPeriods(testnet)): number =>
   Math.max(0, ...entries.map(entry => entryMs(entry, testnet)))

@@ -4,7 +4,7 @@ import { RETAINED_BLOCKS, SIGNING_WINDOW } from '../../../api/testnet/calendar.t
 import { percentage } from '../../../api/values/units.ts'
 import type { TestnetFacts } from '../testnet-facts.ts'
 
-/** A validator may be jailed when it has missed more than `tolerated` of `window` blocks in a row. */
+/** A validator may be jailed when it has missed more than `tolerated` of `window` consecutive blocks. */
 export interface DowntimeRule {
   readonly window: number
   readonly tolerated: number
@@ -19,6 +19,9 @@ export function downtimeRuleOf({
   return window === undefined ? undefined : { window, tolerated: Math.floor(window * percentage(toleratedDowntime)) }
 }
 
-/** Returns the number of newest blocks below which every node may delete its own; Infinity if the calendar does not say. */
+/**
+ * Returns how many of the newest blocks a node must keep. It may delete older ones. Returns Infinity if the calendar
+ * does not say.
+ */
 export const retainedBlocksOf = ({ calendar = [] }: Pick<TestnetFacts, 'calendar'>): number =>
   calendar.find(({ name }) => name === RETAINED_BLOCKS)?.lasts ?? Infinity

@@ -1,4 +1,5 @@
-// Finds the differences between two whole answers, and says which of them are allowed.
+// Finds the differences between two whole answers, and says which of them are allowed. A whole answer is the complete
+// JSON with which a client has answered a request about a block.
 
 import type { GivenAnswer } from '../../../api/observing/answers.ts'
 import { isLargeInteger, parseExactJson } from '../../../foundation/json/exact-json.ts'
@@ -10,9 +11,9 @@ const MAX_DEPTH = 64
 const MAX_SHOWN_CHARS = 72
 
 export interface AnswerDifference {
-  /** Such as `logs[0].logIndex`; empty for the whole answer. */
+  /** Where the answers differ, such as `logs[0].logIndex`. It is empty if they differ as a whole. */
   readonly path: string
-  /** `field`: only one answer has it. `format`: both have the same value in another notation. */
+  /** With `field`, only one answer has the field. With `format`, both have the same value in different notations. */
   readonly sort: 'value' | 'field' | 'format'
   readonly first: unknown
   readonly second: unknown
@@ -20,7 +21,10 @@ export interface AnswerDifference {
 
 type Compared = Pick<GivenAnswer, 'kind' | 'build' | 'json'>
 
-/** Returns the first differences between two answers, those of values first. The order of fields means nothing. */
+/**
+ * Returns the first differences between two answers, beginning with the differences of values. The order of fields is
+ * ignored.
+ */
 export function differencesOf(first: Pick<Compared, 'json'>, second: Pick<Compared, 'json'>): AnswerDifference[] {
   if (first.json === second.json) return []
   const values: AnswerDifference[] = []
@@ -37,7 +41,10 @@ export function differencesOf(first: Pick<Compared, 'json'>, second: Pick<Compar
   return [...values, ...others]
 }
 
-/** Whether two answers may differ in this way. One program must always answer one kind of request alike. */
+/**
+ * Returns whether two answers may differ in this way. One build must always answer one kind of request in the same
+ * form.
+ */
 export const isAllowed = ({ sort }: AnswerDifference, first: Compared, second: Compared): boolean =>
   sort !== 'value' && (first.build !== second.build || first.kind !== second.kind)
 
@@ -83,11 +90,14 @@ const isSameValue = (first: unknown, second: unknown): boolean =>
 const isBase64Of = (encoded: unknown, text: unknown): boolean =>
   typeof text === 'string' && encoded === new TextEncoder().encode(text).toBase64()
 
-/** Whether the whole later answer is empty or zero, as a client may answer about what it has pruned. */
+/**
+ * Returns whether the whole later answer is empty or zero. A client may give such an answer about data that it has
+ * pruned.
+ */
 export const isEmptied = ({ path, second }: AnswerDifference): boolean =>
   path === '' && ['', '0'].includes(meaningOf(second))
 
-/** Returns a text that is the same for the usual notations of a number, of hex digits, and of nothing. */
+/** Returns one text for all usual notations of the same number, of the same hex digits, or of an empty value. */
 function meaningOf(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   if (['null', '', '[]', '{}'].includes(text)) return ''

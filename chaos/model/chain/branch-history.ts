@@ -6,22 +6,23 @@ export interface BranchSample {
   /** Milliseconds since the epoch. */
   readonly at: number
   readonly branches: readonly Omit<Branch, 'members'>[]
-  /** The name of each node's branch; undefined without an answer. */
+  /** The name of each node's branch, or undefined for a node that did not answer. */
   readonly nodes: ReadonlyMap<string, string | undefined>
 }
 
 export interface BranchFate {
   readonly name: string
-  /** `shared`: it never had a rival. `open`: nodes still follow a rival. */
+  /** A `shared` branch never had a rival. An `open` one has a rival that nodes still follow. */
   readonly fate: 'shared' | 'open' | 'won' | 'abandoned'
-  /** 0 for the blocks that all nodes end up with. */
+  /** The branch's colour, which is 0 for the blocks that all nodes end up with. */
   readonly colour: number
 }
 
+/** A time in which a node followed one branch. */
 export interface HeadRun {
   readonly from: number
   readonly to: number
-  /** Null without an answer. */
+  /** It is null while the node did not answer. */
   readonly branch: BranchFate | null
 }
 
@@ -29,11 +30,11 @@ export interface BranchHistory {
   readonly samples: readonly BranchSample[]
   /** The branches by name, in the order in which they appeared. */
   readonly fates: ReadonlyMap<string, BranchFate>
-  /** The heads by node, the oldest first. */
+  /** The branches that each node followed, in the order of time. */
   readonly runs: ReadonlyMap<string, readonly HeadRun[]>
 }
 
-/** `samples`: the oldest first; the last one holds until `end`. */
+/** Returns the history of the branches. `samples` are in the order of time, and the last one lasts until `end`. */
 export function branchHistory(samples: readonly BranchSample[], end = 0): BranchHistory {
   const fates = fatesOf(samples)
   const runs = new Map<string, { from: number; to: number; branch: BranchFate | null }[]>()
@@ -43,7 +44,8 @@ export function branchHistory(samples: readonly BranchSample[], end = 0): Branch
       const list = runs.get(node) ?? []
       const branch = fates.get(name ?? '') ?? null
       runs.set(node, list)
-      if (list.at(-1)?.branch === branch) list.at(-1)!.to = to
+      const last = list.at(-1)
+      if (last?.branch === branch) last.to = to
       else list.push({ from: at, to, branch })
     }
   }

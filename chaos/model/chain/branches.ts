@@ -4,22 +4,29 @@
 import type { Branch } from '../../../api/observing/branch.ts'
 import { shortHash } from '../../../api/values/hash.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { required } from '../../../foundation/required.ts'
 import { headGroups, highestOf, type NodeChain } from './convergence.ts'
 import { ForkTree, lineageOf, type Root } from './fork-tree.ts'
 
 /** The name of the blocks below all known forks. */
 export const TRUNK = 'trunk'
-/** Colours for branches that have a rival. Further branches share the last one. */
+/** The number of colours for branches that have a rival. Further branches share the last colour. */
 export const BRANCH_COLOURS = 7
-/** Heads so many blocks apart report no common block, so the conditions of a testnet count them as two chains. */
+/**
+ * Nodes whose heads are this many blocks apart report no common block, so the conditions of a testnet count them as two
+ * chains.
+ */
 export const FAR_APART_BLOCKS = 64
 
 const NAME_CHARS = 4
-/** Blocks that are remembered besides those of the latest answers. */
+/** This many blocks are remembered besides those in the latest answers. */
 const KEPT_BLOCKS = 1_024
-/** The latest branches, which `rivals` can list. */
+/** This many of the latest branches are remembered, so that `rivals` can list them. */
 const MAX_REMEMBERED = 16
-/** A fork inside a branch renames it for good only against a rival of so many blocks: some observers miss a shorter one. */
+/**
+ * A fork inside a branch renames the branch permanently only if its rival has this many blocks, because some observers
+ * miss a shorter rival.
+ */
 const LASTING_BLOCKS = 3
 
 /** Returns `branch 3fa2`, or `trunk`. */
@@ -53,13 +60,16 @@ export function isExcluded(name: string, branches: readonly Pick<Branch, 'isBehi
 export const branchByNode = <B extends Pick<Branch, 'members'>>(branches: readonly B[]): ReadonlyMap<string, B> =>
   new Map(branches.flatMap(branch => branch.members.map(name => [name, branch] as const)))
 
-/** One observer of one testnet. It remembers earlier answers, so a name outlasts the blocks that nodes report. */
+/**
+ * Names the branches of one testnet for one observer. It remembers earlier answers, so a name outlasts the blocks that
+ * nodes report.
+ */
 export class BranchNames {
   readonly #tree = new ForkTree()
   readonly #keptBlocks: number
-  /** The head of each node in the answers before. */
-  #heads = new Map<string, string>()
-  /** The roots of the latest branches, with their colours: 0 for one that has had no rival. */
+  /** The head of each node in the previous answers. */
+  #heads = new Map<string, string | undefined>()
+  /** The roots of the latest branches, with their colours. A branch that never had a rival has the colour 0. */
   readonly #colours = new Map<Root, number>()
 
   constructor(keptBlocks = KEPT_BLOCKS) {
@@ -69,55 +79,67 @@ export class BranchNames {
   /** Returns the branches of the nodes that answered in one round, in the order of their names. */
   of(views: readonly NodeChain[]): Branch[] {
     this.learn(views)
-    const rootOf = (view: NodeChain) => (hasBlocks(view) ? this.#tree.rootOf(view.recent[0]!) : undefined)
+    const rootOf = (view: NodeChain) => (hasBlocks(view) ? this.#tree.rootOf(headHashOf(view)) : undefined)
     const tips = relations(views.flatMap(view => rootOf(view) ?? []))
     const namesakes = new Map([...tips.keys()].map(tip => [tip, this.#namesake(tip, tips)]))
-    const groups = Map.groupBy(views, view => namesakes.get(rootOf(view)!))
+    const groups = Map.groupBy(views, view => {
+      const tip = rootOf(view)
+      return tip && namesakes.get(tip)
+    })
     const related = relations([...groups.keys()].filter(root => root !== undefined))
     this.#colour(related)
     const branches = [...groups].map(([root, members]): Branch => {
       const lead = highestOf(members)
-      const own = root && related.get(root)
-      const lineage = tips.get(rootOf(lead)!)?.lineage ?? []
+      const relation = root && related.get(root)
+      const tip = rootOf(lead)
+      const lineage = (tip && tips.get(tip)?.lineage) ?? []
       return {
         name: root ? nameOf(root) : TRUNK,
         hash: lead.recent[0] ?? '',
         height: lead.height,
         members: members.map(({ name }) => name).sort(collator.compare),
         forkHeight: root?.forkHeight ?? null,
-        isBehind: own ? own.isBehind : groups.size > 1,
+        isBehind: relation ? relation.isBehind : groups.size > 1,
         rivals: [...this.#colours.keys()].filter(other => conflict(lineageOf(other), lineage)).map(nameOf),
-        colour: own?.hasRival ? this.#colours.get(root!)! : 0,
+        colour: root && relation?.hasRival ? required(this.#colours.get(root), 'the colour of root', root.hash) : 0,
       }
     })
     dropOldest(this.#colours, MAX_REMEMBERED)
     return branches.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** Adds the blocks of one round. A caller that has all rounds can add them first, and gets each name from its first block on. */
+  /**
+   * Adds the blocks of one round. A caller that already has all rounds can add them in advance, so that each branch has
+   * its name from its first block on.
+   */
   learn(views: readonly NodeChain[]): void {
     // Each chain is read once, because thousands of nodes may share it.
-    const byHead = Map.groupBy(views.filter(hasBlocks), ({ recent }) => recent[0]!)
-    const chains = new Map([...byHead].map(([hash, [first]]) => [hash, { ...first!, name: hash }]))
+    const byHead = Map.groupBy(views.filter(hasBlocks), headHashOf)
+    const viewsAt = (hash: string) => required(byHead.get(hash), 'the nodes with head', hash)
+    const chainAt = (hash: string): NodeChain => ({
+      ...required(viewsAt(hash)[0], 'a node with head', hash),
+      name: hash,
+    })
+    const chains = new Map([...byHead.keys()].map(hash => [hash, chainAt(hash)]))
     for (const { members } of headGroups([...chains.values()]).reverse()) {
       // When the answers leave a gap, nodes that all come from one branch are taken to be still on it.
-      const heads = members.flatMap(hash => byHead.get(hash)!.flatMap(({ name }) => this.#heads.get(name) ?? []))
+      const heads = members.flatMap(hash => viewsAt(hash).flatMap(({ name }) => this.#heads.get(name) ?? []))
       const [before, other] = new Set(heads.flatMap(hash => this.#tree.rootOf(hash) ?? []))
-      for (const hash of members.toReversed()) this.#tree.add(chains.get(hash)!, other ? undefined : before)
+      for (const hash of members.toReversed()) this.#tree.add(chainAt(hash), other ? undefined : before)
     }
     this.#tree.trim(chains.values().reduce((sum, { recent }) => sum + recent.length, this.#keptBlocks))
-    this.#heads = new Map(views.map(({ name, recent }) => [name, recent[0]!]))
+    this.#heads = new Map(views.map(({ name, recent }) => [name, recent[0]]))
   }
 
   /** Returns the root that a chain is named after; undefined for the trunk. */
   #namesake(tip: Root, tips: ReadonlyMap<Root, Relation>): Root | undefined {
-    const { lineage, hasRival, contested } = tips.get(tip)!
+    const { lineage, hasRival, contested } = required(tips.get(tip), 'the relation of root', tip.hash)
     if (!hasRival) return tip.fork || this.#colours.get(tip) ? tip : undefined
     const isLasting = (root: Root) => root.fork?.some(it => it !== root && it.top - it.height + 1 >= LASTING_BLOCKS)
     return lineage.find(root => root === contested || isLasting(root)) ?? lineage.at(-1)
   }
 
-  /** A root keeps its colour; a new one gets the first that is free. */
+  /** Gives a colour to each root that has a rival. A root keeps its colour, and a new root gets the first free one. */
   #colour(related: ReadonlyMap<Root, Relation>): void {
     for (const root of related.keys()) {
       const colour = this.#colours.get(root) ?? 0
@@ -138,9 +160,15 @@ export class BranchNames {
 /** Height 0 may be a sidecar's placeholder for a genesis that the client does not name. */
 const hasBlocks = ({ height, recent }: NodeChain): boolean => height > 0 && recent.length > 0
 
+/** Returns the hash of the head of a chain for which `hasBlocks` holds. */
+const headHashOf = ({ name, recent }: NodeChain): string => required(recent[0], 'the head of node', name)
+
 const collator = new Intl.Collator('en', { numeric: true })
 
-/** Leading zeros are skipped, because with proof of work all hashes have them. */
+/**
+ * Names a branch after the hash of its root. Leading zeros are skipped, because with proof of work all hashes have
+ * them.
+ */
 function nameOf({ hash, fork }: Root): string {
   const digits = hash.replace(/^(0x)?0*/, '')
   // Short hashes other than hex usually count up at their end.
@@ -150,13 +178,14 @@ function nameOf({ hash, fork }: Root): string {
   return `${fork ? '' : '~'}${name}`
 }
 
+/** How one root is related to the other roots that nodes are on. */
 interface Relation {
   readonly lineage: readonly Root[]
-  /** Another of the roots descends from it. */
+  /** Another root descends from this one. */
   readonly isBehind: boolean
-  /** Another one is neither its ancestor nor its descendant. */
+  /** Another root is neither an ancestor nor a descendant of this one. */
   readonly hasRival: boolean
-  /** The newest root of its lineage at whose fork another one took a different way. */
+  /** The newest root in the lineage at whose fork another lineage went a different way. */
   readonly contested: Root | undefined
 }
 
@@ -166,7 +195,7 @@ function relations(roots: readonly Root[]): Map<Root, Relation> {
   for (const root of [...lineages.values()].flat()) followers.set(root, (followers.get(root) ?? 0) + 1)
   return new Map(
     [...lineages].map(([root, lineage]) => {
-      const descendants = followers.get(root)! - 1
+      const descendants = required(followers.get(root), 'the followers of root', root.hash) - 1
       const hasRival = descendants + lineage.filter(it => lineages.has(it)).length < lineages.size
       const contested = lineage.find(it => it.fork?.some(other => other !== it && followers.has(other)))
       return [root, { lineage, isBehind: descendants > 0, hasRival, contested }]
@@ -178,8 +207,10 @@ function relations(roots: readonly Root[]): Map<Root, Relation> {
 function conflict(a: readonly Root[], b: readonly Root[]): boolean {
   const oldestA = a.at(-1)
   const oldestB = b.at(-1)
-  if (!oldestA || !oldestB) return false
-  if (oldestA === oldestB) return !b.includes(a[0]!) && !a.includes(b[0]!)
+  const [newestA] = a
+  const [newestB] = b
+  if (!oldestA || !oldestB || !newestA || !newestB) return false
+  if (oldestA === oldestB) return !b.includes(newestA) && !a.includes(newestB)
   // Chains without a known common block differ wherever both are known.
   const lowest = Math.max(oldestA.height, oldestB.height, ...[...a, ...b].map(({ forgotten }) => forgotten + 1))
   return Math.min(oldestA.top, oldestB.top) > lowest

@@ -1,13 +1,16 @@
-// Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
+// Decides whether nodes agree, from the last blocks of each node's main chain. The runner, the judge and the terminal
+// dashboard share this code.
+
 import type { BlockRef, NodeStatus } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import type { TestnetFacts } from '../testnet-facts.ts'
 
 export interface NodeChain {
   readonly name: string
   readonly height: number
-  /** Hashes of the main chain, head first, each followed by that of its parent. */
+  /** The hashes of the main chain, head first. Each is followed by the hash of its parent. */
   readonly recent: readonly string[]
-  /** Their heights; absent when these have no gaps. */
+  /** The heights of `recent`. They are absent if the chain skips no height. */
   readonly heights?: readonly number[] | undefined
 }
 
@@ -27,38 +30,52 @@ export const chainInStatus = ({ name, head, recent }: Pick<NodeStatus, 'name' | 
   return chainOf(name, [head, ...(isLinked ? below : [])])
 }
 
-/** Returns the height of the block so many below the head. Below the listed blocks it may be too high. */
+/**
+ * Returns the height of the block that is `depth` blocks below the head. Below the listed blocks, the result may be too
+ * high.
+ */
 export function heightAtDepth({ height, heights }: NodeChain, depth: number): number {
-  return heights ? (heights[depth] ?? heights.at(-1)! - (depth - heights.length + 1)) : height - depth
+  if (!heights) return height - depth
+  // A damaged record may have an empty list, which gives NaN and no error.
+  return heights[depth] ?? Number(heights.at(-1)) - (depth - heights.length + 1)
 }
 
-/** Counts the blocks of a chain above a height; negative above its head. Below the listed blocks, gaps are taken to be as frequent as among them. */
+/**
+ * Counts the blocks of a chain above a height. The count is negative for a height above the head. Below the listed
+ * blocks, skipped heights are assumed to be as frequent as among them.
+ */
 export function blocksAbove({ height: top, heights }: NodeChain, height: number): number {
   if (!heights || heights.length < 2 || height >= top) return top - height
-  const lowest = heights.at(-1)!
+  const lowest = required(heights.at(-1), 'the lowest height')
   if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
   let above = 0
   let atOrBelow = heights.length - 1
   while (atOrBelow - above > 1) {
     const middle = Math.floor((above + atOrBelow) / 2)
-    if (heights[middle]! > height) above = middle
+    if (required(heights[middle], 'the height at depth', middle) > height) above = middle
     else atOrBelow = middle
   }
   return atOrBelow
 }
 
-/** Returns the height that is so many blocks of the chain below another. */
+/** Returns the height that lies `blocks` blocks of the chain below `height`. */
 export const heightBelow = (chain: NodeChain, height: number, blocks: number): number =>
   heightAtDepth(chain, blocksAbove(chain, height) + blocks)
 
-/** Returns the block at a height, or in a gap the one below; undefined above the head and below the listed blocks. */
+/**
+ * Returns the hash of the block at a height, or of the block below if the chain skips that height. Returns undefined
+ * above the head and below the listed blocks.
+ */
 export const hashAt = (chain: NodeChain, height: number): string | undefined => chain.recent[blocksAbove(chain, height)]
 
 /** Heads that differ only in their last block are competing blocks of one height, not a partition. */
 const TIP_FORK_DEPTH = 1
-/** Blocks take time to spread: heads of one moment may be this many blocks apart. */
+/** Blocks take time to spread, so heads that are seen at the same moment may be this many blocks apart. */
 export const MAX_LAG_BLOCKS = 2
-/** Where blocks are fast, heads may be this many milliseconds apart: links and queries are no faster there. */
+/**
+ * On a chain with fast blocks, heads may be this many milliseconds apart, because its links and queries are no faster
+ * than others.
+ */
 const MAX_LAG_MS = 500
 
 /** Returns the blocks by which finality advances in one step: the checkpoint interval, or half of the promised distance. */
@@ -68,12 +85,15 @@ export const checkpointBlocks = ({
 }: Pick<TestnetFacts, 'checkpointInterval' | 'finalityDistance'>): number =>
   Math.max(checkpointInterval, Math.ceil(finalityDistance / 2))
 
-/** Blocks after which a healthy network has finalized a new block: two checkpoints and their votes. */
+/**
+ * Returns the number of blocks after which a healthy network has finalized a new block: two checkpoints and their
+ * votes.
+ */
 export const blocksToFinalize = (checkpointInterval: number): number => 2 * checkpointInterval + 2
 
 /**
- * Blocks below the lower of the two heads that differ: 0 when one chain continues the other.
- * undefined when the recent blocks do not reach back to the fork.
+ * Counts the blocks of a fork, up to the lower of the two heads. Returns 0 if one chain continues the other, and
+ * undefined if the recent blocks do not reach back to the fork.
  */
 function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
   const [lower, higher] = a.height <= b.height ? [a, b] : [b, a]
@@ -86,6 +106,7 @@ function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
   return undefined
 }
 
+/** Returns whether two nodes follow one chain. Their last blocks may compete. */
 export const sameChain = (a: NodeChain, b: NodeChain): boolean =>
   (forkDepth(a, b) ?? Number.POSITIVE_INFINITY) <= TIP_FORK_DEPTH
 
@@ -96,7 +117,7 @@ export interface HeadGroup {
   readonly members: readonly string[]
 }
 
-/** Nodes grouped by the chain they follow, the highest head first. Two groups are a visible partition. */
+/** Groups the nodes by the chain that they follow, the highest head first. Two groups show a partition. */
 export function headGroups(views: readonly NodeChain[]): HeadGroup[] {
   const groups: { lead: NodeChain; members: string[] }[] = []
   for (const view of [...views].sort((a, b) => b.height - a.height || a.name.localeCompare(b.name))) {
@@ -124,7 +145,7 @@ export interface SampleRound {
   readonly blockIntervalMs: number
 }
 
-/** The round without these nodes. */
+/** Returns the round without these nodes. */
 export function withoutNodes<R extends SampleRound>(nodes: ReadonlySet<string>, round: R): R {
   if (nodes.size === 0) return round
   return {
@@ -134,13 +155,16 @@ export function withoutNodes<R extends SampleRound>(nodes: ReadonlySet<string>, 
   }
 }
 
-/** All nodes answered, follow one chain, and none is behind. */
+/** Returns whether all nodes answered, all follow one chain, and none is behind. */
 export function isOneHead(round: SampleRound): boolean {
   const { views, silent } = round
   return silent.length === 0 && views.length > 0 && nodesBehind(round).length === 0 && headGroups(views).length === 1
 }
 
-/** Nodes that are too many blocks behind another. One that was seen earlier may lack the blocks made since. */
+/**
+ * Returns the nodes that are too many blocks behind another node. A node that was sampled earlier may lack the blocks
+ * made since.
+ */
 export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views' | 'blockIntervalMs'>): string[] {
   const highest = Math.max(...views.map(({ height }) => height))
   const allowed = (node: SeenChain, other: SeenChain): number =>
@@ -152,7 +176,10 @@ export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views
     .map(({ name }) => name)
 }
 
-/** Height of the highest block that is on the chain of every node; -1 when the recent blocks do not reach back to one. */
+/**
+ * Returns the height of the highest block that is on the chain of every node, or -1 if the recent blocks do not reach
+ * back to such a block.
+ */
 export function commonHeight({ views }: SampleRound): number {
   const [first] = views
   if (!first) return -1
@@ -166,7 +193,7 @@ export function commonHeight({ views }: SampleRound): number {
   return -1
 }
 
-/** Returns the first of the highest chains, of which there must be one. */
+/** Returns the first of the highest chains. The list must not be empty. */
 export const highestOf = <Chain extends NodeChain>(chains: readonly Chain[]): Chain =>
   chains.reduce((a, b) => (b.height > a.height ? b : a))
 
@@ -175,9 +202,9 @@ export const highestHead = (round: Pick<SampleRound, 'views'> | undefined): numb
   Math.max(0, ...(round?.views ?? []).map(({ height }) => height))
 
 /**
- * The start of the first stretch of at least `samples` rounds with one head, in which every node got a block above the highest
- * head of the start, the same one; undefined when there is none (yet). Forks and missing answers that end within `momentMs` do
- * not end a stretch.
+ * Returns the first round of the first stable stretch, or undefined if there is none so far. A stretch is stable when
+ * it has at least `samples` rounds with one head, and all nodes have got the same block above the highest head of its
+ * first round. Forks and missing answers that end within `momentMs` do not end a stretch.
  */
 export function firstStable(rounds: readonly SampleRound[], samples: number, momentMs = 0): SampleRound | undefined {
   let start: SampleRound | undefined

@@ -31,11 +31,11 @@ export const disagreementSchema = z.object({
   at: millis,
   /** Whether the sides were seen to agree on the block before it. */
   isFirst: z.boolean(),
-  /** The largest first. */
+  /** The sides, the largest first. */
   sides: z.array(sideSchema).min(2).max(MAX_COMPARED_NODES),
   /** The ids of the block's transactions. */
   transactions: z.array(hash).max(MAX_LISTED_TRANSACTIONS),
-  /** Whether at least two sides have told the results of those. */
+  /** Whether at least two sides have reported the results of those transactions. */
   hasResults: z.boolean(),
   /** The first transaction whose result differs. */
   transaction: hash.optional(),
@@ -48,17 +48,20 @@ export type Disagreement = z.infer<typeof disagreementSchema>
 
 export type ExecutionAtNode = ExecutedBlock & { readonly node: string }
 
-/** Compares what nodes made of the blocks of one height. Returns undefined if they agree. Different blocks are never compared. */
+/**
+ * Compares how nodes have executed the blocks of one height, and returns undefined if they agree. Only executions of
+ * the same block are compared.
+ */
 export function compareExecutions(all: readonly ExecutionAtNode[]): Omit<Disagreement, 'at' | 'isFirst'> | undefined {
   const byBlock = [...Map.groupBy(all, ({ hash }) => hash).values()]
   const sides = byBlock.map(sidesOf).find(({ length }) => length > 1)
   if (!sides) return undefined
   const leaders = sides.map(([first]) => first)
-  const told = leaders.filter(({ transactions }) => transactions)
-  const { height, transactions = [] } = told[0] ?? sides[0]?.[0] ?? { height: 0 }
+  const withResults = leaders.filter(({ transactions }) => transactions)
+  const { height, transactions = [] } = withResults[0] ?? sides[0]?.[0] ?? { height: 0 }
   const fieldsAt = ({ transactions, fields }: ExecutionAtNode, index: number) =>
     index < 0 ? fields : transactions?.[index]?.fields
-  const differingAt = (index: number): string[] => differingNames(told.map(each => fieldsAt(each, index) ?? {}))
+  const differingAt = (index: number): string[] => differingNames(withResults.map(each => fieldsAt(each, index) ?? {}))
   const index = transactions.findIndex((_, place) => differingAt(place).length > 0)
   const [field] = differingAt(index)
   return {
@@ -70,7 +73,7 @@ export function compareExecutions(all: readonly ExecutionAtNode[]): Omit<Disagre
       value: field && fieldsAt(side[0], index)?.[field],
     })),
     transactions: transactions.slice(0, MAX_LISTED_TRANSACTIONS).map(({ id }) => id),
-    hasResults: told.length > 1,
+    hasResults: withResults.length > 1,
     transaction: transactions[index]?.id,
     field,
     stores: differingNames(sides.flat().flatMap(({ stores }) => (stores ? [stores] : []))).slice(0, MAX_STORES),
@@ -79,7 +82,10 @@ export function compareExecutions(all: readonly ExecutionAtNode[]): Omit<Disagre
 
 type Side = [ExecutionAtNode, ...ExecutionAtNode[]]
 
-/** Groups the nodes that agree, the largest group first. What a node does not tell cannot differ, so those that tell most lead. */
+/**
+ * Groups the nodes that agree, the largest group first. A part that a node does not report cannot differ, so the nodes
+ * that report transactions lead the groups.
+ */
 function sidesOf(ofBlock: readonly ExecutionAtNode[]): Side[] {
   const sides: Side[] = []
   for (const execution of ofBlock.toSorted((a, b) => Number(!a.transactions) - Number(!b.transactions))) {

@@ -1,19 +1,20 @@
 // The blocks that nodes have reported, as a tree whose forks are marked. chaos/model/chain/branches.ts names the branches from it. Pure.
+import { required } from '../../../foundation/required.ts'
 import { heightAtDepth, type NodeChain } from './convergence.ts'
 
 /** The first block after a fork, or the oldest known block of a chain. */
 export interface Root {
   readonly hash: string
   readonly height: number
-  /** The roots that have the same parent block, with this one; undefined when its parent is not known. */
+  /** The roots that have the same parent block, including this one. It is undefined if the parent is not known. */
   readonly fork: readonly Root[] | undefined
   /** The height of its parent block; null when that is not known. */
   readonly forkHeight: number | null
   /** The root of its parent block. */
   below: Root | undefined
-  /** Height of the highest known block that descends from it. */
+  /** The height of the highest known block that descends from this root. */
   top: number
-  /** Height of the highest of its blocks that was dropped from the tree. */
+  /** The height of the highest block of this root that was dropped from the tree. */
   forgotten: number
 }
 
@@ -28,9 +29,9 @@ interface Block {
   root: Root
 }
 
-/** More children of one block count as chains of unknown origin. Honest nodes make one each. */
+/** Children of one block beyond this number count as chains of unknown origin. An honest node makes only one child. */
 const MAX_CHILDREN = 64
-/** Older forks of a chain are forgotten. */
+/** A chain remembers this many forks, and forgets the older ones. */
 const MAX_FORKS = 256
 
 const newRoot = (hash: string, height: number, parent?: Block): Root => ({
@@ -44,13 +45,16 @@ const newRoot = (hash: string, height: number, parent?: Block): Root => ({
 })
 
 export class ForkTree {
-  /** The least recently reported first. */
+  /** The blocks by hash, the least recently reported first. */
   readonly #blocks = new Map<string, Block>()
 
-  /** Adds the blocks of a chain. One that begins above all known blocks of the root `before` is taken to continue it. */
+  /**
+   * Adds the blocks of a chain, which must have at least one. If the chain begins above all known blocks of the root
+   * `before`, it is assumed to continue that root.
+   */
   add(chain: NodeChain, before?: Root): void {
     const { height, recent } = chain
-    const head = this.#blocks.get(recent[0]!)
+    const head = this.#blocks.get(required(recent[0], 'the head of chain', chain.name))
     if (head) return void this.#touch(head)
     const oldestKnown = recent.findLastIndex(hash => this.#blocks.has(hash))
     const known = this.#blocks.get(recent[oldestKnown] ?? '')
@@ -59,7 +63,7 @@ export class ForkTree {
     const first = known?.root ?? (before && heightAtDepth(chain, deepest) > before.top ? before : undefined)
     let below: Block | undefined
     for (let depth = deepest; depth >= 0; depth--) {
-      const hash = recent[depth]!
+      const hash = required(recent[depth], 'the block at depth', depth)
       const at = heightAtDepth(chain, depth)
       // Where blocks were dropped, a fork would go unnoticed.
       const parent =
@@ -80,7 +84,8 @@ export class ForkTree {
       if (parent && block.parent === undefined && block.height === at) this.#link(parent, block)
       below = block
     }
-    for (const root of lineageOf(below!.root)) root.top = Math.max(root.top, height)
+    for (const root of lineageOf(required(below, 'the head of chain', chain.name).root))
+      root.top = Math.max(root.top, height)
   }
 
   /** Returns the newest root on the chain that ends in this block; undefined for a block that is not in the tree. */
@@ -143,7 +148,8 @@ export class ForkTree {
 export function lineageOf(newest: Root): Root[] {
   const roots = [newest]
   for (let root = newest.below; root && roots.length < MAX_FORKS; root = root.below) roots.push(root)
-  // Its rivals too, because it refers to them, and they would keep all older forks in memory.
-  for (const root of roots.at(-1)!.fork ?? roots.slice(-1)) root.below = undefined
+  // The oldest root is cut off from those below it. So are its rivals, because it refers to them, and they would keep
+  // all older forks in memory.
+  for (const root of required(roots.at(-1), 'the oldest root').fork ?? roots.slice(-1)) root.below = undefined
   return roots
 }

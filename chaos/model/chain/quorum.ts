@@ -1,11 +1,17 @@
+// The weights of validators: which sets of them can finalize blocks, and how fast the chain grows without the others.
+
 import type { TestnetFacts } from '../testnet-facts.ts'
 
-/** Longest time that a missing validator costs at its turn to propose: CometBFT waits 3 s for the block and 1 s for further votes. */
+/**
+ * The longest time that a missing validator costs at its turn to propose. CometBFT waits 3 s for the block and 1 s for
+ * further votes.
+ */
 const MISSED_TURN_MS = 5_000
 
 /**
- * Mean time between blocks while validators with this share of the weight run, given the time when all do. Where any validator
- * makes blocks alone or has its own slots, fewer make fewer. With turns, the next one steps in after a wait. A leader needs no other producer.
+ * Returns the mean time between blocks while only validators with this share of the weight run. `intervalMs` is the
+ * time when all run. If validators make blocks alone or have their own slots, fewer validators make fewer blocks. If
+ * they take turns, the next one steps in after a wait. A leader needs no other producer.
  */
 export function intervalWith(share: number, intervalMs: number, { blocks }: Pick<TestnetFacts, 'blocks'>): number {
   if (share <= 0) return Number.POSITIVE_INFINITY
@@ -17,11 +23,11 @@ export function intervalWith(share: number, intervalMs: number, { blocks }: Pick
 export const sumOfWeights = (nodes: readonly { readonly weight: number }[]): number =>
   nodes.reduce((sum, { weight }) => sum + weight, 0)
 
-/** Whether finality needs more than the quorum, and not only as much. */
+/** Returns whether finality needs more weight than the quorum, so that exactly the quorum is not enough. */
 const exceedsQuorum = ({ quorum, finality }: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean =>
   finality === 'instant' || quorum.isMajority === true
 
-/** Whether validators of this weight can finalize blocks. */
+/** Returns whether validators of this weight can finalize blocks. */
 export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFacts, 'quorum' | 'finality'>): boolean {
   const { numerator, denominator } = testnet.quorum
   const has = weight * denominator
@@ -43,7 +49,10 @@ export function weightIn(weights: Weights, names?: ReadonlySet<string>): number 
   return sum
 }
 
-/** The weight of these nodes as a share of a set, 0..1, and whether they can finalize blocks. The default is the set of the file. */
+/**
+ * Returns the weight of these nodes as a share of a validator set, from 0 to 1, and whether they can finalize blocks.
+ * The default set is that of the testnet's file.
+ */
 export function votingPower(
   names: ReadonlySet<string>,
   testnet: TestnetFacts,
@@ -54,7 +63,10 @@ export function votingPower(
   return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
 }
 
-/** Whether two quorums always share a validator that is not among these. With a quorum of 2/3 they must have less than a third, and with a majority no weight. */
+/**
+ * Returns whether any two quorums share a validator that is not faulty. With a quorum of 2/3, the faulty validators
+ * must have less than a third of the weight. With a majority, they must have none.
+ */
 export function isSafeWith(
   faulty: ReadonlySet<string>,
   { nodes, quorum }: TestnetFacts,
@@ -65,7 +77,7 @@ export function isSafeWith(
   return weight * quorum.denominator < weightIn(weights) * (2 * quorum.numerator - quorum.denominator)
 }
 
-/** Whether the other validators have the quorum without these nodes. */
+/** Returns whether the other validators have the quorum without these nodes. */
 export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
   return votingPower(new Set(testnet.nodes.map(({ name }) => name)).difference(new Set(names)), testnet).hasQuorum
 }

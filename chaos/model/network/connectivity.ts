@@ -1,29 +1,30 @@
 // Which nodes can reach each other, over any number of hops, at each time of a run. It follows from the topology, the faults
 // in force, and the nodes that are down (docs/how-it-works/verdicts.md).
+import { required } from '../../../foundation/required.ts'
 import { type CompiledFault, linkUnder } from './link-rules.ts'
 
 export interface ConnectedNode {
   readonly name: string
   /** Light nodes receive and do not forward. */
   readonly role?: string | undefined
-  /** Names of the nodes that it can be connected to; absent where nodes find each other. */
+  /** The names of the nodes that it can be connected to. It is absent if nodes find each other. */
   readonly peers?: readonly string[] | undefined
   readonly twin?: ConnectedNode | undefined
 }
 
-/** True when a fault blocks all traffic from one node to the other. */
+/** Returns whether a fault blocks all traffic from one node to the other. */
 export const cutUnder = (faults: readonly CompiledFault[], from: string, to: string): boolean =>
   faults.some(fault => {
     const { drop, loss = 0 } = linkUnder(fault, from, to)
     return drop || loss >= 1
   })
 
-/** True for faults that block links completely. */
+/** Returns whether the fault blocks links completely. */
 const cutsLinks = ({ link: { drop, loss = 0 } }: CompiledFault): boolean => drop || loss >= 1
 
 /** Nodes with the same links, which can hear and be heard by the same nodes. */
 interface NodeClass {
-  readonly members: readonly string[]
+  readonly members: readonly [string, ...string[]]
   readonly relays: boolean
   readonly sends: boolean
   /** A paused node sends nothing, but what it is sent waits for it. */
@@ -41,7 +42,7 @@ export class Reachability {
   /** The validators of the twins that run, by the names of the twins. */
   readonly #twins: ReadonlyMap<string, string>
 
-  /** `faults` in force, of any kind, and the names of nodes that are down or paused. */
+  /** `faults` are the faults in force, of any kind. `down` and `paused` have the names of nodes. */
   constructor(
     judged: readonly ConnectedNode[],
     faults: readonly CompiledFault[] = [],
@@ -52,10 +53,10 @@ export class Reachability {
     const nodes = [...judged, ...judged.flatMap(({ twin }) => (twin && this.#twins.has(twin.name) ? [twin] : []))]
     this.#names = nodes.map(({ name }) => name)
     this.#cuts = faults.filter(cutsLinks)
-    const byLinks = new Map<string, { first: ConnectedNode; members: string[] }>()
+    const byLinks = new Map<string, { first: ConnectedNode; members: [string, ...string[]] }>()
     for (const node of nodes) {
-      const isOwn = node.peers || down.has(node.name) || paused.has(node.name)
-      const key = isOwn ? node.name : `${node.role === 'light'} ${this.#cutsOf(node.name)}`
+      const hasOwnClass = node.peers || down.has(node.name) || paused.has(node.name)
+      const key = hasOwnClass ? node.name : `${node.role === 'light'} ${this.#cutsOf(node.name)}`
       const known = byLinks.get(key)
       if (known) known.members.push(node.name)
       else byLinks.set(key, { first: node, members: [node.name] })
@@ -70,44 +71,53 @@ export class Reachability {
     for (const entry of this.#classes) for (const name of entry.members) this.#classOf.set(name, entry)
   }
 
-  /** All nodes whose messages reach the node, itself included. A validator is among them when its twin is. */
+  /** Returns all nodes whose messages reach this node, including itself. A validator is among them if its twin is. */
   heardBy(name: string): ReadonlySet<string> {
-    const own = this.#classOf.get(name)
-    if (!own) return new Set([name])
-    return own.heard ?? this.#findHeard(own)
+    const nodeClass = this.#classOf.get(name)
+    if (!nodeClass) return new Set([name])
+    return nodeClass.heard ?? this.#findHeard(nodeClass)
   }
 
-  /** Running nodes except twins, grouped by whether they hear each other, in the testnet's order: one side when nothing is cut. */
-  sides(): string[][] {
-    const sides: string[][] = []
-    for (const name of this.#names.filter(each => this.#classOf.get(each)!.sends && !this.#twins.has(each))) {
-      const side = sides.find(([first]) => this.heardBy(first!).has(name) && this.heardBy(name).has(first!))
+  /**
+   * Returns the running nodes except twins, grouped by whether they hear each other, in the testnet's order. Without a
+   * cut there is one side.
+   */
+  sides(): [string, ...string[]][] {
+    const sides: [string, ...string[]][] = []
+    for (const name of this.#names.filter(
+      each => required(this.#classOf.get(each), 'the class of node', each).sends && !this.#twins.has(each),
+    )) {
+      const side = sides.find(([first]) => this.heardBy(first).has(name) && this.heardBy(name).has(first))
       if (side) side.push(name)
       else sides.push([name])
     }
     return sides
   }
 
-  /** The cut links of the node as text, which is equal for nodes with the same cuts. */
+  /** Returns the cut links of the node as a text, which is equal for nodes with the same cuts. */
   #cutsOf(name: string): string {
     if (this.#cuts.length === 0) return ''
     const cuts = this.#names.map(other => +cutUnder(this.#cuts, other, name) + 2 * +cutUnder(this.#cuts, name, other))
     return cuts.join('')
   }
 
-  /** Sets what the class hears. Classes that forward to each other hear the same, so they share one set. */
-  #findHeard(own: NodeClass): ReadonlySet<string> {
-    const senders = linkedTo(own, this.#classes, (listener, other) => this.#sends(other, listener))
+  /**
+   * Finds and stores which nodes the class hears. Classes that forward to each other hear the same nodes, so they share
+   * one set.
+   */
+  #findHeard(listening: NodeClass): ReadonlySet<string> {
+    const senders = linkedTo(listening, this.#classes, (listener, other) => this.#sends(other, listener))
     const heard = new Set(senders.flatMap(({ members }) => members))
     for (const [twin, validator] of this.#twins) if (heard.has(twin)) heard.add(validator)
-    const forwarding = own.relays ? senders.filter(({ relays }) => relays) : []
-    for (const each of linkedTo(own, forwarding, (sender, other) => this.#sends(sender, other))) each.heard = heard
+    const forwarding = listening.relays ? senders.filter(({ relays }) => relays) : []
+    for (const each of linkedTo(listening, forwarding, (sender, other) => this.#sends(sender, other)))
+      each.heard = heard
     return heard
   }
 
   #sends(from: NodeClass, to: NodeClass): boolean {
-    const sender = from.members[0]!
-    const receiver = to.members[0]!
+    const sender = from.members[0]
+    const receiver = to.members[0]
     // It is enough that one of the two knows the other: full nodes do not know their light nodes.
     const arePeers = !from.peers || !to.peers || from.peers.has(receiver) || to.peers.has(sender)
     return from.sends && to.receives && arePeers && !cutUnder(this.#cuts, sender, receiver)
@@ -116,19 +126,19 @@ export class Reachability {
 
 /** Returns a class and all that are linked to it, directly or over classes that forward. */
 function linkedTo(
-  own: NodeClass,
+  start: NodeClass,
   all: readonly NodeClass[],
   isLinked: (known: NodeClass, other: NodeClass) => boolean,
 ): NodeClass[] {
-  const found = [own]
-  const others = new Set(all.filter(other => other !== own))
+  const found = [start]
+  const others = new Set(all.filter(other => other !== start))
   for (const known of found)
-    if (known === own || known.relays)
+    if (known === start || known.relays)
       for (const other of others) if (isLinked(known, other) && others.delete(other)) found.push(other)
   return found
 }
 
-/** Start and end of a time, milliseconds of one clock. */
+/** A span of time. Its start and end are milliseconds on the same clock. */
 export interface TimeSpan {
   readonly from: number
   readonly to: number
@@ -136,7 +146,7 @@ export interface TimeSpan {
 
 export interface Outage extends TimeSpan {
   readonly node: string
-  /** It keeps its connections, and reads what it was sent when it continues. */
+  /** A paused node keeps its connections, and reads what it was sent when it continues. */
   readonly isPause?: boolean
 }
 
@@ -145,13 +155,15 @@ export class Connectivity {
   readonly #nodes: readonly ConnectedNode[]
   readonly #faults: readonly (TimeSpan & { readonly fault: CompiledFault })[]
   readonly #outages: readonly Outage[]
-  /** Start of each stretch; the first is -Infinity. */
+  /** The start of each stretch. The first is -Infinity. */
   readonly #starts: readonly number[]
   readonly #networks = new Map<number, Reachability>()
-  /** By the nodes that are heard in the last stretch, and by the first stretch. */
+  /**
+   * Caches the results of `reaching`, by the nodes that are heard in the last stretch and then by the first stretch.
+   */
   readonly #reaching = new WeakMap<ReadonlySet<string>, Map<number, ReadonlySet<string>>>()
 
-  /** `outages`: times in which a node had no running process, or a paused one. */
+  /** `outages` are the times in which a node had no running process, or a paused one. */
   constructor(
     nodes: readonly ConnectedNode[],
     faults: readonly (TimeSpan & { readonly fault: CompiledFault })[],
@@ -164,21 +176,21 @@ export class Connectivity {
     this.#starts = [...new Set([Number.NEGATIVE_INFINITY, ...changes])].sort((a, b) => a - b)
   }
 
-  /** Returns the reachability of the same run if this had been its only fault of links. */
+  /** Returns the connectivity that the run would have had if this had been its only fault on links. */
   only({ fault }: CompiledFault): Connectivity {
-    const own = this.#faults.filter(span => span.fault.fault === fault)
-    return new Connectivity(this.#nodes, own, this.#outages)
+    const spans = this.#faults.filter(span => span.fault.fault === fault)
+    return new Connectivity(this.#nodes, spans, this.#outages)
   }
 
   at(time: number): Reachability {
     return this.#network(this.#stretchAt(time))
   }
 
-  /** The reachability in a time, for each stretch of it. */
+  /** Divides a span into its stretches, and returns the reachability in each. */
   between({ from, to }: TimeSpan): (TimeSpan & { readonly network: Reachability })[] {
     const networks: (TimeSpan & { readonly network: Reachability })[] = []
     for (let stretch = this.#stretchAt(from); stretch < this.#starts.length; stretch++) {
-      const began = Math.max(from, this.#starts[stretch]!)
+      const began = Math.max(from, this.#startOf(stretch))
       if (began >= to) break
       const ended = Math.min(to, this.#starts[stretch + 1] ?? Number.POSITIVE_INFINITY)
       networks.push({ from: began, to: ended, network: this.#network(stretch) })
@@ -186,7 +198,7 @@ export class Connectivity {
     return networks
   }
 
-  /** Nodes whose messages, sent at `since` or later, can have reached the node by `until`. */
+  /** Returns the nodes whose messages can have reached this node by `until`, if they were sent at `since` or later. */
   reaching(name: string, since: number, until: number): ReadonlySet<string> {
     const first = this.#stretchAt(since)
     const last = this.#stretchAt(until)
@@ -195,7 +207,7 @@ export class Connectivity {
     return this.#reaching
       .getOrInsertComputed(atLast, () => new Map())
       .getOrInsertComputed(first, () => {
-        // Backwards in time: nodes that reach a node that later reaches this one.
+        // Going backwards in time, add the nodes that reach a node which later reaches this one.
         let reaching = atLast
         for (let stretch = last - 1; stretch >= first; stretch--) {
           const network = this.#network(stretch)
@@ -206,12 +218,16 @@ export class Connectivity {
       })
   }
 
+  #startOf(stretch: number): number {
+    return required(this.#starts[stretch], 'the start of stretch', stretch)
+  }
+
   #stretchAt(time: number): number {
     let low = 0
     let high = this.#starts.length - 1
     while (low < high) {
       const middle = Math.ceil((low + high) / 2)
-      if (this.#starts[middle]! <= time) low = middle
+      if (this.#startOf(middle) <= time) low = middle
       else high = middle - 1
     }
     return low
@@ -220,7 +236,7 @@ export class Connectivity {
   #network(stretch: number): Reachability {
     const known = this.#networks.get(stretch)
     if (known) return known
-    const start = this.#starts[stretch]!
+    const start = this.#startOf(stretch)
     const holds = ({ from, to }: TimeSpan): boolean => from <= start && start < to
     const outages = this.#outages.filter(holds)
     const network = new Reachability(

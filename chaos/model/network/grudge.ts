@@ -1,5 +1,5 @@
-// A grudge lists, for each node, the nodes whose traffic it drops. Term and form are Jepsen's.
-// An asymmetric grudge is a one-way cut.
+// A grudge lists, for each node, the nodes whose traffic it drops. The term and the form come from Jepsen. An
+// asymmetric grudge is a one-way cut.
 
 export const directions = ['both', 'in', 'out'] as const
 export type Direction = (typeof directions)[number]
@@ -15,10 +15,10 @@ export interface Cut {
   readonly twinNodes?: ReadonlyMap<string, string>
 }
 
-/** True when traffic from one node to the other is dropped. */
+/** Returns whether traffic from one node to the other is dropped. */
 export const drops = (grudge: Grudge, from: string, to: string): boolean => grudge.get(to)?.has(from) ?? false
 
-/** Cuts all sides from each other. With a direction, as seen from the first side, only that direction is cut. */
+/** Cuts all sides off from each other. With `in` or `out`, only that direction is cut, as seen from the first side. */
 export function grudgeBetween(sides: readonly (readonly string[])[], direction: Direction = 'both'): Grudge {
   const grudge = new Map<string, Set<string>>()
   for (const [mine, side] of sides.entries()) {

@@ -1,3 +1,6 @@
+// A compiled fault is a fault whose targets and traits are known. This file says when such a fault ends, and turns it
+// into the link rules (`LinkRow`) that the kernel, a relay or a built-in node applies.
+
 import {
   composeLinks,
   isOpen,
@@ -20,21 +23,28 @@ export interface CompiledFault<Action = ActionValues> extends Cut {
   readonly traits: FaultTraits
   /** The link between two nodes that the fault is aimed at; open for faults on processes or machines. */
   readonly link: Link
-  /** Nodes the fault is aimed at, in the testnet's order; for a partition, the nodes with cut links. */
+  /**
+   * The nodes that the fault is aimed at, in the testnet's order. For a partition, these are the nodes with cut links.
+   */
   readonly targets: readonly string[]
   readonly selected: ReadonlySet<string>
-  /** True while `select.pick` has not picked: the nodes here are placeholders, with which a run is checked and planned. */
+  /**
+   * It is true until `select.pick` has picked. The nodes here are then placeholders, with which a run is checked and
+   * planned.
+   */
   readonly isTentative?: boolean
   /** True when its targets are services. It then does nothing to nodes, or to the links between them. */
   readonly isOnServices?: boolean
-  /** How long it takes those services from their nodes; absent when it only slows them. */
+  /** How long the fault takes those services away from their nodes. It is absent if the fault only slows them. */
   readonly outage?: 'brief' | 'throughout' | undefined
 }
 
-/** True for faults that act on links; the others act on processes or their machines. */
+/** Returns whether the fault acts on links. The other faults act on processes or their machines. */
 export const actsOnLinks = ({ link }: CompiledFault): boolean => !isOpen(link)
 
-/** Returns the fault as those see it whom it does not concern: it has its times, and does nothing. */
+/**
+ * Returns a copy of the fault that keeps its times and does nothing. It stands for the fault where that does not apply.
+ */
 export const withoutAction = ({ fault, traits, isOnServices, outage }: CompiledFault): CompiledFault => ({
   fault,
   traits: { staggerMs: traits.staggerMs },
@@ -45,33 +55,39 @@ export const withoutAction = ({ fault, traits, isOnServices, outage }: CompiledF
   ...(isOnServices && { isOnServices, outage }),
 })
 
-/** Milliseconds from one target's turn to the next one's; 0 when all are hit at once. */
+/** Returns the milliseconds from one target's turn to the next, or 0 if all targets are hit at once. */
 export const staggerOf = ({ traits }: Pick<CompiledFault, 'traits'>): number => traits.staggerMs ?? 0
 
-/** True for faults that last until the end of the run. */
+/** Returns whether the fault lasts until the end of the run. */
 export const isLasting = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => fault.durationMs === null
 
-/** True for faults that keep nodes down until the end of the run. */
+/** Returns whether the fault keeps nodes down until the end of the run. */
 export const stopsForGood = (compiled: CompiledFault): boolean => isLasting(compiled) && keepsNodesDown(compiled.traits)
 
-/** Milliseconds from the first target's hit to the last one's release; Infinity for a fault that lasts until the end of the run. */
+/**
+ * Returns the milliseconds from the hit of the first target to the release of the last. Returns Infinity for a fault
+ * that lasts until the end of the run.
+ */
 export const lengthOf = (compiled: CompiledFault): number =>
   (compiled.fault.durationMs ?? Number.POSITIVE_INFINITY) + turnsOf(compiled)
 
-/** Milliseconds from the first target's turn to the last one's. */
+/** Returns the milliseconds from the first target's turn to the last target's turn. */
 const turnsOf = (compiled: CompiledFault): number => staggerOf(compiled) * Math.max(0, compiled.targets.length - 1)
 
-/** Milliseconds from the start of the fault until the network can heal: to its end, or to the last turn of one that lasts. */
+/**
+ * Returns the milliseconds from the start of the fault until the network can heal. That is the end of the fault, or the
+ * last target's turn if the fault lasts until the end of the run.
+ */
 export const untilHealOf = (compiled: CompiledFault): number =>
   isLasting(compiled) ? turnsOf(compiled) : lengthOf(compiled)
 
-/** When the last fault has ended, or lasts until the end of the run at all its targets: milliseconds after the start of the injection phase. */
+/** Returns when the network can heal from all these faults, in milliseconds after the start of the injection phase. */
 export const endOf = (faults: readonly CompiledFault[]): number =>
   Math.max(0, ...faults.map(compiled => compiled.fault.atMs + untilHealOf(compiled)))
 
 /**
- * The link from one node to another under one fault. Faults other than partitions act on both directions of every link with
- * a selected end, and only once when both ends are selected.
+ * Returns the link from one node to another under one fault. A fault other than a partition acts on both directions of
+ * every link that has a selected end. It acts only once if both ends are selected.
  */
 export function linkUnder({ traits, link, grudge, selected }: CompiledFault, from: string, to: string): Link {
   const isAimedAt = traits.splitsNetwork
@@ -80,17 +96,17 @@ export function linkUnder({ traits, link, grudge, selected }: CompiledFault, fro
   return isAimedAt ? link : openLink
 }
 
-/** The link from one node to another under all the faults together. */
+/** Returns the link from one node to another under all the faults together. */
 export function linkBetween(faults: readonly CompiledFault[], from: string, to: string): Link {
   return faults.reduce<Link>((link, fault) => composeLinks(link, linkUnder(fault, from, to)), openLink)
 }
 
-/** Row id of a fault: rows with different ids compose in the node. */
+/** Returns the id of a fault's link rules. A node combines the rules that have different ids. */
 export const rowId = (experiment: string, fault: string): string => `${experiment}.${fault}`
 
 /**
- * Rows of one fault, by node. A drop is in the rows of both ends, so that it works even if one row is late or lost;
- * everything else is in the sender's row only, because it would act twice otherwise.
+ * Returns the link rules of one fault, by node. A drop is in the rules of both ends, so that it works even if one rule
+ * is late or lost. Everything else is only in the sender's rule, because it would otherwise act twice.
  */
 export function rowsOf(
   compiled: CompiledFault,
@@ -141,14 +157,20 @@ export function rowsOf(
   return rows
 }
 
-/** Returns the targets of a fault, without the rest of the network from which it isolates some nodes. That is its last side. */
+/**
+ * Returns the targets of a fault. If the fault isolates nodes, its last side is the rest of the network and is left
+ * out.
+ */
 export const aimedAt = ({ traits, targets, sides }: CompiledFault): readonly string[] =>
   traits.isolates && sides ? sides.slice(0, -1).flat() : targets
 
-/** True when it disturbs its targets until the end of the run. A node that has got another build for good has to work on. */
+/**
+ * Returns whether the fault disturbs its targets until the end of the run. A permanent change of the build does not,
+ * because the node has to keep working.
+ */
 export const disturbsForGood = (compiled: CompiledFault): boolean =>
   isLasting(compiled) && !isOverOnceInjected(compiled.traits)
 
-/** False for a fault on another testnet of the run, unless that hits all testnets. */
+/** Returns false for a fault on another testnet of the run, unless that fault hits all testnets. */
 export const hitsThisTestnet = ({ fault, traits }: CompiledFault): boolean =>
   !fault.elsewhere || traits.advancesTime === true

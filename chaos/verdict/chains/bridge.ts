@@ -1,17 +1,21 @@
-// Findings: one for each bridge. Once both chains have healed, every transfer has arrived once or was refunded, and the money that
-// one chain holds equals what the other has issued.
+// One finding for each bridge: once both chains have healed, every transfer has arrived once or was refunded, and the
+// money that one chain holds equals what the other has issued. A route is one direction of a bridge.
 //
-// Two chains cannot be read at one moment, and a chain may take back a credit. So only what two readings in a row show counts, and
-// nothing fails before the bridge has had its time. But a second payment, or a transfer, may vanish only with its block.
+// Two chains cannot be read at the same moment, and a chain may take back a credit. So only what two consecutive
+// readings show counts, and nothing fails before the bridge has had its time. But a second payment, or a transfer, may
+// vanish only together with its block.
 
 import type { Transfer } from '../../../api/testnet/bridge.ts'
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { lastCrossedAt } from '../../history/chain/boundaries.ts'
 import { deepestReorgs } from '../../history/chain/reorgs.ts'
 import { DEEP_BLOCKS, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
+import { groupByKey } from '../../history/groups.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
@@ -35,18 +39,18 @@ import { connectorsOf, explainExpiry, testnetsOnRoute, trustedSpan } from './exp
 
 /** Returns the results of all bridges. `chains` has the histories of all testnets of the run. */
 export function checkBridges(routes: readonly RouteRecord[], chains: ReadonlyMap<string, RunHistory>): NamedResult[] {
-  return [...Map.groupBy(routes, ({ bridge }) => bridge)].map(([name, own]) => {
-    const { from, to, withinMs } = own[0]!
-    const ends = [chains.get(from)!, chains.get(to)!]
-    const answers = own.flatMap(route => judgeRoute(route, ends, [...chains.values()]))
-    const transfers = own.flatMap(transfersOf)
+  return [...groupByKey(routes, ({ bridge }) => bridge)].map(([name, ofBridge]) => {
+    const { from, to, withinMs } = ofBridge[0]
+    const ends = [from, to].map(testnet => required(chains.get(testnet), 'the history of testnet', testnet))
+    const answers = ofBridge.flatMap(route => judgeRoute(route, ends, [...chains.values()]))
+    const transfers = ofBridge.flatMap(transfersOf)
     const count = (has: (transfer: SeenTransfer) => unknown): number => transfers.filter(has).length
     const paidOnce = (how: 'arrived' | 'refunded'): number =>
       count(it => it[how].length === 1 && it.arrived.length + it.refunded.length === 1)
     const figures = { arrived: paidOnce('arrived'), refunded: paidOnce('refunded') }
     const refunds =
       figures.refunded > 0 ? ` and ${figures.refunded} ${figures.refunded > 1 ? 'were' : 'was'} refunded` : ''
-    const way = own.length > 1 ? `between ${from} and ${to}` : `from ${from} to ${to}`
+    const way = ofBridge.length > 1 ? `between ${from} and ${to}` : `from ${from} to ${to}`
     return {
       id: `bridge-${name}`,
       group: 'safety',
@@ -72,23 +76,27 @@ export const probedSince = (ends: readonly RunHistory[], healedAt: number): numb
   Math.max(healedAt, ...ends.map(lastCrossedAt))
 
 /**
- * Returns the transfers that were sent after this time, and so show whether the route works since then. A chain may list a transfer
- * long after its send. So its amount tells which send it was, or where the amounts are not ours, its place in the order.
+ * Returns the transfers that were sent after this time, and so show whether the route has worked since then. A chain
+ * may list a transfer long after it was sent. So its amount identifies the send, or its place in the order if Trellis
+ * did not choose the amounts.
  */
 export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
   const sends = route.sends.filter(({ failure }) => !failure)
   const later = sends.filter(({ at }) => at >= since)
   const firstReadAt = route.readings.find(({ failure }) => !failure)?.at ?? 0
   const ofRun = transfersOf(route).filter(({ seenAt }) => seenAt > firstReadAt)
-  const withAmountOf = (some: typeof sends): SeenTransfer[] => {
-    const amounts = new Set(some.map(({ amount }) => amount))
+  const withAmountOf = (selected: typeof sends): SeenTransfer[] => {
+    const amounts = new Set(selected.map(({ amount }) => amount))
     return ofRun.filter(({ sent }) => amounts.has(Number(sent)))
   }
   const found = withAmountOf(sends).length > 0 ? withAmountOf(later) : ofRun.slice(sends.length - later.length)
   return found.filter(({ seenAt, sent }) => seenAt > (later[0]?.at ?? Infinity) && sent !== undefined)
 }
 
-/** Tells whether a later reading shows that the transfers up to this time need nothing more. `source` is the history of `from`. */
+/**
+ * Returns whether a later reading shows that all transfers up to this time are complete. `source` is the history of the
+ * route's source chain.
+ */
 export function isSettledUpTo(route: RouteRecord, until: number, source: RunHistory): boolean {
   const last = route.readings.findLast(({ at, failure }) => at > until && !failure)
   const isOpen = (transfer: SeenTransfer) =>
@@ -108,6 +116,12 @@ export function whyNoTransfer(route: RouteRecord, since: number): string {
     : `${from} shows no new transfer to ${to}`
 }
 
+/** Returns the history of the chain at one end of a route. */
+function endNamed(ends: readonly RunHistory[], name: string): RunHistory {
+  const end = ends.find(({ record }) => record.testnet.name === name)
+  return required(end, 'the history of testnet', name)
+}
+
 function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readonly RunHistory[]): Answer[] {
   const { from, to, sends, withinMs } = route
   const since = healedSince(ends)
@@ -121,7 +135,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     (route.readings.at(-1)?.at ?? 0) < probedAt + withinMs,
   )
   if (readings.length < 2) return [unproven]
-  const { at, expired = [] } = readings.at(-1)!
+  const { at, expired = [] } = required(readings.at(-1), 'the last reading of the route from', from)
   const onRoute = testnetsOnRoute(route, all)
   /** Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. */
   const verdictOn = (
@@ -139,10 +153,10 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     )
     // A longer wait makes up for the time that the machine has lost.
     const doubt = answers.find(({ holds }) => holds === null)
-    return doubt ? { ...doubt, isOpen: true } : answers[0]!
+    return doubt ? { ...doubt, isOpen: true } : required(answers[0], 'a testnet on the route from', from)
   }
   const transfers = transfersOf(route)
-  const source = ends.find(({ record }) => record.testnet.name === from)!
+  const source = endNamed(ends, from)
   // Other programs may go on sending.
   const lastOwnAt =
     Math.max(since, sends.at(-1)?.at ?? 0) + Math.max(...ends.map(({ record }) => followsWithinMs(record.testnet)))
@@ -154,16 +168,16 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     const at = transfer.overpaidAt ?? transfer.changedAt
     return why ? verdictOn({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
   })
-  // A wrong transfer explains the totals, and names the money. So the run must not end for them before it has failed too.
+  // A wrong transfer explains wrong totals, and names the money. So the totals must not end the run before that
+  // transfer has failed too.
   const isExplained = wrong.length > 0 && wrong.every(({ holds }) => holds === null)
   const ofTotals = isExplained
     ? []
     : judgeTotals(route, readings, transfers, (said, seenAt) => verdictOn(said, { seenAt, changedAt: seenAt }, false))
   wrong.push(...transfers.flatMap(transfer => judgeTakenBack(transfer, named(transfer), route, ends, onRoute)))
   wrong.push(...transfers.flatMap(transfer => judgeVanished(transfer, named(transfer), route, source)))
-  const changes = transfers.filter(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
-  const unsettled =
-    changes.length > 0 ? [doubts('too-short', `${named(changes[0]!)} was read only once in its last state`)] : []
+  const changed = transfers.find(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
+  const unsettled = changed ? [doubts('too-short', `${named(changed)} was read only once in its last state`)] : []
   if (route.readings.slice(-2).every(({ failure }) => failure)) unsettled.push(unproven)
   if (expired.length > 0) {
     const trusted = expired.map(client => trustedSpan(client, source.record.timeJumps))
@@ -215,10 +229,10 @@ function judgeTakenBack(
   const { readings } = route
   return takenBack.flatMap(({ from, to, lost, ...payments }) => {
     const payerOf = (kind: (typeof lost)[number]['kind']): RunHistory =>
-      ends.find(({ record }) => record.testnet.name === (kind === 'arrived' ? route.to : route.from))!
+      endNamed(ends, kind === 'arrived' ? route.to : route.from)
     if (lost.every(payment => droppedWith(payerOf(payment.kind), route, payment) === 'all')) return []
     const unsure = ends.find(history => mayDropBlocks(history) || history.record.experiment.expect === 'apart')
-    const text = `${name} ${whyOverpaid(payments)}, until that was taken back ${moment(ends[0]!, to)}`
+    const text = `${name} ${whyOverpaid(payments)}, until that was taken back ${moment(required(ends[0], 'the first chain of bridge', route.bridge), to)}`
     if (unsure) return doubts('missing-data', `${text}, perhaps with a block of ${unsure.record.testnet.name}`)
     if (!readings.some(({ at, failure }) => at > from && at < to && !failure))
       return doubts('missing-data', `${text}, but only one reading showed it`)
@@ -227,18 +241,22 @@ function judgeTakenBack(
 }
 
 /**
- * Returns a doubt on an unpaid transfer that is gone from a chain which may drop blocks, unless one was dropped that can have had it.
- * Every fork takes transfers with it, and the samples are too coarse to rule out the block before the fork for the first of them.
+ * Returns a doubt if an unpaid transfer is gone from a chain that may drop blocks, unless the chain dropped a block
+ * that can have contained it. Every fork takes transfers with it, and for the first of them the samples are too coarse
+ * to rule out the block before the fork.
  */
 function judgeVanished(transfer: SeenTransfer, name: string, route: RouteRecord, source: RunHistory): Answer[] {
   const { sentAt: from, goneAt: to } = transfer
-  if (to === undefined || isPaid(transfer) || !mayDropBlocks(source)) return []
-  if (droppedWith(source, route, { from: from!, to }) !== 'none') return []
+  if (from === undefined || to === undefined || isPaid(transfer) || !mayDropBlocks(source)) return []
+  if (droppedWith(source, route, { from, to }) !== 'none') return []
   const text = `${name} vanished unpaid ${moment(source, to)}, and the record does not show that ${route.from} dropped its block`
   return [doubts('missing-data', text)]
 }
 
-/** A chain that has lost its data may lack transfers, and a relayer that has may repeat them. */
+/**
+ * Turns a proof into a doubt if data was lost outside of the experiment. A chain that has lost its data may lack
+ * transfers, and a relayer that has lost its data may repeat them.
+ */
 function unlessDataWasTaken(
   proof: Answer,
   ends: readonly RunHistory[],
@@ -253,16 +271,21 @@ function unlessDataWasTaken(
   return answers.find(({ holds }) => holds === null) ?? proof
 }
 
-/** Returns a doubt if the source made blocks during the faults, and took no transfer. They have then hardly tested the route. */
-function unlessSentInFaults(route: RouteRecord, { faults, rounds, blocksBetween }: RunHistory): Answer[] {
+/**
+ * Returns a doubt if the source made blocks during the faults, but accepted no transfer. The faults have then hardly
+ * tested the route.
+ */
+function unlessSentInFaults(route: RouteRecord, source: RunHistory): Answer[] {
+  const { rounds, blocksBetween } = source
+  const faults = faultSpanOf(source)
   const { from, to, sends } = route
-  const during = sends.filter(({ at }) => isWithin([faults!], at))
-  const blocks = blocksBetween(heightAt(rounds, faults!.from), heightAt(rounds, faults!.to))
+  const during = sends.filter(({ at }) => isWithin([faults], at))
+  const blocks = blocksBetween(heightAt(rounds, faults.from), heightAt(rounds, faults.to))
   const isListed =
-    probesOf(route, faults!.from).length > probesOf(route, faults!.to).length ||
-    transfersOf(route).some(({ goneAt, seenAt }) => goneAt && isWithin([faults!], seenAt))
+    probesOf(route, faults.from).length > probesOf(route, faults.to).length ||
+    transfersOf(route).some(({ goneAt, seenAt }) => goneAt && isWithin([faults], seenAt))
   const wasTaken = isListed && during.some(({ failure }) => !failure)
-  if (blocks < DEEP_BLOCKS || faults!.to - faults!.from < RESPONDS_WITHIN_MS || wasTaken) return []
+  if (blocks < DEEP_BLOCKS || faults.to - faults.from < RESPONDS_WITHIN_MS || wasTaken) return []
   const why =
     during.at(-1)?.failure ?? (during[0] ? `${from} lists none of them` : 'one `send` took longer than they did')
   return [doubts('missing-data', `no transfer from ${from} to ${to} was sent during the faults: ${why}`)]
@@ -275,7 +298,10 @@ function mayDropBlocks(history: RunHistory): boolean {
   return !keepsAll && (hasEndedProcess(history) || deepestReorgs(history, { from: 0, to: Infinity }).size > 0)
 }
 
-/** Returns how a transfer has made or lost money, to follow its name; undefined if it has not. */
+/**
+ * Returns how a transfer has created or lost money, as words that follow its name. Returns undefined if it has done
+ * neither.
+ */
 function whyWrong(transfer: SeenTransfer, { from }: RouteRecord, history: RunHistory): string | undefined {
   const { sent, arrived, refunded, goneAt } = transfer
   const [verb, payments] = arrived.length > 0 ? ['credited', arrived] : ['refunded', refunded]
@@ -295,7 +321,10 @@ function whyOverpaid({ arrived, refunded }: Pick<Transfer, 'arrived' | 'refunded
   return `was ${arrived.length > 0 ? 'credited' : 'refunded'} ${arrived.length + refunded.length} times`
 }
 
-/** The source holds what the destination has issued, and what is on its way. Only a reading in which nothing has moved can show that. */
+/**
+ * Checks that the source holds what the destination has issued, plus what is on its way. Only a reading in which
+ * nothing has moved can show that.
+ */
 function judgeTotals(
   route: RouteRecord,
   readings: RouteRecord['readings'],
@@ -304,17 +333,18 @@ function judgeTotals(
 ): Answer[] {
   const { from, to, hasTotals, sends, withinMs } = route
   if (!hasTotals) return []
-  const [before, last] = readings.slice(-2)
-  const { locked = '', issued = '' } = last!.totals ?? {}
+  const before = required(readings.at(-2), 'the reading before the last')
+  const last = required(readings.at(-1), 'the last reading')
+  const { locked = '', issued = '' } = last.totals ?? {}
   const unpaid = transfers.filter(transfer => !isPaid(transfer) && (transfer.sent !== undefined || transfer.isPending))
-  const isStill = last!.transfers.length === 0 && before!.totals?.locked === locked && before!.totals.issued === issued
+  const isStill = last.transfers.length === 0 && before.totals?.locked === locked && before.totals.issued === issued
   // Totals that keep changing without any transfer never come to rest.
-  const isIdle = transfers.every(({ changedAt }) => changedAt + withinMs <= last!.at) && last!.totals !== undefined
+  const isIdle = transfers.every(({ changedAt }) => changedAt + withinMs <= last.at) && last.totals !== undefined
   if (!(isStill || isIdle) || unpaid.some(({ sent }) => !sent))
     return [
       doubts('too-short', `the totals of ${from} and ${to} could not be compared, because transfers were on their way`),
     ]
-  const inFlight = unpaid.reduce((sum, { sent }) => sum + BigInt(sent!), 0n)
+  const inFlight = unpaid.reduce((sum, { sent }) => sum + BigInt(required(sent, 'the amount of a transfer')), 0n)
   if (BigInt(locked) === BigInt(issued) + inFlight) return []
   const equalAt = readings.findLast(
     ({ totals }) => totals && BigInt(totals.locked) === BigInt(totals.issued) + inFlight,

@@ -1,7 +1,8 @@
-// Whether something that the readings of a route showed has gone with its block. A bridge names no blocks, so the heads of the nodes
-// that were read limit the heights at which it can have been.
+// Decides whether a transfer or a payment that vanished from the readings of a route has gone together with its block.
+// A bridge names no blocks, so the heads of the nodes that were read bound the heights at which it can have been.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import { ancestry, headOfChain, recordedHeights } from '../../history/chain/blocks.ts'
 import { chainContains } from '../../history/chain/chains.ts'
 import { SPELL_MS } from '../../history/constants.ts'
@@ -12,8 +13,8 @@ import type { RouteRecord } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 
 /**
- * Returns how many of the blocks in which it can have been were dropped for good, at the time when it vanished.
- * `shown`: from the first reading that had it to the first that no longer did.
+ * Of the blocks that can have contained the transfer or payment, returns how many were permanently dropped when it
+ * vanished. `shown` lasts from the first reading that had it to the first that no longer did.
  */
 export function droppedWith(history: RunHistory, route: RouteRecord, shown: TimeSpan): 'all' | 'some' | 'none' {
   const side = history.record.testnet.name === route.from ? 'source' : 'destination'
@@ -54,9 +55,12 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
   const forks = heads.filter(isDropped).map(head => {
     const branch = ancestry(history, head)
     const kept = branch.findIndex(block => !isDropped(block))
-    return { ancestor: branch[kept], lowest: branch.at(kept < 0 ? -1 : kept - 1)! }
+    return {
+      ancestor: branch[kept],
+      lowest: required(branch.at(kept < 0 ? -1 : kept - 1), 'the branch of block', head.hash),
+    }
   })
-  // All that is left of the branch was there before the first reading that showed it.
+  // The part of the branch that remains was already there before the first reading that showed the transfer.
   if (forks.some(({ ancestor }) => older && ancestor && chainContains(history, older, ancestor))) return 'all'
   return forks.some(({ lowest }) => lowest.height <= highest) ? 'some' : 'none'
 }

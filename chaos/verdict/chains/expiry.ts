@@ -1,7 +1,9 @@
-// A light client expires when it gets no header for its trusting period. That is by design if a fault left the relayer no chance.
+// Judges the expiry of a light client. A light client expires when it gets no header for its whole trusting period.
+// That is by design if a fault left the relayer no chance to send one.
 
 import { aheadMsAt, type TimeJumps, trueTimeOf } from '../../../api/control/time-jumps.ts'
 import type { BridgeState } from '../../../api/testnet/bridge.ts'
+import { required } from '../../../foundation/required.ts'
 import { age, span } from '../../../foundation/text/format.ts'
 import { testnetLinkOf } from '../../faults/network/link.ts'
 import { chainTimeAt } from '../../history/chain/chain-time.ts'
@@ -18,13 +20,16 @@ import { type Answer, doubts, fails, passes, unlessExcused } from '../answer.ts'
 type Ends = Pick<RouteRecord, 'from' | 'to'>
 type Obstacle = TimeSpan & { readonly text: string }
 
-/** Returns `TESTNET/NAME` of each service that uses both chains and of all that it uses, and of what one chain uses of the other. */
+/**
+ * Returns the connectors of a route as `TESTNET/NAME`. They are each service that uses both chains, everything that
+ * such a service uses, and whatever one chain uses of the other.
+ */
 export function connectorsOf({ from, to }: Ends, all: readonly RunHistory[]): Set<string> {
   const names = all.flatMap(({ record: { testnet } }) =>
     [...Map.groupBy(testnet.uses ?? [], ({ by }) => by)].flatMap(([by, uses]) => {
       if (!new Set([testnet.name, ...uses.map(use => use.testnet)]).isSupersetOf(new Set([from, to]))) return []
-      const own = servicesOf(testnet.nodes).flatMap(service => (service.name === by ? [by, ...service.uses] : []))
-      return [...own.map(name => `${testnet.name}/${name}`), ...uses.map(use => `${use.testnet}/${use.name}`)]
+      const local = servicesOf(testnet.nodes).flatMap(service => (service.name === by ? [by, ...service.uses] : []))
+      return [...local.map(name => `${testnet.name}/${name}`), ...uses.map(use => `${use.testnet}/${use.name}`)]
     }),
   )
   return new Set(names)
@@ -40,7 +45,10 @@ export function testnetsOnRoute(route: Ends, all: readonly RunHistory[]) {
   })
 }
 
-/** Returns a pass that names the halt, the fault or the jump through which the client expired, a doubt if a fault may have been the cause, and else a failure. */
+/**
+ * Returns the answer on an expired light client. It passes if a halt, a fault or a jump of the clocks explains the
+ * expiry. It is a doubt if a fault may have been the cause, and otherwise a failure.
+ */
 export function explainExpiry(
   client: NonNullable<BridgeState['expired']>[number],
   route: Ends,
@@ -81,7 +89,10 @@ export function explainExpiry(
       to: chainTimeAt({ timeJumps }, to),
       text,
     }))
-  /** Returns the first of these times of the chain if they leave the relayer too little of the period. */
+  /**
+   * Returns the first of these obstacles, which are in chain time, if together they leave the relayer too little of the
+   * trusting period.
+   */
   const firstIfEnough = (times: readonly Obstacle[]): Obstacle | undefined => {
     const parts = partsInside(times, client)
     return totalMs(unionOf(parts)) >= EXPIRY_SHARE * (client.to - client.from) ? parts[0] : undefined
@@ -113,7 +124,7 @@ function standstills({ rounds, windows, record }: RunHistory): Obstacle[] {
   for (const round of rounds)
     if (highestHead(round) > (steps.at(-1)?.height ?? 0)) steps.push({ at: round.at, height: highestHead(round) })
   return steps.slice(1).map(({ at: to }, before) => {
-    const from = steps[before]!.at
+    const from = required(steps[before], 'step', before).at
     const fault = partsInside(windows, { from, to }).find(({ compiled }) => !compiled.fault.elsewhere)?.record.fault
     return {
       from,

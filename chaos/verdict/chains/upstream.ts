@@ -1,6 +1,8 @@
-// What a chain is allowed because it depends on others. It owes work while the nodes that it uses do.
+// What a chain is excused from because it depends on other chains, which are upstream of it. It has to work only while
+// the nodes that it uses have to.
 
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
+import { required } from '../../../foundation/required.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import { testnetLinkOf } from '../../faults/network/link.ts'
 import { healOf } from '../../history/heal.ts'
@@ -26,10 +28,16 @@ export function upstreamFirst<Chain extends Pick<RunRecord, 'testnet'>>(chains: 
   const { order } = dependencyOrder(
     new Map(chains.map(({ testnet }) => [testnet.name, [...dependenciesOf(testnet).keys()]])),
   )
-  return order.map(name => chains.find(({ testnet }) => testnet.name === name)!)
+  return order.map(name => {
+    const chain = chains.find(({ testnet }) => testnet.name === name)
+    return required(chain, 'testnet', name)
+  })
 }
 
-/** Returns the history of each testnet of a run in that order. It derives `upstream` anew, because the runner's lags behind. */
+/**
+ * Returns the history of each testnet of a run, in the order of `upstreamFirst`. It derives `upstream` again, because
+ * the value that the runner recorded lags behind.
+ */
 export function chainHistories(first: RunRecord): Map<string, RunHistory> {
   const chains = new Map<string, RunHistory>()
   for (const record of upstreamFirst([first, ...(first.others ?? [])])) {
@@ -43,20 +51,23 @@ export function chainHistories(first: RunRecord): Map<string, RunHistory> {
   return chains
 }
 
-/** Returns `upstream` for the record of a chain; undefined if it depends on none. `others` has the histories of those. */
-export function upstreamOf(own: RunHistory, others: ReadonlyMap<string, RunHistory>): RunRecord['upstream'] {
-  const dependencies = [...dependenciesOf(own.record.testnet)].filter(([testnet]) => others.has(testnet))
+/**
+ * Returns `upstream` for the record of a chain, or undefined if it depends on no other chain. `others` has the
+ * histories of the chains that it depends on.
+ */
+export function upstreamOf(dependent: RunHistory, others: ReadonlyMap<string, RunHistory>): RunRecord['upstream'] {
+  const dependencies = [...dependenciesOf(dependent.record.testnet)].filter(([testnet]) => others.has(testnet))
   if (dependencies.length === 0) return undefined
-  const run = { from: own.injecting, to: own.lastRoundAt }
+  const run = { from: dependent.injecting, to: dependent.lastRoundAt }
   const used = dependencies.map(([testnet, uses]) => {
-    const history = others.get(testnet)!
+    const history = required(others.get(testnet), 'the history of testnet', testnet)
     const names = uses.map(({ name }) => name)
     // A service, such as a load balancer, shows the chain of its nodes.
     const behind = servicesOf(history.nodes).flatMap(service => (names.includes(service.name) ? service.uses : []))
     return { testnet, history, names: [...names, ...behind] }
   })
   const waits = used.flatMap(({ testnet, history, names }) => [
-    ...timesOf(own, ({ fault }) => testnetLinkOf(own.compiled.get(fault))?.to === testnet),
+    ...timesOf(dependent, ({ fault }) => testnetLinkOf(dependent.compiled.get(fault))?.to === testnet),
     ...unservedTimes(history, names),
   ])
   const reverted = used.flatMap(({ history, names }) => revertedTimes(history, names))
@@ -64,7 +75,10 @@ export function upstreamOf(own: RunHistory, others: ReadonlyMap<string, RunHisto
   return { waits: unionOf(partsInside(waits, run)), ...(reverted.length > 0 && { revertedSince }) }
 }
 
-/** Returns for each reorg of these nodes that reverted blocks from before the faults when the node did not yet have any of them. */
+/**
+ * For each reorg of these nodes that reverted blocks from before the faults, returns the last time at which the node
+ * had none of those blocks.
+ */
 function revertedTimes(history: RunHistory, used: readonly string[]): number[] {
   const { events, rounds, faults } = history
   if (!faults) return []

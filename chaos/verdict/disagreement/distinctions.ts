@@ -1,4 +1,4 @@
-// Says in what some nodes differed from all others when they executed a block.
+// Says what set some nodes apart from all others when they executed a block, such as a restart or another release.
 
 import type { RunHistory } from '../../history/history.ts'
 import { versionsIn } from '../../history/nodes/versions.ts'
@@ -10,31 +10,34 @@ import { skewsClocks } from '../../model/traits.ts'
 interface Past {
   readonly node: string
   readonly executedAt: number
-  /** Its last start on data that it had kept. */
+  /** The node's last start on data that it had kept. */
   readonly restartedAt: number | undefined
-  /** From where it got its chain, unless it has followed that from the beginning. */
+  /** Where the node synced its chain from. It is undefined if the node has followed the chain from the beginning. */
   readonly syncedFrom: 'the genesis' | 'a snapshot' | undefined
 }
 
-/** Returns phrases that each continue the names of the `odd` nodes, and that are true of none of the `others`. */
+/**
+ * Returns phrases that are true of the `odd` nodes and of none of the `others`. Each phrase follows the names of the
+ * odd nodes.
+ */
 export function distinctionsOf(
   history: RunHistory,
   disagreement: Pick<Disagreement, 'height' | 'at'>,
   odd: readonly string[],
   others: readonly string[],
 ): string[] {
-  const own = odd.map(node => pastOf(history, node, disagreement))
+  const oddPasts = odd.map(node => pastOf(history, node, disagreement))
   const rest = others.map(node => pastOf(history, node, disagreement))
   /** Returns the phrase if all odd nodes have the same one, and no other node has it. */
   const separating = (phraseOf: (past: Past) => string | undefined): string[] => {
-    const [phrase, ...more] = new Set(own.map(phraseOf))
+    const [phrase, ...more] = new Set(oddPasts.map(phraseOf))
     return phrase && more.length === 0 && !rest.some(past => phraseOf(past) === phrase) ? [phrase] : []
   }
   const settingsOf = ({ node }: Past) => history.nodeOf(node)?.differences ?? {}
-  const settings = new Set([...own, ...rest].flatMap(past => Object.keys(settingsOf(past))))
+  const settings = new Set([...oddPasts, ...rest].flatMap(past => Object.keys(settingsOf(past))))
   const generator = history.record.drafts && history.record.generator?.node
   return [
-    ...restartPhrases(history, own, rest),
+    ...restartPhrases(history, oddPasts, rest),
     ...separating(({ syncedFrom }) => (syncedFrom ? `had synced from ${syncedFrom}` : 'had never had to sync')),
     ...separating(({ node }) => (node === generator ? "served the generator's queries and simulations" : undefined)),
     ...separating(past => clockPhrase(history, past)),
@@ -43,16 +46,19 @@ export function distinctionsOf(
       return version && `ran the version ${version}`
     }),
     ...separating(past => `ran the release \`${releaseOf(history, past)}\``),
-    ...[...settings].flatMap(name => settingPhrase(name, own.map(settingsOf), rest.map(settingsOf)) ?? []),
+    ...[...settings].flatMap(name => settingPhrase(name, oddPasts.map(settingsOf), rest.map(settingsOf)) ?? []),
     ...separating(({ node }) => `had the settings of the group \`${history.nodeOf(node)?.group}\``),
   ]
 }
 
 type Settings = Readonly<Record<string, string>>
 
-/** The odd nodes may also differ from each other, as two in different time zones do. */
-function settingPhrase(name: string, own: readonly Settings[], rest: readonly Settings[]): string | undefined {
-  const values = new Set(own.map(settings => settings[name]))
+/**
+ * Returns the phrase for a setting that separates the odd nodes from the others. They may also differ from each other,
+ * as two nodes in different time zones do.
+ */
+function settingPhrase(name: string, odd: readonly Settings[], rest: readonly Settings[]): string | undefined {
+  const values = new Set(odd.map(settings => settings[name]))
   if (values.size === 0 || rest.some(settings => values.has(settings[name]))) return undefined
   const texts = [...values].map(value =>
     value === undefined ? `the default for \`${name}\`` : `\`${name}: ${value}\``,
@@ -60,12 +66,12 @@ function settingPhrase(name: string, own: readonly Settings[], rest: readonly Se
   return `had ${texts.join(' or ')}`
 }
 
-function restartPhrases(history: RunHistory, own: readonly Past[], rest: readonly Past[]): string[] {
-  const ownTimes = own.flatMap(({ restartedAt }) => restartedAt ?? [])
+function restartPhrases(history: RunHistory, odd: readonly Past[], rest: readonly Past[]): string[] {
+  const ownTimes = odd.flatMap(({ restartedAt }) => restartedAt ?? [])
   const otherTimes = rest.flatMap(({ restartedAt }) => restartedAt ?? [])
   if (ownTimes.length === 0) return otherTimes.length === rest.length ? ['had not been restarted'] : []
   const first = Math.min(...ownTimes)
-  if (ownTimes.length < own.length || first <= Math.max(...otherTimes)) return []
+  if (ownTimes.length < odd.length || first <= Math.max(...otherTimes)) return []
   const when = first < history.began ? 'before the run' : moment(history, first)
   return [`had been restarted ${otherTimes.length > 0 ? 'last, ' : ''}${when}`]
 }
@@ -99,7 +105,10 @@ function pastOf(history: RunHistory, node: string, { height, at }: Pick<Disagree
   return { node, executedAt, restartedAt: restart?.launchedAt, syncedFrom }
 }
 
-/** Two releases may report the same version. */
+/**
+ * Returns the release that the node ran when it executed the block. The version is not enough, because two releases may
+ * report the same one.
+ */
 function releaseOf(history: RunHistory, { node, executedAt }: Past): string {
   const changes = history.record.windows.flatMap(({ fault, hits = [] }) => {
     const release = history.compiled.get(fault)?.traits.release

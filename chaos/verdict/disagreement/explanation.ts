@@ -1,4 +1,5 @@
-// Explains a disagreement of the nodes in words. Several findings each see a piece of one, and all of them get the same explanation.
+// Explains in words how nodes have executed a block differently. Several findings each see a part of such a
+// disagreement, and all of them get the same explanation.
 
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -21,11 +22,11 @@ export interface Explanation {
   readonly evidence: readonly string[]
   /** The nodes outside the largest side; all of them if none is the largest. */
   readonly odd: readonly string[]
-  /** The labels of the differing transaction, or else of all generated ones in the block. */
+  /** The label of the draft whose result differs, or else the labels of all generated transactions in the block. */
   readonly drafts: readonly number[]
 }
 
-/** Returns undefined unless nodes were seen to execute a block differently. */
+/** Returns the explanation, or undefined if no nodes were seen to execute a block differently. */
 export const explanationOf = oncePerHistory((history): Explanation | undefined => {
   const { disagreement } = history.record
   if (!disagreement) return undefined
@@ -95,9 +96,9 @@ function oddNodesText(history: RunHistory, disagreement: Disagreement): string {
   if (isTie && smaller.length > 1)
     return `they have ${smaller.length + 1} different results, as with the order of a map, a clock or chance`
   const odd = smaller.flat()
-  const unlike = (some: readonly string[], others: readonly string[]): string[] => {
-    const phrases = distinctionsOf(history, disagreement, some, others)
-    const subject = `unlike ${isTie ? listed(others, 3) : 'the others'}, ${listed(some, 3)}`
+  const unlike = (side: readonly string[], others: readonly string[]): string[] => {
+    const phrases = distinctionsOf(history, disagreement, side, others)
+    const subject = `unlike ${isTie ? listed(others, 3) : 'the others'}, ${listed(side, 3)}`
     return phrases.length > 0 ? [`${subject} ${new Intl.ListFormat('en-GB').format(phrases)}`] : []
   }
   // Without a majority, either side may be the one that is wrong.

@@ -8,9 +8,9 @@ import { firstLines } from '../../history/wording.ts'
 import { followDrafts } from '../../history/workload/drafts.ts'
 import { type Explanation, explanationOf } from './explanation.ts'
 
-/** These fail when a node or the chain does not finish a block. */
+/** These findings fail when a node or the chain does not finish a block. */
 const standstills: readonly Finding['id'][] = ['crash', 'alarms', 'halt', 'responsive', 'healed']
-/** These show a disagreement, or follow from one. */
+/** These findings show a disagreement, or follow from one. */
 const explainable: readonly Finding['id'][] = [
   'fork',
   'state',
@@ -28,7 +28,8 @@ function explanationFor(history: RunHistory, { id, passed, nodes }: Finding): Ex
   return isAboutOddNode ? explanation : undefined
 }
 
-export function explained(history: RunHistory, finding: Finding): Finding {
+/** Returns the finding with the explanation and the suspect drafts added, if it has any. */
+export function withExplanation(history: RunHistory, finding: Finding): Finding {
   const explanation = explanationFor(history, finding)
   const drafts = explanation?.drafts ?? unfinishedDrafts(history, finding)
   const lines = explanation && [explanation.text, ...explanation.evidence, ...finding.evidence]

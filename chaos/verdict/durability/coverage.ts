@@ -1,12 +1,14 @@
-// What a pass of the finding `durability` rests on, and what the run could not test of it.
+// Says what a pass of the finding `durability` is based on, and which parts of that promise the run could not test.
 
 import { can } from '../../../api/abilities.ts'
 import { MAIN_PROCESS } from '../../../api/client/exec.ts'
 import type { Gap } from '../../../api/results/verdict.ts'
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { unseenWrites } from '../../faults/host/unseen-writes.ts'
+import { groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { startedAgain } from '../../history/nodes/stops.ts'
 import { highestFinalized } from '../../history/rounds.ts'
@@ -28,7 +30,7 @@ import {
 const HIT_ALL = 'let the fault hit all nodes together'
 const ADD_STORED = "add `client.exec.stored`, a command that prints the height in a stopped node's data"
 const START_LATER = 'start the fault later with `at`'
-/** A node that comes through one of these ends would also come through the milder ones. */
+/** A node that keeps its blocks through one of these ends would also keep them through the milder ones. */
 const severity = { shutdown: 0, kill: 1, 'power loss': 2 }
 
 /** Returns the gap of a chain that promises nothing about a crash, or does not say; undefined for any other. */
@@ -38,12 +40,12 @@ export function findMissingCrashPromise(testnet: TestnetFacts): Gap | undefined 
   return { reason, fix: 'set `promises.survivesCrash: blocks` if they do', isPromised: false }
 }
 
-/** Whether the client ended by itself to wait for an upgrade. No fault was meant to test what it keeps then. */
+/** Returns whether the client ended by itself to wait for an upgrade. No fault was meant to test what it keeps then. */
 const isEndAtHalt = ({ halts }: RunHistory, { node, stops, last, answers }: RestartOnData): boolean =>
   stops.length === 0 &&
   halts.some(halt => halt.node === node && halt.from <= (answers[0] ?? last).at && last.at <= halt.to)
 
-/** Returns the count for the tick, the clauses that explain it, and the gaps. */
+/** Returns what a pass has `checked`, the clauses that explain that count, and the gaps. */
 export function measureCoverage(history: RunHistory, all: readonly RestartOnData[]) {
   const restarts = all.filter(restart => restart.stake || !isEndAtHalt(history, restart))
   const unpromised = findMissingCrashPromise(history.record.testnet)
@@ -59,8 +61,8 @@ export function measureCoverage(history: RunHistory, all: readonly RestartOnData
   const gaps: Gap[] = [
     ...unseenWrites(history).slice(0, 1),
     ...partial,
-    ...[...Map.groupBy(open, ({ reason }) => reason)].map(([reason, same]) => ({
-      ...same[0]!,
+    ...[...groupByKey(open, ({ reason }) => reason)].map(([reason, same]) => ({
+      ...same[0],
       reason: `${listed([...new Set(same.map(({ node }) => node))], 3)} ${reason}`,
     })),
   ]
@@ -72,7 +74,7 @@ export function measureCoverage(history: RunHistory, all: readonly RestartOnData
   if (restarts.length === 0) return { basis: [], gaps, checked: { count: history.finalChain.size, unit: 'block' } }
   const basis = [`${kept.length} of ${plural(restarts.length, 'restart')} checked`]
   if (together.length > 0) basis.push(`${together.length} only for the chain as a whole, with all nodes down`)
-  const outages = new Set(together.map(({ stops }) => stops.at(-1)!.fault)).size
+  const outages = new Set(together.map(({ stops }) => required(stops.at(-1), 'the last stop of a restart').fault)).size
   const checked = kept.length > 0 ? { count: kept.length, unit: 'restart' } : { count: outages, unit: 'total outage' }
   return { basis, gaps, checked }
 }
@@ -121,7 +123,9 @@ const hiddenLoss = (testnet: TestnetFacts): Gap => ({
   fix: can(testnet, 'starts') ? `${HIT_ALL}, or ${ADD_STORED}` : HIT_ALL,
 })
 
-/** Returns the gap that a restart of a single node would have, by a run that restarted all nodes together or none. */
+/**
+ * Predicts the gap that a restart of a single node would have, from a run that restarted all nodes together or none.
+ */
 export function foreseeHiddenLoss(history: RunHistory): Gap | undefined {
   const { testnet } = history.record
   if (findMissingCrashPromise(testnet) || highestFinalized(history.rounds) === 0) return undefined
@@ -130,7 +134,10 @@ export function foreseeHiddenLoss(history: RunHistory): Gap | undefined {
   return !can(testnet, 'starts') || isHidden ? { reason: `a node ${reason}`, fix } : undefined
 }
 
-/** Returns a gap for each fault that ended only the main process: nothing keeps the peers from it when it starts. */
+/**
+ * Returns a gap for each fault that ended only the main process. Nothing holds back the traffic of its peers when it
+ * starts, so it may sync unseen.
+ */
 const findPartialRestarts = (faults: readonly CompiledFault[]): Gap[] =>
   faults
     .filter(({ traits }) => traits.oneProcess?.name === MAIN_PROCESS && traits.tests?.includes('durability'))
@@ -139,7 +146,10 @@ const findPartialRestarts = (faults: readonly CompiledFault[]): Gap[] =>
       fix: 'select the whole node',
     }))
 
-/** Returns the gaps that these faults will leave. `hasFinalBlocks`: the nodes have some before the first fault. */
+/**
+ * Returns the gaps that these faults will leave. `hasFinalBlocks` says whether the nodes have final blocks before the
+ * first fault.
+ */
 export function foreseeDurabilityGaps(
   testnet: TestnetFacts,
   faults: readonly CompiledFault[],

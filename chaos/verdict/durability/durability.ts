@@ -1,6 +1,8 @@
-// Finding: a node comes back from a restart with its final blocks, and the chain keeps the blocks that the nodes had agreed on.
+// The finding `durability`: a node comes back from a restart with its final blocks, and the chain keeps the blocks that
+// the nodes had agreed on.
 
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
@@ -22,7 +24,10 @@ export function checkDurability(history: RunHistory): CheckResult {
   const setbacks = finality === 'none' ? [] : setbacksOf(history).filter(({ isRestart }) => isRestart)
   const stretches = record.experiment.expect === 'apart' ? [] : lostStretches(history)
   const restarts = findRestarts(history)
-  /** Returns the height up to which the blocks of a stretch were promised. That promise is about crashes; without one none may be lost. */
+  /**
+   * Returns the height up to which the blocks of a stretch were promised to survive a crash. Without a crash, no block
+   * may be lost.
+   */
   const promisedUpTo = (stretch: LostStretch): number => {
     if (mayForget) return 0
     if (survivesCrash === 'blocks' && !mayBeUnsynced(history, stretch)) return Infinity
@@ -67,15 +72,19 @@ export function checkDurability(history: RunHistory): CheckResult {
   }
 }
 
-/** Returns a loss that is no setback: of a final block on the disk, or without finality of a chain in a shutdown. */
+/**
+ * Returns a loss that setbacks.ts cannot see: a final block that is missing on the disk, or blocks that a chain without
+ * finality lost in a shutdown.
+ */
 function findLoss(history: RunHistory, restart: RestartOnData): Violation | undefined {
   const { node, last, answers, after, start, stake, mayLackBlocks } = restart
-  const { at, chain } = answers[0] ?? { ...last, at: start!.launchedAt }
+  const { at, chain } = answers[0] ?? { ...last, at: required(start, 'the start of node', node).launchedAt }
   const { survivesCrash, finality } = history.record.testnet
   const stored = start?.stored?.height ?? Infinity
   if (finality !== 'none' && last.status.finalized.height > 0 && isInStoredData(history, restart) === false) {
-    const found = stored < stake!.height ? `blocks only up to height ${stored}` : 'another chain'
-    const text = `${node} lost its final block ${stake!.height} in a ${after}: \`exec.stored\` found ${found} in its data`
+    const { height: finalHeight } = required(stake, 'the final block of node', node)
+    const found = stored < finalHeight ? `blocks only up to height ${stored}` : 'another chain'
+    const text = `${node} lost its final block ${finalHeight} in a ${after}: \`exec.stored\` found ${found} in its data`
     return { at, nodes: [node], text }
   }
   const height = Math.min(chain.height, stored)
@@ -91,8 +100,8 @@ function findNewestLoss(history: RunHistory, restart: RestartOnData): Violation 
   const { node, last, answers, stops, after, start, mayLackBlocks } = restart
   const { finality } = history.record.testnet
   if (finality === 'none' || mayLackBlocks > 0 || stops.length === 0) return undefined
-  const { at, status } = answers[0]!
-  const endedAt = Math.min(stops.at(-1)!.from, status.startedAt)
+  const { at, status } = required(answers[0], 'the first answer after a restart of', node)
+  const endedAt = Math.min(required(stops.at(-1), 'the last stop of node', node).from, status.startedAt)
   const newest = history
     .events('finalized')
     .findLast(each => each.node === node && each.event.at >= last.at && each.event.at < endedAt)?.event
@@ -104,7 +113,10 @@ function findNewestLoss(history: RunHistory, restart: RestartOnData): Violation 
   return { at, nodes: [node], text: `${node} ${what}, ${moment(history, at)}` }
 }
 
-/** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
+/**
+ * Returns whether the lost blocks may never have been synced to disk. A client need not sync a block before it is
+ * final, but a node that was only killed still has what it wrote.
+ */
 function mayBeUnsynced(history: RunHistory, { nodes, at, since = 0 }: LostStretch): boolean {
   const others = nodes.filter(node => !mayHaveLostWrites(timelineOf(history, node), { from: since, to: at }))
   return others.length < nodes.length && others.every(node => losesDataAfter(history, node, at))

@@ -31,14 +31,14 @@ function waitsFor(fault: ExperimentFault, other: ExperimentFault, byName: Faults
   return before !== undefined && (before === other || waitsFor(before, other, byName))
 }
 
-function mayOverlap(own: PlannedEnd, other: PlannedEnd, byName: FaultsByName): boolean {
-  const { fault } = own.compiled
+function mayOverlap(planned: PlannedEnd, other: PlannedEnd, byName: FaultsByName): boolean {
+  const { fault } = planned.compiled
   const { fault: otherFault } = other.compiled
   if (fault.stage?.number !== otherFault.stage?.number) return other.to === Infinity
   // Only the run shows when a trigger comes.
   const isOrdered = fault === otherFault || waitsFor(fault, otherFault, byName) || waitsFor(otherFault, fault, byName)
   if ((fault.when || otherFault.when) && !isOrdered) return true
-  return other.from <= own.to && own.from <= other.to
+  return other.from <= planned.to && planned.from <= other.to
 }
 
 /** Returns the faults that restart a node on its data while another node certainly stays up. */
@@ -46,10 +46,10 @@ export function findLoneRestarts(faults: readonly CompiledFault[], { nodes }: Te
   const ending = faults.filter(({ traits }) => endsProcess(traits))
   const all = ending.flatMap(plannedEnds)
   const byName = new Map(faults.map(({ fault }) => [fault.name, fault]))
-  const isAlone = (own: PlannedEnd): boolean => {
+  const isAlone = (planned: PlannedEnd): boolean => {
     // Each target that is picked during the run may be one more node.
     const down = all
-      .filter(other => mayOverlap(own, other, byName))
+      .filter(other => mayOverlap(planned, other, byName))
       .map(end => (end.compiled.isTentative ? end : end.node))
     return new Set(down).size < nodes.length
   }

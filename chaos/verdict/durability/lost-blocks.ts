@@ -1,8 +1,9 @@
 // Blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import { ancestry, recordedHeights } from '../../history/chain/blocks.ts'
-import { chainContains, containing } from '../../history/chain/chains.ts'
+import { chainContains, containmentTest } from '../../history/chain/chains.ts'
 import { DEEP_BLOCKS, POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf, timelinesOf } from '../../history/nodes/timeline.ts'
@@ -14,11 +15,11 @@ export interface LostStretch {
   readonly toHeight: number
   /** The height of each block. */
   readonly heights: readonly number[]
-  /** When the last node was seen with them; after a reorg, when all were. */
+  /** When the last node was seen with the blocks. After a reorg, it is when all nodes were last seen with them. */
   readonly at: number
-  /** The nodes that had them. */
-  /** When the node that lost them first last had them, if that is known. */
+  /** When the first node to lose the blocks was last seen with them, if that is known. */
   readonly since?: number
+  /** The nodes that had the blocks. */
   readonly nodes: readonly string[]
 }
 
@@ -32,13 +33,15 @@ export function lostStretches(history: RunHistory): LostStretch[] {
 /** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
 function abandoned(history: RunHistory): LostStretch[] {
   const { rounds, faults, finalChain, record, names: nodes } = history
-  // It may have to give up all that it can have derived from blocks that another chain reverted. `fork` still guards the final ones.
+  // A chain may have to give up all that it derived from blocks which another chain reverted. `fork` still guards its
+  // final blocks.
   const until = Math.min(faults?.from ?? -Infinity, record.upstream?.revertedSince ?? Infinity)
   const agreed = rounds.findLast(({ at, views, silent }) => at <= until && views.length > 0 && silent.length === 0)
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
-  const first = agreed.views[0]!
-  const last = rounds.findLast(({ views }) => views.length > 0)!
+  const first = required(agreed.views[0], 'the first chain of round', agreed.round)
+  const lastAnswered = rounds.findLast(({ views }) => views.length > 0)
+  const last = required(lastAnswered, 'the last round with an answer')
   const isRecorded = recordedHeights(finalChain)
   const isLeft = (height: number): boolean => {
     const hash = hashAt(first, height)
@@ -48,20 +51,25 @@ function abandoned(history: RunHistory): LostStretch[] {
   const toHeight = commonHeight(agreed)
   const heights: number[] = []
   for (let height = toHeight; isLeft(height); height = heightBelow(first, height, 1)) heights.push(height)
-  const fromHeight = heights.at(-1)!
-  return heights.length >= DEEP_BLOCKS ? [{ fromHeight, toHeight, heights, at: agreed.at, nodes }] : []
+  const fromHeight = heights.at(-1)
+  if (fromHeight === undefined || heights.length < DEEP_BLOCKS) return []
+  return [{ fromHeight, toHeight, heights, at: agreed.at, nodes }]
 }
 
-/** Whether any process ended during the run, before that time. */
+/** Returns whether any process ended during the run, before that time. */
 export const hasEndedProcess = (history: RunHistory, before = Infinity): boolean =>
   timelinesOf(history)
     .values()
     .some(
       ({ processes: [first, next], stops }) =>
-        (next && first!.answers.at(-1)!.at < before) || stops.some(({ how, from }) => how !== 'pause' && from < before),
+        (next && required(first?.answers.at(-1), 'the last answer of a process').at < before) ||
+        stops.some(({ how, from }) => how !== 'pause' && from < before),
     )
 
-/** Whether a fault may have deleted the node's data after a time: a wipe, damage, or the end of a pod without a volume. */
+/**
+ * Returns whether a fault may have deleted the node's data after a time, by a wipe, by damage, or by ending a pod
+ * without a volume.
+ */
 export const losesDataAfter = (history: RunHistory, node: string, time: number): boolean =>
   timelineOf(history, node).stops.some(({ data, from }) => data === 'lost' && from >= time - POLL_MS)
 
@@ -108,18 +116,25 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
       !isFromOutside
     const since = Math.min(...ends.map(end => end.at))
     const nodes = ends.map(({ node }) => node)
-    const stretch = { fromHeight: root.height, toHeight: heights[0]!, heights, at, since, nodes }
+    const stretch = {
+      fromHeight: root.height,
+      toHeight: required(heights[0], 'the tip of the branch of', root.hash),
+      heights,
+      at,
+      since,
+      nodes,
+    }
     return (isForgotten || isRegrown) && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
 }
 
 /**
- * Returns when the node last had the block, and what came then: it `kept` its data, or a new process had another chain, which
- * `shrank` or not. undefined when it never had the block.
+ * Returns when the node last had the block, and `how` that ended. Either the node `kept` its data, or a new process had
+ * another chain, which was shorter (`shrank`) or not (`restarted`). Returns undefined if the node never had the block.
  */
 function endWith(history: RunHistory, node: string, block: BlockRef) {
   const answers = timelineOf(history, node).processes.flatMap(process => process.answers)
-  const hasBlock = containing(history, block)
+  const hasBlock = containmentTest(history, block)
   const index = answers.findLastIndex(({ chain }) => hasBlock(chain))
   const last = answers[index]
   const next = answers[index + 1]

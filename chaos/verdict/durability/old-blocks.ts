@@ -1,6 +1,8 @@
-// Finding: old blocks, read again after the faults, are all there, are those of the chain, and are the same on all nodes.
+// The finding `history`: when old blocks are read again after the faults, they are all there, belong to the chain, and
+// are the same on all nodes.
 
 import { shortHash } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { keptBlocks, recordedHeights } from '../../history/chain/blocks.ts'
 import { chainContains } from '../../history/chain/chains.ts'
@@ -40,7 +42,10 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
   }
 }
 
-/** A node may lack its oldest blocks if the chain says that it prunes, but never one above a block that it serves. */
+/**
+ * Returns the answers on blocks that a node lacks. It may lack its oldest blocks if the chain says that it prunes, but
+ * never a block above one that it serves.
+ */
 function missingBlocks(history: RunHistory, reading: Reading, all: readonly Reading[]): Answer[] {
   const { node, at, blocks, upTo, problem, refusals = 0 } = reading
   const { testnet, historyBefore } = history.record
@@ -49,7 +54,7 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   const wasAsked = (height: number): boolean =>
     height <= top && starts.some(start => height >= start && height < start + HISTORY_PAGE_BLOCKS)
   const served = new Set(blocks.map(({ height }) => height))
-  const own = Math.min(...served)
+  const oldestServed = Math.min(...served)
   const newest = Math.max(...served)
   const lacking = [historyBefore ?? [], all]
     .flat()
@@ -59,11 +64,11 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
     .sort((a, b) => a.height - b.height)
   // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are one range.
   const orphan = blocks.slice(1).find(({ height, parent }, index) => {
-    const below = blocks[index]!
+    const below = required(blocks[index], 'old block', index)
     const isOneRange = starts.every(start => start <= below.height || start > height || wasAsked(start - 1))
     return height > below.height + 1 && parent !== below.hash && isOneRange
   })
-  const hole = lacking.find(({ height }) => height > own)?.height
+  const hole = lacking.find(({ height }) => height > oldestServed)?.height
   const missing = hole ? `block ${hole}` : orphan && `the parent of block ${orphan.height}`
   // A request that fails takes its whole page with it. A node that prunes may answer one for its oldest blocks with an error.
   const pageOf = (height: number) => starts.findLast(start => start <= height)
@@ -76,15 +81,19 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   }
   // The node may have pruned between two requests, or still be storing its newest blocks. The next reading shows that.
   const isOpen = testnet.prunes === true || (hole ?? 0) > newest
-  if (missing) return [fails('proof', `${node} has lost history: it lacks ${missing}, but serves block ${own}`, isOpen)]
+  if (missing)
+    return [fails('proof', `${node} has lost history: it lacks ${missing}, but serves block ${oldestServed}`, isOpen)]
   const [oldest] = lacking
   if (testnet.prunes || !oldest) return []
-  const serves = blocks[0] ? `its oldest block is ${own}` : 'it serves no old block'
+  const serves = blocks[0] ? `its oldest block is ${oldestServed}` : 'it serves no old block'
   const text = `${node} has lost history: ${serves}, but ${oldest.by === node ? 'earlier it' : oldest.by} served block ${oldest.height}`
   return [fails('promise', { text, limit: 'a chain that prunes says `promises.prunes: true`' })]
 }
 
-/** What a block has for good, and the words for a difference. An empty text or 0 means that the client does not know it. */
+/**
+ * The fields of a block that must never change, with the words for a difference. An empty text or 0 means that the
+ * client does not know the value.
+ */
 const lasting = {
   producer: 'another producer',
   timestamp: 'another time',
@@ -95,7 +104,7 @@ const lastingFields = Object.keys(lasting) as (keyof typeof lasting)[]
 /** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
 function changeFinder({ finalChain, blocks, events, record }: RunHistory): (reading: Reading) => Violation[] {
   const known = new Map<string, { readonly value: string | number; readonly source: string }>()
-  /** Remembers the first value of a fact, and returns that one when this value contradicts it. */
+  /** Remembers the first value of a fact, and returns that first value if the new one contradicts it. */
   function contradicted(fact: string, value: string | number | undefined, source: string) {
     if (value === undefined) return undefined
     const first = known.getOrInsert(fact, { value, source })
@@ -110,11 +119,13 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
     if (below?.height === height - 1 && below.hash !== parent)
       return `block ${height} of ${node} is not the child of its block ${below.height}`
     const served = `${node} serves block ${height} with`
-    // More than in the events is no change: a client may show a new block before it has the body.
+    // More transactions than the events showed are not a change, because a client may show a new block before it has
+    // the body.
     const had = blocks.known.get(hash)?.transactions ?? 0
     if (count !== undefined && count < had) return `${served} ${plural(count, 'transaction')}, but it had ${had}`
     const counted = contradicted(`count ${hash}`, count, node)
-    if (counted) return `${served} ${plural(count!, 'transaction')}, but ${counted.source} with ${counted.value}`
+    if (counted && count !== undefined)
+      return `${served} ${plural(count, 'transaction')}, but ${counted.source} with ${counted.value}`
     for (const field of lastingFields) {
       const other = contradicted(`${field} ${hash}`, block[field] || undefined, node)
       if (other) return `${served} ${lasting[field]} than ${other.source}`
@@ -137,18 +148,19 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
   }
 }
 
-/** Whether no reorg reached the heights of the reading from just before it until the end. */
+/** Returns whether no reorg reached the heights of a reading, from just before the reading until the end of the run. */
 function wasSettled(history: RunHistory, { node, at, blocks }: Reading): boolean {
   const { rounds, finalChain } = history
   const top = blocks.at(-1)?.height ?? 0
   const before = rounds.findLastIndex(round => round.at <= at && round.digests.has(node))
-  const own = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
+  const chains = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
   const isRecorded = recordedHeights(finalChain)
   // The sample of a node can be older than the blocks that it serves.
-  return own.every(view => {
+  return chains.every(view => {
     const reached = Math.min(view.height, top)
     if (!isRecorded(reached)) return true
-    const [height, hash] = finalChain.entries().find(([height]) => height <= reached)!
+    const highest = finalChain.entries().find(([height]) => height <= reached)
+    const [height, hash] = required(highest, 'the block at or below height', reached)
     return chainContains(history, view, { hash, height }) !== false
   })
 }

@@ -1,9 +1,10 @@
-// What each restart of a node on its data shows about durability (ADR 106).
+// Finds the restarts in which a node kept its data, and decides what each shows about durability (ADR 106).
 
 import { can } from '../../../api/abilities.ts'
 import { type LostData, MAX_NAMED_FILES } from '../../../api/control/host-faults.ts'
 import type { BlockRef, ClientStart } from '../../../api/observing/observation.ts'
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { ancestorAt, headOfChain } from '../../history/chain/blocks.ts'
 import { areOnOneChain, chainContains } from '../../history/chain/chains.ts'
@@ -18,21 +19,25 @@ import { servicesOf } from '../../model/select.ts'
 
 export interface RestartOnData {
   readonly node: string
-  /** The last answer before it, and the answers of the next process. */
+  /** `last` is the node's last answer before the restart, and `answers` are those of the next process. */
   readonly last: NodeAnswer
   readonly answers: readonly NodeAnswer[]
   readonly stops: readonly ProcessStop[]
   readonly after: 'shutdown' | 'kill' | 'power loss'
   readonly start: ClientStart | undefined
   readonly mayLackBlocks: number
-  /** The block that it should come back with; undefined if it had none at stake. */
+  /** The block at stake, which the node should come back with. It is undefined if the node had no such block. */
   readonly stake: BlockRef | undefined
 }
 
 /**
- * `kept` and `lost`: the node was seen with or without its block before a peer could send it. `together` and `gone`:
- * all nodes were down, and one or none came back with it. `hidden`: a peer may have sent it. `unlinked`: the record
- * does not connect the new chain to it. `uneven`: all were down, but a peer that lost less may have sent it.
+ * What a restart has shown about the block at stake.
+ * - `kept`, `lost`: the node was seen with or without the block before a peer could send it.
+ * - `together`, `gone`: all nodes were down, and one or none of them came back with the block.
+ * - `uneven`: all nodes were down, but a peer that lost less may have sent the block.
+ * - `hidden`: a peer may have sent the block.
+ * - `unlinked`: the record does not connect the new chain to the block.
+ * - `no-stake`: the node had no block at stake.
  */
 export type RestartOutcome = 'kept' | 'lost' | 'together' | 'gone' | 'uneven' | 'hidden' | 'unlinked' | 'no-stake'
 
@@ -49,8 +54,8 @@ export function findRestarts(history: RunHistory): RestartOnData[] {
     const timeline = timelineOf(history, node)
     const { processes, damagedAt, stops: all } = timeline
     return processes.slice(1).flatMap(({ answers, startedAt, mayHaveLostData, mayLackBlocks }, before) => {
-      const first = answers[0]!
-      const last = processes[before]!.answers.at(-1)!
+      const first = required(answers[0], 'the first answer of a process of', node)
+      const last = required(processes[before]?.answers.at(-1), 'the last answer of a process of', node)
       if (mayHaveLostData || first.at > damagedAt) return []
       // The stop that came before a short-lived process is not the one that ended it.
       const canEndIt = ({ how, from }: ProcessStop): boolean =>
@@ -82,7 +87,10 @@ function nameEnd(stops: readonly ProcessStop[], timeline: NodeTimeline, { at }: 
   return isClean && !mayHaveLostWrites(timeline, { from: at, to: at }) ? 'shutdown' : 'kill'
 }
 
-/** Returns the final block of an answer. Without one it is the newest deep block, or on a short chain the first. */
+/**
+ * Returns the block at stake in an answer, which is its final block. Without one, it is the newest block that is too
+ * deep for an ordinary fork, or the first block of a short chain.
+ */
 function findStake(history: RunHistory, { chain, status }: NodeAnswer, mayLack: number): BlockRef | undefined {
   const { finalized } = status
   // A node that syncs may know of a final block before it has it.
@@ -94,13 +102,13 @@ function findStake(history: RunHistory, { chain, status }: NodeAnswer, mayLack: 
   return hash === undefined ? undefined : { hash, height }
 }
 
-/** Returns what a restart has shown. `all`: the restarts of the run. */
+/** Returns what a restart has shown. `all` are the restarts of the whole run. */
 export function judgeRestart(
   history: RunHistory,
   restart: RestartOnData,
   all: readonly RestartOnData[],
 ): RestartOutcome {
-  const { stake, start, answers } = restart
+  const { stake, start } = restart
   if (!stake) return 'no-stake'
   const isStored = isInStoredData(history, restart)
   const isBack = startsWith(history, restart, stake)
@@ -109,33 +117,38 @@ export function judgeRestart(
     wasHeld(history, restart) &&
     servicesNeededBy(history, restart.node).every(service => sendsNoBlocks(history, service, all))
   if (!isLost && (isStored || isIsolated)) return isStored || isBack ? 'kept' : 'unlinked'
-  // No peer may have come through the same time with its memory, or after a power loss with its unsynced writes.
-  const openedAt = answers[0]!.status.startedAt + (start?.heldMs ?? 0)
+  // All nodes count as down only if no peer came through that time with its memory or, after a power loss, with its
+  // unsynced writes.
+  const openedAt = firstAnswerAfter(restart).status.startedAt + (start?.heldMs ?? 0)
   const isShared = ({ how, from, to, data }: ProcessStop): boolean =>
     how !== 'pause' &&
     from <= openedAt &&
-    restart.stops.some(own => own.from <= to + POLL_MS) &&
+    restart.stops.some(stop => stop.from <= to + POLL_MS) &&
     (restart.after === 'shutdown' || to === Infinity || (restart.after === 'kill' ? how === 'kill' : data !== 'kept'))
   const wereAllDown = history.full.every(node => timelineOf(history, node).stops.some(isShared))
   if (wereAllDown && !isLost && hasLostMoreFiles(history, restart)) return 'uneven'
   const { lostBlocks } = history.record.experiment.heal
   const leastHeight = isLost && lostBlocks > 0 ? heightBelow(restart.last.chain, stake.height, lostBlocks) : Infinity
   const hasEnough = (other: RestartOnData): boolean =>
-    startsWith(history, other, stake) || other.answers[0]!.chain.height >= leastHeight
+    startsWith(history, other, stake) || firstAnswerAfter(other).chain.height >= leastHeight
   if (wereAllDown && all.some(other => other.stops.some(isShared) && hasEnough(other))) return 'together'
   if (isLost) return wereAllDown ? 'gone' : 'lost'
   return wereAllDown ? 'unlinked' : 'hidden'
 }
 
-/** Returns whether a power loss took something from a node with final blocks that it left to one of its peers. */
+/** Returns the first answer of the new process. Only a restart from `findSilentRestarts` has none. */
+const firstAnswerAfter = ({ node, answers }: RestartOnData): NodeAnswer =>
+  required(answers[0], 'the first answer after a restart of', node)
+
+/** Returns whether a power loss took a file from a node with final blocks, but spared that file on one of its peers. */
 function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: RestartOnData): boolean {
   const hits = record.windows.flatMap(({ fault, hits = [] }) => (stops.some(stop => stop.fault === fault) ? hits : []))
-  const own = hits.find(hit => hit.node === node)?.lost
-  if (!own || last.status.finalized.height === 0) return false
-  // A full list may leave out the very file.
+  const lostData = hits.find(hit => hit.node === node)?.lost
+  if (!lostData || last.status.finalized.height === 0) return false
+  // A list that has reached its maximum length may leave out the file in question.
   const wasSpared = (peer: LostData): boolean =>
-    peer.files.length < own.files.length ||
-    (peer.files.length < MAX_NAMED_FILES && !lostNames(own).isSubsetOf(lostNames(peer)))
+    peer.files.length < lostData.files.length ||
+    (peer.files.length < MAX_NAMED_FILES && !lostNames(lostData).isSubsetOf(lostNames(peer)))
   return hits.some(({ lost }) => lost && wasSpared(lost))
 }
 
@@ -163,7 +176,7 @@ const composeServices = oncePerHistory(history => {
   return servicesOf(history.nodes).filter(({ name, neededBy }) => neededBy && mayHaveRun(name))
 })
 
-/** Returns those of them that the node needs. Their traffic is not held at its start. */
+/** Returns the Compose services that the node needs. Their traffic is not held back when the node starts. */
 export const servicesNeededBy = (history: RunHistory, node: string): string[] =>
   composeServices(history).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
 
@@ -186,7 +199,10 @@ function sendsNoBlocks(history: RunHistory, service: string, all: readonly Resta
   return held.some(hasStayedBehind) && !held.some(hasNewBlock)
 }
 
-/** Returns whether the first chain of the new process has the block. Only a later answer may reach down to it. */
+/**
+ * Returns whether the first chain of the new process has the block, or undefined if no answer shows that. Sometimes
+ * only a later answer reaches down to the block.
+ */
 function startsWith(history: RunHistory, { answers }: RestartOnData, block: BlockRef): boolean | undefined {
   return answers
     .values()

@@ -1,8 +1,10 @@
 // Compares a measured figure with the bounds of a limit.
 
 import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { FAILS_BELOW } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { wasDown } from '../../history/nodes/timeline.ts'
 import { timePhrasesOf } from '../../history/wording.ts'
@@ -16,7 +18,7 @@ import { pausesIn } from './phase-figures.ts'
 
 type Bounds = Pick<Limit, 'atLeast' | 'atMost'>
 
-/** The figures that grow when work is late: in milliseconds, in blocks, or as a rate that falls. */
+/** The figures that get worse when work is late, by their unit: milliseconds, blocks, or a rate. */
 const timeFigures: Partial<Record<Figure, 'time' | 'blocks' | 'rate'>> = {
   longestPause: 'time',
   medianInclusion: 'time',
@@ -46,17 +48,21 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   if (!selected) return [compare(limit, judged).answer]
   if (selected.length === 0)
     return [doubts('missing-data', `${figures[limit.figure].title}: the limit selects no node that is judged`)]
-  // A selection cannot leave out the nodes that the seed chose for a kill. A share of the blocks is owed by all.
+  // A selection cannot leave out the nodes that the seed chose for a kill, so nodes that were down are skipped here.
+  // But without a selection, every node must reach its share of the blocks.
   const running = selected.filter(
     node => (limit.figure === 'blockShare' && !limit.select) || !wasDown(history, node, spans),
   )
   const nodes = running.length > 0 ? running : selected
   const all = nodes.map(node => compare(limit, judged, node))
   const others = all.map(({ answer }) => answer).filter(({ holds }) => !holds)
-  if (others.length > 0 || all.length === 1) return others.length > 0 ? others : [all[0]!.answer]
-  const values = all.map(({ value }) => value!)
-  const range = [...new Set([Math.min(...values), Math.max(...values)].map(all[0]!.format))].join(' to ')
-  return [passes(`${titleOf(limit)} of ${listed(nodes)}: ${range}, expected ${all[0]!.expected}`)]
+  if (others.length > 0) return others
+  const { answer, format, expected } = required(all[0], 'the first node of a limit')
+  if (all.length === 1) return [answer]
+  // Only a value that was measured can pass.
+  const values = all.map(({ value }) => required(value, 'the value of figure', limit.figure))
+  const range = [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(' to ')
+  return [passes(`${titleOf(limit)} of ${listed(nodes)}: ${range}, expected ${expected}`)]
 }
 
 function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
@@ -65,22 +71,26 @@ function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const { value, node = selected, format = unit.format, detail } = measure
   const subject = `${titleOf(limit)}${node ? ` of ${node}` : ''}`
   const { bounds, expected } = boundsOf(limit, judged.history, selected, format)
-  const of = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
+  const resultOf = (answer: Answer) => ({ answer: { ...answer, nodes: node ? [node] : [] }, value, format, expected })
   if (value === null)
-    return of(doubts('missing-data', `${subject}: not measured${detail ? ` (${detail})` : ''}`, !detail))
-  if (!bounds) return of(doubts('missing-data', `${subject}: not measured ${timePhrasesOf(judged.history).before}`))
+    return resultOf(doubts('missing-data', `${subject}: not measured${detail ? ` (${detail})` : ''}`, !detail))
+  if (!bounds)
+    return resultOf(doubts('missing-data', `${subject}: not measured ${timePhrasesOf(judged.history).before}`))
   const text = `${subject}: ${format(value)}, expected ${expected}${detail ? ` (${detail})` : ''}`
-  return of(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
+  return resultOf(judgeValue({ ...measure, value }, bounds, limit, judged, selected, text))
 }
 
-/** A bound such as `1.5x` is a multiple of the same figure before the faults. `bounds` is undefined when that was not measured. */
+/**
+ * Returns the bounds of a limit as numbers and as text. A bound such as `1.5x` is a multiple of the same figure before
+ * the faults, and `bounds` is undefined if that was not measured.
+ */
 function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, format: (value: number) => string) {
   const { atLeastTimes, atMostTimes } = limit
   const spans = [{ from: history.began, to: history.injecting }]
   const isRelative = (atLeastTimes ?? atMostTimes) !== undefined
   const before = isRelative ? measures[limit.figure](judgedPhase(history, 'before', spans), node, limit) : undefined
   const bound = (fixed: number | undefined, times: number | undefined) =>
-    times === undefined ? fixed : times * (before!.value ?? 0)
+    times === undefined ? fixed : times * (required(before, 'the measure before the faults').value ?? 0)
   const bounds: Bounds = { atLeast: bound(limit.atLeast, atLeastTimes), atMost: bound(limit.atMost, atMostTimes) }
   const words = (what: string, value: number | undefined, times: number | undefined) =>
     value === undefined
@@ -109,23 +119,28 @@ function judgeValue(
   if (unseen) return doubts('missing-data', `${text}, but ${unseen}`, isPending)
   if (!isLow && !isHigh) return passes(text)
   const count = Math.round(value * (total ?? 0))
-  const p =
-    total === undefined ? 0 : isLow ? poissonAtMost(count, atLeast * total) : poissonAtLeast(count, atMost * total)
+  const chanceIn = (blocks: number): number =>
+    isLow ? poissonAtMost(count, atLeast * blocks) : poissonAtLeast(count, atMost * blocks)
+  const p = total === undefined ? 0 : chanceIn(total)
   if (p >= FAILS_BELOW || (isLow && value + hidden >= atLeast))
     return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
   // A lower bound may still be reached while the phase goes on.
   const isOpen = (isProvisional ?? isLow) && history.lastRoundAt < history.deadline
-  if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [history.faults!] : spans, text, isOpen)
+  if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [faultSpanOf(history)] : spans, text, isOpen)
   // Figures such as the peers or the reorgs of a node depend on the others too.
-  const arose = { from: spans[0]!.from, to: spans.at(-1)!.to }
+  const arose = {
+    from: required(spans[0], 'the first span of a phase').from,
+    to: required(spans.at(-1), 'the last span of a phase').to,
+  }
   if (!kind) return fails('promise', { text, arose, suspects: [] }, isOpen)
   // Only the time that was lost in a pause accounts for it.
   const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])
     .filter(({ from, to }) => to - from > atMost)
     .map(time => missedLimit(history, { ...time, missedMs: time.to - time.from - atMost }, text))
-  if (pauses.length > 0) return pauses.find(({ holds }) => holds === false) ?? pauses[0]!
+  const worstPause = pauses.find(({ holds }) => holds === false) ?? pauses[0]
+  if (worstPause) return worstPause
   const missedMs =
     kind === 'rate'
       ? phase.ms * (1 - value / atLeast)

@@ -16,21 +16,24 @@ export function judgedPhase(history: RunHistory, name: string, spans: readonly T
 }
 
 export interface Measure {
-  /** null when it was not measured. */
+  /** The value of the figure, or null if it was not measured. */
   readonly value: number | null
-  /** The node that it belongs to, where the limit names none. */
+  /** The node that the value belongs to, if the limit names none. */
   readonly node?: string | undefined
   readonly format?: (value: number) => string
   readonly detail?: string
-  /** The number of blocks of which it is a share, if it varies by chance. */
+  /** The number of blocks of which the value is a share, if it varies by chance. */
   readonly total?: number | undefined
   /** Why the true value may be higher, or lower, by any amount. */
   readonly mayBeHigher?: string | undefined
   readonly mayBeLower?: string | undefined
-  /** A longer run may settle that. */
+  /** A longer run may settle whether the true value is higher or lower. */
   readonly isPending?: boolean | undefined
-  /** Whether a longer phase can still bring it within its bounds. By default that holds for a value that is too low. */
+  /**
+   * Whether a longer phase can still bring the value within its bounds. By default that is assumed of a value that is
+   * too low.
+   */
   readonly isProvisional?: boolean
-  /** By how much it may have been higher between two answers. */
+  /** By how much the value may have been higher between two answers. */
   readonly hidden?: number
 }

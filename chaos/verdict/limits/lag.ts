@@ -1,6 +1,7 @@
-// How far nodes were behind the highest head. The answers of one round differ in age, because a sidecar asks some clients only
-// every second, and the chain grows between them.
+// Measures how far nodes were behind the highest head. The answers of one round differ in age, because a sidecar polls
+// some clients only every second, and the chain grows between those answers.
 
+import { required } from '../../../foundation/required.ts'
 import { MOMENT_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RunRound } from '../../history/rounds.ts'
@@ -38,11 +39,11 @@ export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): nu
   }, 0)
 }
 
-/** The highest head of a round, as far as answers show that the chain had reached it by that time. */
+/** Returns the highest head of a round, as far as the answers show that the chain had reached it by that time. */
 function highestUntil(rounds: readonly RunRound[], index: number, time: number): number {
   let highest = 0
   for (let place = index; place >= 0; place--) {
-    const { views } = rounds[place]!
+    const { views } = required(rounds[place], 'round', place)
     const earlier = views.filter(({ seenAt }) => seenAt <= time + MOMENT_MS)
     highest = Math.max(highest, ...earlier.map(({ height }) => height))
     if (earlier.length === views.length) break

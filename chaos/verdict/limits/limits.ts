@@ -1,10 +1,12 @@
-// Finding: the limits that the experiment sets for figures during and after its faults.
+// The finding `limits`: the figures keep the limits that the experiment sets for the time during and after its faults.
 
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { validatorSetsIn, validatorsWithoutNode } from '../../history/chain/validator-sets.ts'
 import { CLOCK_MS, STALLED_CHECKPOINTS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { healOf, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { findLeaks } from '../../history/nodes/leaks.ts'
@@ -54,14 +56,17 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
   }
 }
 
-/** Whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg or a lag. */
+/**
+ * Returns whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg
+ * or a lag.
+ */
 function mayHaveChanged(limit: Limit, history: RunHistory, isRunning: boolean) {
   const { figure, during } = limit
   const { record, compiled, windows, ended } = history
   const isWorstCase = (figure === 'reorgDepth' || figure === 'lag') && !isLowerBound(limit)
   if (ended !== record.cutOffAt || isWorstCase) return false
-  const own = compiled.values().filter(({ fault }) => during === 'faults' || during === writtenName(fault))
-  return isRunning || own.some(fault => windows.every(window => window.compiled !== fault))
+  const limitedFaults = compiled.values().filter(({ fault }) => during === 'faults' || during === writtenName(fault))
+  return isRunning || limitedFaults.some(fault => windows.every(window => window.compiled !== fault))
 }
 
 /** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */
@@ -70,22 +75,24 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const { windows, ended } = history
   if (during === 'recovery')
     return [judgedPhase(history, 'after', [{ from: recoveryStart(limit, history), to: ended }])]
-  if (history.compiled.size === 0) return [judgedPhase(history, 'after', [{ from: history.faults!.to, to: ended }])]
-  const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
-  if (during !== 'faults' && own.length === 0) return []
-  const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]
+  if (history.compiled.size === 0)
+    return [judgedPhase(history, 'after', [{ from: faultSpanOf(history).to, to: ended }])]
+  const repetitions = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
+  if (during !== 'faults' && repetitions.length === 0) return []
+  const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, repetitions.map(heldByAll)]
   // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
   if (is === 'stalls' && spans.length > 1) return spans.map(span => judgedPhase(history, name, [span]))
   // The lag of a fault is that of its targets, which differ between repetitions.
   if (figure === 'lag' && during !== 'faults' && !select)
-    return own.map(window => {
+    return repetitions.map(window => {
       const time = [heldByAll(window)]
       // A last answer at the moment a node was stopped says nothing about its lag.
       const running = aimedAt(window.compiled).filter(node => !wasDown(history, node, time))
-      return judgedPhase(history, own.length > 1 ? window.record.fault : name, time, running)
+      return judgedPhase(history, repetitions.length > 1 ? window.record.fault : name, time, running)
     })
   const whole = judgedPhase(history, name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
+
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
   const rests = restsOf(spans, windows.map(heldByAll))
     .filter(span => isLong(history, span) || lacksQuorum(history, span))
@@ -104,12 +111,15 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
 function recoveryStart({ figure, atLeastTimes, atMostTimes }: Limit, history: RunHistory): number {
   const isOnlyLoad = history.windows.every(({ compiled }) => compiled.traits.isOrdinaryLoad)
   const timed = isOnlyLoad || (atLeastTimes ?? atMostTimes) !== undefined ? history : sinceCalm(history)
-  const { from, to } = timed.faults!
+  const { from, to } = faultSpanOf(timed)
   if (figure === 'lag') return healOf(timed)?.first.at ?? to
   return figure === 'reorgDepth' ? from : to
 }
 
-/** Votes that were cast before a phase may finalize blocks in it, so these prove neither that finality advances nor that it stalls. */
+/**
+ * Judges a limit on `finality`. Votes that were cast before a phase may finalize blocks in it, so such blocks prove
+ * neither that finality advances nor that it stalls.
+ */
 function judgeFinality(limit: Limit, judged: JudgedPhase): Answer {
   const { is } = limit
   const { history, spans, phase } = judged
@@ -130,30 +140,37 @@ function judgeFinality(limit: Limit, judged: JudgedPhase): Answer {
   const usualMs = blocksToFinalize(history.checkpointBlocks) * history.record.testnet.blockIntervalMs
   if (spans.every(span => span.to - span.from < usualMs && !lacksQuorum(history, span)))
     return unclear('nothing finalized, which may be chance in so short a time')
-  const time = { from: spans[0]!.from, to: spans.at(-1)!.to, isOpen: history.lastRoundAt < history.deadline }
-  // No machine is fast enough for votes that are missing.
+  const time = {
+    from: required(spans[0], 'the first span of a phase').from,
+    to: required(spans.at(-1), 'the last span of a phase').to,
+    isOpen: history.lastRoundAt < history.deadline,
+  }
+  // Without a quorum even the fastest machine finalizes nothing, so lateness excuses nothing then.
   const missedMs = spans.every(span => lacksQuorum(history, span)) ? Infinity : phase.ms - usualMs
   return unseen ?? missedLimit(history, { ...time, missedMs }, text)
 }
 
 /**
- * Whether the quorum was missing, and nothing was finalized in the second half of the time. The votes of validators that are gone
- * count when those of the others arrive, which may be some blocks later.
+ * Returns whether the quorum was missing, and nothing was finalized in the second half of the span. The votes of
+ * validators that are gone count when those of the others arrive, which may be some blocks later.
  */
 function comesToAStand(history: RunHistory, { from, to }: TimeSpan): boolean {
   const rest = phaseOf(history, 'during', [{ from: (from + to) / 2, to }])
   return lacksQuorum(history, { from, to }) && rest.finalized === 0
 }
 
-/** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */
+/**
+ * Returns the rest of each span, from every moment in it at which a fault begins or ends. Finality may pause during a
+ * span, but must not stop.
+ */
 function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
   const edges = [...new Set(faults.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
   return spans.flatMap(({ from, to }) => edges.filter(at => at >= from && at < to).map(at => ({ from: at, to })))
 }
 
 /**
- * Blocks finalized at the very start may be due to earlier votes: finality is then neither advancing nor stalled, unless many
- * blocks followed and none of them became final.
+ * Returns whether the only blocks finalized may be due to votes from before the phase. Finality then neither advances
+ * nor stalls, unless many blocks followed and none of them became final.
  */
 function isFinalizedOnlyEarly(history: RunHistory, spans: readonly TimeSpan[]): boolean {
   const firstReports = new Map<string, number>()
@@ -162,14 +179,14 @@ function isFinalizedOnlyEarly(history: RunHistory, spans: readonly TimeSpan[]): 
   return spans.some(span => !isLong(history, span) && firstReports.values().some(at => at >= span.from && at < span.to))
 }
 
-/** Whether the chain grew by so many blocks in the time that some of them should be final. */
+/** Returns whether the chain grew by so many blocks in the span that some of them should be final. */
 function isLong({ rounds, checkpointBlocks, blocksBetween, record }: RunHistory, { from, to }: TimeSpan): boolean {
   const since = from + inFlightMs(record.testnet.blockIntervalMs)
   const later = rounds.filter(({ at, views }) => at >= since && at < to && views.length > 0)
   return blocksBetween(highestHead(later[0]), highestHead(later.at(-1))) >= STALLED_CHECKPOINTS * checkpointBlocks
 }
 
-/** Whether no side had the quorum at any moment of the time, apart from its edges. */
+/** Returns whether no side had the quorum at any moment of the span, apart from its edges. */
 function lacksQuorum(history: RunHistory, { from, to }: TimeSpan): boolean {
   const { testnet } = history.record
   const terms = partsInside(history.terms, { from: from + 2 * CLOCK_MS, to: to - 2 * CLOCK_MS })
@@ -178,7 +195,7 @@ function lacksQuorum(history: RunHistory, { from, to }: TimeSpan): boolean {
     const others = validatorsWithoutNode(history, weights)
     return network
       .sides()
-      .every(([first]) => !votingPower(network.heardBy(first!).union(others), testnet, weights).hasQuorum)
+      .every(([first]) => !votingPower(network.heardBy(first).union(others), testnet, weights).hasQuorum)
   }
   const isWeakIn = (term: TimeSpan): boolean =>
     history.connectivity

@@ -1,4 +1,5 @@
-// Measures a figure in a phase, with what the record leaves open about it. A figure without an entry in `measures` does not compile.
+// Measures each figure in a phase, and says what the record leaves uncertain about it. The type checker demands an
+// entry in `measures` for every figure.
 
 import { type WaitRank, type WaitStage, waitAt } from '../../../api/results/traffic.ts'
 import type { PhaseFigures } from '../../../api/results/verdict.ts'
@@ -72,7 +73,8 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
   blockShare: (judged, node) => {
     const total = blocksIn(judged.phase)
     const blocks = judged.phase.producers?.find(producer => producer.node === node)?.blocks ?? 0
-    return { value: total > 0 ? blocks / total : null, total, hidden: unluckyProducers(judged).includes(node!) ? 1 : 0 }
+    const isUnlucky = node !== undefined && unluckyProducers(judged).includes(node)
+    return { value: total > 0 ? blocks / total : null, total, hidden: isUnlucky ? 1 : 0 }
   },
   transactionsPerBlock: ({ phase }, node) => ({
     value: phase.producers?.find(producer => producer.node === node)?.transactions ?? null,
@@ -123,7 +125,7 @@ function whyStopped({ history, spans }: JudgedPhase): string | undefined {
   return stopped && spans.some(({ to }) => to > stopped.at) ? `the workload stopped: ${stopped.reason}` : undefined
 }
 
-/** Without a node, the one that uses the most decides. */
+/** Returns the measurement of a resource. Without a node, it measures the node that uses the most. */
 function usageMeasure(figure: UsageFigure) {
   return ({ phase, history }: JudgedPhase, node?: string): Measure => {
     const hidden = [...nodesOutOfReach(history.record)].filter(name => name === (node ?? name))

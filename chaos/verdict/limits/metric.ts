@@ -1,6 +1,7 @@
 // Measures a Prometheus metric of the nodes in the way that a limit asks for.
 
 import { median } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -30,8 +31,8 @@ export function measureMetric({ history, spans }: JudgedPhase, node: string | un
   const names = node ? [node] : [...new Set([...byNode.keys(), ...history.names])]
   const running = names.filter(name => groups.has(groupOf(name)) && !wasDown(history, name, spans))
   const measured = running.map(name => {
-    const own = byNode.get(name) ?? []
-    const stretches = spans.map(each => own.filter(({ at }) => isWithin([each], at)))
+    const ofNode = byNode.get(name) ?? []
+    const stretches = spans.map(each => ofNode.filter(({ at }) => isWithin([each], at)))
     const isMissing = !hasServed(stretches, limit) && owesValue(history, name, spans, limit)
     return { node: name, value: valueIn(stretches, limit), isMissing }
   })
@@ -68,10 +69,19 @@ function owesValue(history: RunHistory, node: string, spans: readonly TimeSpan[]
 /** Returns the usual time between two samples of a node's usage. */
 const usageIntervalMs = oncePerHistory(({ record }) => {
   const byNode = [...Map.groupBy(record.usage, ({ node }) => node).values()]
-  return median(byNode.flatMap(own => own.slice(1).map(({ at }, before) => at - own[before]!.at))) ?? 0
+  return (
+    median(
+      byNode.flatMap(samples =>
+        samples.slice(1).map(({ at }, before) => at - required(samples[before], 'usage sample', before).at),
+      ),
+    ) ?? 0
+  )
 })
 
-/** Says whether a longer phase can change the value. The node that served none may have the worst one. */
+/**
+ * Says whether a longer phase can change the value. `missing` names a node that served no value, and so may have had
+ * the worst one.
+ */
 function certaintyOf(
   limit: Limit,
   history: RunHistory,
@@ -93,8 +103,8 @@ const read = ({ metrics }: UsageSample, name: string): number | undefined => met
 function valueIn(stretches: Stretches, limit: Limit): number | undefined {
   const { metric = '', dividedBy, measure } = limit
   if (measure === 'rate') {
-    const own = increaseIn(stretches, metric)
-    return quotient(own.increase, dividedBy ? increaseIn(stretches, dividedBy).increase : own.seconds)
+    const growth = increaseIn(stretches, metric)
+    return quotient(growth.increase, dividedBy ? increaseIn(stretches, dividedBy).increase : growth.seconds)
   }
   const values = stretches
     .flat()

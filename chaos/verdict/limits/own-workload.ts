@@ -1,4 +1,5 @@
-// Finding: the team's own workload ran throughout. The checks of chaos/verdict/workload/ judge its operations.
+// The finding `workload`: the user's own workload ran throughout. The checks in chaos/verdict/workload/ judge its
+// operations.
 import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timePhrasesOf } from '../../history/wording.ts'

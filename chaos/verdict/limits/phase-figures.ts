@@ -1,4 +1,7 @@
+// Measures the pauses, the finality lag, the empty slots and the transaction rate of a phase.
+
 import { largest } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { keptBlocks } from '../../history/chain/blocks.ts'
 import { distance, type EmptySlot, emptySlots } from '../../history/chain/slots.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -11,7 +14,7 @@ export function pausesIn({ blocks }: RunHistory, spans: readonly TimeSpan[]): Ti
   const made = [...blocks.known.values()].map(({ madeAt }) => madeAt).sort((a, b) => a - b)
   return spans.flatMap(span => {
     const times = [span.from, ...made.filter(at => isWithin([span], at)), span.to]
-    return times.slice(1).map((to, before) => ({ from: times[before]!, to }))
+    return times.slice(1).map((to, before) => ({ from: required(times[before], 'time', before), to }))
   })
 }
 
@@ -19,8 +22,8 @@ export const longestPauseIn = (history: RunHistory, spans: readonly TimeSpan[]):
   largest(pausesIn(history, spans).map(({ from, to }) => Math.round(to - from)))
 
 /**
- * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that syncs has old ones,
- * and is left out.
+ * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that is
+ * syncing is left out, because both of its blocks are old.
  */
 export function finalityLagIn(history: RunHistory, spans: readonly TimeSpan[], node?: string): number | null {
   const lags = history.rounds

@@ -1,4 +1,5 @@
-// The figures of a phase: finalized heights, lag of the nodes, block rate and producers.
+// Computes the figures of a phase, such as the finalized heights, the lag of the nodes, the block rate and the
+// producers.
 
 import type { PhaseFigures } from '../../../api/results/verdict.ts'
 import { meanOf } from '../../../foundation/math/significance.ts'
@@ -16,7 +17,10 @@ import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { lagIn } from './lag.ts'
 import { emptySlotsIn, finalityLagIn, longestPauseIn, transactionRateIn } from './phase-figures.ts'
 
-/** The steady state, the time in which any fault was in force, and the time after the last one. */
+/**
+ * Returns the figures of three phases: the steady state, the time in which any fault was in force, and the time after
+ * the last fault.
+ */
 export function phasesOf(history: RunHistory): PhaseFigures[] {
   const { began, injecting, faults, ended, windows } = history
   if (!faults) return [phaseOf(history, 'before', [{ from: began, to: Math.min(injecting, ended) }])]
@@ -32,8 +36,9 @@ export function phasesOf(history: RunHistory): PhaseFigures[] {
 }
 
 /**
- * The time in which all targets had the fault. A fault that stops them one after the other, and never all at once, counts from
- * the first to the last. So does an upgrade: the time in which two builds run side by side is what it tests.
+ * Returns the time in which all targets had the fault. A fault that stops them one after the other, and never all at
+ * once, counts from the first target to the last. So does an upgrade, because it tests the time in which two builds run
+ * side by side.
  */
 export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
   if (compiled.traits.process === 'replace') return { from, to }
@@ -45,7 +50,10 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
   return all.from < all.to ? all : { from, to }
 }
 
-/** The time in which any of the faults was in force, without overlaps, in order. Steps, transactions and implied upgrades count only where there is no other fault. */
+/**
+ * Returns the times in which any of the faults was in force, in order and without overlaps. Steps, transactions and
+ * implied upgrades count only if there is no other fault.
+ */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
   const others = windows.filter(
     ({ compiled }) => compiled.traits.commands !== 'beside-nodes' && !compiled.fault.isImplied && !onlySends(compiled),
@@ -53,7 +61,7 @@ export function inForce(windows: readonly Window[]): TimeSpan[] {
   return unionOf((others.length > 0 ? others : windows).map(heldByAll))
 }
 
-/** `nodes`: those whose lag is measured; all running ones by default. */
+/** Returns the figures of one phase. The lag is measured at `nodes`, which are all running nodes by default. */
 export function phaseOf(
   history: RunHistory,
   name: string,
@@ -100,9 +108,9 @@ function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: reado
 }
 
 /**
- * Heights finalized by any node in the time, according to the samples; null when there are too few. Earlier votes may still
- * finalize blocks at the start, and returning nodes report old ones late: only a block made in the time was certainly finalized
- * in it.
+ * Returns how many heights any node finalized in the spans, or null if there are too few samples. Earlier votes may
+ * still finalize blocks at the start of a span, and returning nodes report old blocks late. So only a block that was
+ * made in a span was certainly finalized in it.
  */
 function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | null {
   const { rounds, record } = history
@@ -114,9 +122,10 @@ function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | 
     const isFromInside = blocksFinalizedIn(history, { from, to }).some(made => made === true)
     const start = from === history.began || isFromInside ? from : from + countedMs + inFlightMs(blockIntervalMs)
     const counted = inside.filter(({ at }) => at >= start)
-    if (counted.length < 2) return []
+    const [firstCounted] = counted
+    if (!firstCounted || counted.length < 2) return []
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
-    const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= counted[0]!.at)
+    const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= firstCounted.at)
     // Nodes that were wiped report less than before.
     return [Math.max(0, history.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
   })
@@ -124,14 +133,15 @@ function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | 
 }
 
 /**
- * True when at most one checkpoint was finalized in the time, and it was made before. Votes for it may come from a validator that
- * returned, or finality may go on, slowly.
+ * Returns whether at most one checkpoint was finalized in the spans, and that checkpoint was made before them. Its
+ * votes may come from a validator that has returned, or finality may still be advancing slowly.
  */
 export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly TimeSpan[], heights: number): boolean {
   const { rounds, blocks, checkpointBlocks: checkpointInterval } = history
   if (history.record.testnet.finality === 'instant')
     return heights <= 1 && spans.every(span => !blocksFinalizedIn(history, span).includes(true))
-  // The votes that finalize a checkpoint are for the next one: when that was made in the time, so were they.
+  // A checkpoint is finalized by the votes for the next one. If that next checkpoint was made in the span, so were the
+  // votes.
   const isVotedBefore = ({ from, to }: TimeSpan): boolean => {
     const final = highestFinalized(rounds.filter(({ at }) => at >= from && at < to))
     return [...blocks.known.values()].some(
@@ -159,9 +169,11 @@ function blocksFinalizedIn({ rounds, blocks, record }: RunHistory, { from, to }:
     .map(block => (block ? wasProposedInside(block) : null))
 }
 
-/** Whether a block was made after a time; null when the record does not show it. */
-const wasMadeAfter = ({ notBefore, seenAt }: BlockFacts, at: number): boolean | null =>
-  notBefore > at + CLOCK_MS ? true : seenAt < at - CLOCK_MS ? false : null
+/** Returns whether a block was made after a time, or null if the record does not show it. */
+function wasMadeAfter({ notBefore, seenAt }: BlockFacts, at: number): boolean | null {
+  if (notBefore > at + CLOCK_MS) return true
+  return seenAt < at - CLOCK_MS ? false : null
+}
 
 /** Returns the blocks of each validator that ran, in the testnet's order; null when no recorded block says who made it. */
 function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['producers'] {
@@ -176,8 +188,10 @@ function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigu
   return nodes
     .filter(({ name }) => made.has(name) || (sets.some(set => set.has(name)) && ran(name)))
     .map(({ name: node }) => {
-      const own = made.get(node) ?? []
-      const kept = own.filter(({ height, hash }) => finalChain.get(height) === hash).map(block => block.transactions)
-      return { node, blocks: own.length, transactions: hasTransactions && kept.length > 0 ? meanOf(kept) : null }
+      const produced = made.get(node) ?? []
+      const kept = produced
+        .filter(({ height, hash }) => finalChain.get(height) === hash)
+        .map(block => block.transactions)
+      return { node, blocks: produced.length, transactions: hasTransactions && kept.length > 0 ? meanOf(kept) : null }
     })
 }

@@ -1,8 +1,11 @@
-// Findings: one for each step of the user. A step cannot fail a run.
+// One finding for each of the user's steps, which are commands that the experiment runs. A step that fails makes a run
+// inconclusive, but cannot fail it.
 
 import type { CommandRun } from '../../../api/experiment/commands.ts'
+import { required } from '../../../foundation/required.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import { commandEndText, commandRunOf, failedStep } from '../../history/command-runs.ts'
+import { groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { writtenName } from '../../model/values.ts'
 import type { NamedResult } from '../answer.ts'
@@ -12,8 +15,9 @@ import { checkHealed } from '../liveness/healed.ts'
 export function checkSteps(history: RunHistory): NamedResult[] {
   const { record, compiled } = history
   const { faults } = record.experiment
-  const steps = Map.groupBy(
-    faults.filter(({ name }) => compiled.get(name)!.traits.commands),
+  const commandsOf = (name: string) => required(compiled.get(name), 'fault', name).traits.commands
+  const steps = groupByKey(
+    faults.filter(({ name }) => commandsOf(name)),
     writtenName,
   )
   return [...steps].map(([name, repetitions]): NamedResult => {
@@ -25,7 +29,7 @@ export function checkSteps(history: RunHistory): NamedResult[] {
       title: `Step ${name}`,
       answers,
       checked: { count: runs.length, unit: 'run' },
-      ...detailsOf(runs, compiled.get(repetitions[0]!.name)!.traits.commands === 'beside-nodes' ? undefined : 'in'),
+      ...detailsOf(runs, commandsOf(repetitions[0].name) === 'beside-nodes' ? undefined : 'in'),
     }
   })
 }
@@ -43,10 +47,14 @@ function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[
   if (runs.length < planned) return doubts('no-effect', `the step ${name} ${ran}`)
   const slow = 'the nodes had no common head within `heal.within` of their end'
   if (hidesSlowHeal(history, name)) return doubts('missing-data', `the step ${name} outlasted the faults, and ${slow}`)
-  return passes(runs.length > 1 ? `it ended with exit code 0, ${runs.length} times` : `it ${commandEndText(runs[0]!)}`)
+  if (runs.length > 1) return passes(`it ended with exit code 0, ${runs.length} times`)
+  return passes(`it ${commandEndText(required(runs[0], 'the run of step', name))}`)
 }
 
-/** The heal is measured from the end of the last fault or step, so a step that waits for the chain could hide a slow heal. */
+/**
+ * Returns whether this step has hidden a slow heal. The heal is measured from the end of the last fault or step, so a
+ * step that waits for the chain could do that.
+ */
 function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): boolean {
   const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')
   const isLast = steps.some(({ gone, compiled }) => gone === faults?.to && writtenName(compiled.fault) === name)

@@ -1,8 +1,10 @@
-// Findings: one for each check of the user. A repeated one must succeed before the faults, and run during each.
+// One finding for each of the user's checks, which are commands or requests that must succeed. A repeated check must
+// succeed before the faults, and must run during each fault.
 
 import { CANNOT_TELL } from '../../../api/experiment/commands.ts'
 import type { CheckRun, CheckTry, UserCheck } from '../../../api/experiment/user-checks.ts'
 import { shutdownOf } from '../../../api/observing/node-exit.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
@@ -25,22 +27,25 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.checks ?? []).map(check => {
     const { name, everyMs, timeoutMs } = check
     const run = history.record.checks?.find(other => other.name === name)
+    // A check that has a miss, or has no problem, has run.
+    const recordedRun = (): CheckRun => required(run, 'the run of check', name)
     const outages = outagesOf(history, check.node)
     const { skipped = [], counted = [] } = Object.groupBy(run?.misses ?? [], miss =>
       hasNoResult(miss) && outages.some(({ from, to }) => from <= miss.to && miss.from < to) ? 'skipped' : 'counted',
     )
     const misses = counted.map(miss => ({
       ...miss,
-      answer: judgeMiss(history, check, run!, miss),
+      answer: judgeMiss(history, check, recordedRun(), miss),
     }))
     const problem = run?.problem ?? (run?.tries ? undefined : 'did not run')
     const answers = [
       ...misses.map(({ answer }) => answer),
       ...(problem ? [doubts('failed-command', `the check ${name} ${problem}`)] : []),
     ]
-    if (answers.length === 0 && skipped.length > 0 && !run!.passes.some(({ from }) => from >= skipped.at(-1)!.to))
+    const lastSkipped = skipped.at(-1)
+    if (answers.length === 0 && lastSkipped && !recordedRun().passes.some(({ from }) => from >= lastSkipped.to))
       answers.push(doubts('missing-data', `the check ${name} had no answer since a fault stopped ${check.node}`))
-    if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, run!, skipped))
+    if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, recordedRun(), skipped))
     const isMoot = !everyMs && failedStep(history.record)
     const tries = plural(run?.tries ?? 0, 'time')
     const repeated =
@@ -68,10 +73,10 @@ const hasNoResult = ({ exitCode = CANNOT_TELL, problem, isUnanswered }: CheckTry
 /** Returns the times from when a fault stopped a node or a service until all its ports were due to be open again. */
 function outagesOf(history: RunHistory, node: string | undefined): TimeSpan[] {
   if (node === undefined) return []
-  const own = history.names.includes(node) ? history : serviceHistoryOf(history)
-  if (!own.names.includes(node)) return []
-  const { stops, incomplete, mayEnd, answers } = timelineOf(own, node)
-  const { exits = [] } = own.record
+  const nodeHistory = history.names.includes(node) ? history : serviceHistoryOf(history)
+  if (!nodeHistory.names.includes(node)) return []
+  const { stops, incomplete, mayEnd, answers } = timelineOf(nodeHistory, node)
+  const { exits = [] } = nodeHistory.record
   const ends = exits.filter(it => it.node === node && (it.askedBy === 'experiment' || isWithin(mayEnd, it.at)))
   const all = [...stops.filter(({ fault }) => fault), ...incomplete, ...ends.map(shutdownOf)]
   return all.map(({ from, to }) => ({
@@ -80,7 +85,7 @@ function outagesOf(history: RunHistory, node: string | undefined): TimeSpan[] {
   }))
 }
 
-/** Returns what may have taken the work of a step from the nodes before it was in a block. */
+/** Returns an excuse that may have taken the transactions of a step from the nodes before they were in a block. */
 function findLostStep(history: RunHistory): Excuse | undefined {
   const { windows, record } = history
   const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')
@@ -115,7 +120,8 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
   const said = { text: `the check ${name} ${what}${when}`, at: to, arose: { from, to } }
   if (cannotTell) return doubts('failed-command', said)
   if (exitCode !== undefined) return fails('promise', said)
-  // The record does not show how much longer it needed. It waits for a CPU as the runner does, so losing half of its time explains the miss.
+  // The record does not show how much longer the try needed. It waits for a CPU as the runner does, so the loss of half
+  // of its time explains the miss.
   const share = runnerShare(record, { from, to })
   const missedMs = Math.min((to - from) / 2, to - from - run.slowestMs)
   const isStarved = run.slowestMs * share > missedMs * (1 - share)
@@ -125,7 +131,10 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
   return missedLimit(history, { from, to, missedMs }, said)
 }
 
-/** Returns a doubt for each fault that no try has met. Of a repeated fault one repetition is enough. */
+/**
+ * Returns a doubt for each fault during which the check was never tried. For a repeated fault, one repetition is
+ * enough.
+ */
 function unmetFaults(
   { windows }: RunHistory,
   { name, node, passes }: CheckRun,
@@ -133,7 +142,8 @@ function unmetFaults(
 ): Answer[] {
   const isMet = (window: Window): boolean =>
     // A fault that stops the node is tested by the answers before and after it.
-    (window.record.targets.includes(node!) &&
+    (node !== undefined &&
+      window.record.targets.includes(node) &&
       skipped.some(({ from, to }) => to >= window.record.plannedStart && from < window.to)) ||
     passes.some(pass =>
       isMomentary(window.compiled.traits)
@@ -142,8 +152,10 @@ function unmetFaults(
           pass.from < window.to &&
           2 * totalMs(partsInside([pass], window)) >= Math.min(pass.to - pass.from, window.to - window.from),
     )
-  return [...Map.groupBy(windows, ({ compiled }) => writtenName(compiled.fault))].flatMap(([fault, own]) => {
+  return [...Map.groupBy(windows, ({ compiled }) => writtenName(compiled.fault))].flatMap(([fault, repetitions]) => {
     const text = `the check ${name} did not run during ${fault}`
-    return own.some(isMet) ? [] : doubts('too-short', { text, limit: 'lower `every`, or make the fault longer' })
+    return repetitions.some(isMet)
+      ? []
+      : doubts('too-short', { text, limit: 'lower `every`, or make the fault longer' })
   })
 }

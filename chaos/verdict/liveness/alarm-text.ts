@@ -3,13 +3,14 @@
 import { type Alarm, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { shutdownOf } from '../../../api/observing/node-exit.ts'
 import type { AssertionState } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
 import { PANIC_FRAME } from '../../../foundation/text/alarm-patterns.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { POLL_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
-import { firstLines, moment, unlike } from '../../history/wording.ts'
+import { firstLines, moment, withoutSimilar } from '../../history/wording.ts'
 
-/** An exit gets the time of the sidecar's end, which is about so much later. */
+/** An exit is recorded at the time at which the sidecar ended, which is about this much later than the client's end. */
 const EXIT_SEEN_MS = 250
 
 const MAX_PANIC_REMARKS = 4
@@ -40,7 +41,10 @@ export function alarmText(history: RunHistory, node: string, { name, process, at
   return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
 }
 
-/** Returns the lines of the report that its sentence lacks, with a line for each frame of Go, from where a panic began. */
+/**
+ * Returns the lines of an alarm's report that are not already in its sentence. Each Go frame becomes one line, and a
+ * stack starts where the panic began.
+ */
 export function alarmLines({ text, lines }: Alarm): string[] {
   const joined = lines
     .join('\n')
@@ -65,20 +69,22 @@ export function transactionPanicRemarks(history: RunHistory): readonly string[] 
     .events('alarm')
     .filter(({ event }) => event.name === TRANSACTION_PANIC_ALARM && event.at >= history.countsFrom)
     .map(({ node, event }) => `${node} recovered from a panic in a transaction, which is no failure: ${event.text}`)
-  return firstLines(unlike(texts), MAX_PANIC_REMARKS)
+  return firstLines(withoutSimilar(texts), MAX_PANIC_REMARKS)
 }
 
 /** Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it was reached. */
 export function assertionsOf(history: RunHistory): AssertionState[] {
   const byMessage = Map.groupBy(history.events('assertion'), ({ event }) => event.message)
   return [...byMessage.keys()].sort().map(message => {
-    const reached = byMessage.get(message)!.find(({ event }) => event.isReached)
+    const reached = required(byMessage.get(message), 'the assertion', message).find(({ event }) => event.isReached)
     return { message, isReached: Boolean(reached), ...(reached && { node: reached.node, at: reached.event.at }) }
   })
 }
 
 export function assertionRemarks(history: RunHistory): string[] {
   const groups = Map.groupBy(assertionsOf(history), ({ isReached }) => (isReached ? 'reached' : 'not reached'))
-  const parts = [...groups].map(([state, some]) => `${state}: ${listed(some.map(({ message }) => `"${message}"`))}`)
+  const parts = [...groups].map(
+    ([state, assertions]) => `${state}: ${listed(assertions.map(({ message }) => `"${message}"`))}`,
+  )
   return parts.length > 0 ? [`the clients' own assertions, ${parts.sort().reverse().join('; ')}`] : []
 }

@@ -1,4 +1,4 @@
-// Finding: no client reported a defect of its own, or violated one of its assertions.
+// The finding `alarms`: no client reported a defect of its own, or violated one of its assertions.
 
 import { type Alarm, MAX_ALARM_CHARS, PANIC_ALARM, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { isMaskedByLeakCheck } from '../../../api/observing/node-exit.ts'
@@ -7,14 +7,15 @@ import type { RunHistory } from '../../history/history.ts'
 import { withoutAbsent } from '../../history/nodes/newcomers.ts'
 import { timelineOf } from '../../history/nodes/timeline.ts'
 import { isWithin } from '../../history/spans.ts'
-import { unlike } from '../../history/wording.ts'
+import { withoutSimilar } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
 import { crashPremises } from '../excuses.ts'
 import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
-  // Only generated transactions are meant to be absurd. Under any others, such a panic is one like the rest.
+  // Only generated transactions are meant to be absurd. In a run without them, a panic in a transaction counts like any
+  // other panic.
   const isProvoked = history.record.generator !== undefined
   const all = history
     .events('alarm')
@@ -29,9 +30,9 @@ export function checkAlarms(history: RunHistory): CheckResult {
       text: alarmText(history, node, event),
       why: whyAllowed(history, node, event),
     }))
-    // The run that has provoked these has already reported them.
+    // The earlier run that provoked such a panic has already reported it.
     .filter(({ event, why }) => !(why && event.name === TRANSACTION_PANIC_ALARM && event.at < history.countsFrom))
-  // Trellis' own nodes raise none.
+  // Built-in nodes raise no alarms.
   if (all.length + history.events('start').length === 0) return { answers: [] }
   const counted = all.filter(({ why }) => !why)
   const violations = counted.map(({ node, event, text }) => {
@@ -48,18 +49,21 @@ export function checkAlarms(history: RunHistory): CheckResult {
     passTitle: allowed.length > 0 && `${plural(allowed.length, 'alarm')} excused`,
     figures: { alarms: counted.length },
     remarks: [
-      ...unlike(allowed),
+      ...withoutSimilar(allowed),
       ...(isProvoked ? transactionPanicRemarks(history) : []),
       ...assertionRemarks(history),
     ],
   }
 }
 
-/** Whether the alarm is the last words of this crash, and so belongs to that finding. */
+/** Returns whether the process crashed with this alarm. The alarm then belongs to the finding `crash`. */
 export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }: Alarm): boolean =>
   !sent?.includes('SIGKILL') && reason.includes(first.trim().slice(0, MAX_ALARM_CHARS - 1))
 
-/** A client may give up with a panic wherever it may end. No fault excuses a race or a violated assertion. */
+/**
+ * Returns why an alarm does not count, or undefined if it does. A client may panic whenever it is allowed to end. No
+ * fault excuses a race or a violated assertion.
+ */
 function whyAllowed(history: RunHistory, node: string, { name, at, isUnprovoked }: Alarm): string | undefined {
   const { processes, mayEnd, incomplete } = timelineOf(history, node)
   // Tools report each race and assertion once, so an early one counts for as long as its process runs.

@@ -1,10 +1,12 @@
-// Experiments with `expect: apart`: the sides finalize different blocks and keep them. Each side must then be live by itself.
+// Judges experiments with `expect: apart`, in which the sides finalize different blocks and keep them. Each side must
+// then be live by itself.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import { areOnOneChain } from '../../history/chain/chains.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -47,7 +49,7 @@ const sideHistories = oncePerHistory(history =>
   sidesOf(history).map(({ members }) => historyOf(history.record, new Set(members))),
 )
 
-/** Groups the nodes by their last final blocks. Each group has the highest of these. */
+/** Groups the nodes by their last final blocks. Each group has the highest final block of its members. */
 function sidesOf(history: RunHistory): Side[] {
   const sides: Side[] = []
   for (const name of history.expected) {
@@ -80,11 +82,11 @@ export function checkHealedOrApart(history: RunHistory): CheckResult {
 }
 
 function notApart(history: RunHistory): Answer {
-  const { after, faults } = history
+  const { after } = history
   const one = after.find(({ views }) => views.length > 1 && headGroups(views).length === 1)
   if (!one) return doubts('too-short', 'the sides finalized nothing that keeps them apart')
   const text = `the nodes had one chain again ${moment(history, one.at)}, but the experiment says \`expect: apart\``
-  return missedHarm(history, [faults!], text)
+  return missedHarm(history, [faultSpanOf(history)], text)
 }
 
 /** Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without that block. */
@@ -92,14 +94,14 @@ function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
   const { blocks, rounds } = history
   return partitionsOf(history).flatMap(window =>
     (window.compiled.sides ?? []).flatMap(side => {
-      const [own] = rounds
+      const [finalOfSide] = rounds
         .filter(({ at }) => isWithin([window], at))
         .flatMap(({ digests }) => side.flatMap(name => digests.get(name)?.finalized ?? []))
         .filter(({ hash }) => (blocks.known.get(hash)?.notBefore ?? 0) > window.from)
         .sort((a, b) => b.height - a.height)
       const chains = settled.filter(({ members }) => members.some(name => side.includes(name)))
-      if (!own || chains.every(chain => areOnOneChain(history, chain, own) !== false)) return []
-      const text = `${listed(side, 3)} were one side that finalized block ${own.height}, and some ended without it`
+      if (!finalOfSide || chains.every(chain => areOnOneChain(history, chain, finalOfSide) !== false)) return []
+      const text = `${listed(side, 3)} were one side that finalized block ${finalOfSide.height}, and some ended without it`
       return fails('proof', text)
     }),
   )

@@ -97,11 +97,11 @@ function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline
  * to compare.
  */
 function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<string>): boolean | undefined {
-  const own = views.find(({ name }) => name === node)
-  const others = views.filter(view => view !== own && witnesses.has(view.name))
-  if (!own || others.length === 0) return undefined
+  const victim = views.find(({ name }) => name === node)
+  const others = views.filter(view => view !== victim && witnesses.has(view.name))
+  if (!victim || others.length === 0) return undefined
   const newest = highestOf(others).recent.slice(0, MAX_LAG_BLOCKS + 1)
-  return !newest.some(hash => own.recent.includes(hash))
+  return !newest.some(hash => victim.recent.includes(hash))
 }
 
 /** Checks how soon the victims dropped their attackers. That affects the result only if the attack has `dropWithin`. */
@@ -111,10 +111,10 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
   const changesOf = Map.groupBy(changes, ({ node, event }) => `${node} ${event.peer}`)
   const pairs = tallies.flatMap(({ peerId, reached }) =>
     reached.map(node => {
-      const own = (changesOf.get(`${node} ${peerId}`) ?? []).map(({ event }) => event)
-      const drop = own.find(({ penalty }) => penalty)
+      const ofPair = (changesOf.get(`${node} ${peerId}`) ?? []).map(({ event }) => event)
+      const drop = ofPair.find(({ penalty }) => penalty)
       // A victim cannot recognise a peer before they meet.
-      const metAt = own[0]?.change === 'connected' ? Math.max(from, own[0].at) : from
+      const metAt = ofPair[0]?.change === 'connected' ? Math.max(from, ofPair[0].at) : from
       return { node, peerId, drop, metAt, afterMs: Math.max(0, (drop?.at ?? to) - metAt) }
     }),
   )

@@ -45,7 +45,10 @@ const risesOf = oncePerHistory(({ events }) => {
 
 const headsByNode = oncePerHistory(({ events }) => Map.groupBy(events('head'), ({ node }) => node))
 
-/** The round before has judged the time up to its end, and it goes on while a wait is longer than usual. */
+/**
+ * Returns the waits between these heads that began before this round. The previous round has judged the time up to its
+ * end, and it does not end during an unusually long wait.
+ */
 function waitsBetweenRounds({ countsFrom, began }: RunHistory, heads: readonly HeadEvent[]): Wait[] {
   return heads.flatMap((head, index) => {
     const next = heads[index + 1]
@@ -68,7 +71,10 @@ function haltsOf(history: RunHistory, healthy: ReadonlySet<string>): Answer[] {
   })
 }
 
-/** As within a round, a node may take longer to leave a branch of its own, or when it has lost a peer. */
+/**
+ * Returns the hangs of a node between two rounds. As within a round, a node may take longer to leave a branch of its
+ * own, or when it has lost a peer.
+ */
 function hangsOf(history: RunHistory, node: string): Answer[] {
   const rises = risesOf(history)
   const limitMs = followsWithinMs(history.record.testnet)

@@ -1,4 +1,5 @@
-// Finding: a round of a soak goes on where the one before has ended. The other checks judge the exits in between too.
+// The finding `continuity`: a round of a soak test continues where the previous round ended. The other checks also
+// judge the exits between the two.
 
 import { can } from '../../../api/abilities.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -13,7 +14,7 @@ import { type Answer, doubts, fails, missedLimit, type NamedResult, orPasses, un
 import { judgeBetweenRounds, longestBlockWaitMs } from './between-rounds.ts'
 import { judgePunishment } from './jailing.ts'
 
-/** Returns nothing for a run that is no later round of a soak. */
+/** Returns no finding unless the run is a later round of a soak test. */
 export function checkContinuity(history: RunHistory): NamedResult[] {
   const { previous } = history.record
   if (!previous) return []
@@ -65,7 +66,10 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
   return [fails('proof', { ...said, text, premises: ['chain'] })]
 }
 
-/** The check `validators` sees only what follows the steady state, and a round may let any validator leave for the sake of the spare node. */
+/**
+ * Returns the answers on validators that must stay in the set, but have left it. The check `validators` cannot do this:
+ * it sees only what follows the steady state, and a round may allow any validator to leave so that the spare node can.
+ */
 function lostValidators(history: RunHistory, { validators = [], endedAt }: PreviousRound): Answer[] {
   const startHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
   // A node that catches up passes through the sets of the past.
@@ -81,7 +85,10 @@ function lostValidators(history: RunHistory, { validators = [], endedAt }: Previ
   })
 }
 
-/** In a first run this only makes the test invalid. But this chain has had a steady state. A heal that was excused gets one more round. */
+/**
+ * Returns a miss if the round reached no steady state. In a first run that only makes the test invalid, but this chain
+ * has had a steady state before. A heal that was excused gets one more round.
+ */
 function lostSteadyState(history: RunHistory): Answer[] {
   const { record, began: from, lastRoundAt: to } = history
   if (record.steady || record.aborted !== null || record.previous?.wasHealing) return []

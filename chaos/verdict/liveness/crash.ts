@@ -1,9 +1,11 @@
-// Finding: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
+// The finding `crash`: no process crashed. A shutdown that ends with an error or has to be killed is a crash too.
 
 import { can } from '../../../api/abilities.ts'
 import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/observing/node-exit.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { ENDING_MS } from '../../history/constants.ts'
+import { type FilledGroup, groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { withoutAbsent } from '../../history/nodes/newcomers.ts'
 import { crashText } from '../../history/nodes/process-lines.ts'
@@ -28,19 +30,19 @@ import { hasEndedWith } from './alarms.ts'
 export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
   if (!can(history.record.testnet, 'exits'))
-    return { answers: timelines.flatMap(own => unexplainedReturn(history, own)) }
+    return { answers: timelines.flatMap(timeline => unexplainedReturn(history, timeline)) }
   // A crash that has an excuse must not hide a later one.
   const hasExcuse = (exit: NodeExit): boolean =>
     crashPremises.some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
   const first = [
-    ...Map.groupBy(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
+    ...groupByKey(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
   ]
   const answers = [
-    ...first.map(own => crashAnswer(history, own)),
+    ...first.map(crashes => crashAnswer(history, crashes)),
     // An observer outside of a node takes any closed port for its end.
     ...(!can(history.record.testnet, 'starts')
-      ? timelines.flatMap(own => (own.crashes.length > 0 ? [] : unexplainedReturn(history, own)))
-      : proofsOf(timelines.flatMap(own => unexplainedRestarts(history, own)))),
+      ? timelines.flatMap(timeline => (timeline.crashes.length > 0 ? [] : unexplainedReturn(history, timeline)))
+      : proofsOf(timelines.flatMap(timeline => unexplainedRestarts(history, timeline)))),
   ]
   return {
     answers: orPasses(answers, passText(history)),
@@ -67,11 +69,11 @@ function onsetOf(history: RunHistory, exit: NodeExit): TimeSpan {
   return { from: at, to: at }
 }
 
-/** `crashes`: those of one node. The first names the cause. */
-function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer {
+/** Returns the answer on the crashes of one node. The first crash names the cause. */
+function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answer {
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
     askedBy !== undefined && sent?.includes('SIGKILL') === true
-  const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]!
+  const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]
   const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
   const report = lastWordsOf(history, exit)
   if (report) evidence.push(...alarmLines(report.event))
@@ -83,7 +85,8 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
   }
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
-  // Nobody knows how much longer it needed. A process that lost most of its time had no fair chance.
+  // The record does not show how much longer the shutdown needed. It is excused if the process lost most of its time to
+  // a late machine.
   const { from, to } = shutdownOf(exit)
   // It may also have waited for a thread that Trellis held.
   const statement = { ...said, premises: ['threads'] as const, arose: { from, to } }
@@ -94,13 +97,16 @@ function crashAnswer(history: RunHistory, crashes: readonly NodeExit[]): Answer 
 function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: NodeTimeline): Violation[] {
   const index = crashes.length > 0 ? -1 : processes.findIndex(({ cause }) => cause === 'none')
   if (index < 0) return []
-  const { pid } = processes[index - 1]!
-  const { pid: next, startedAt: at } = processes[index]!
+  const { pid } = required(processes[index - 1], 'process', index - 1)
+  const { pid: next, startedAt: at } = required(processes[index], 'process', index)
   const text = `${name} crashed: process ${pid} was replaced by ${next} ${moment(history, at)}, without a fault`
   return [{ at, nodes: [name], text }]
 }
 
-/** An attached node that went away may have crashed. But somebody may as well have restarted it, or a tunnel to it. */
+/**
+ * Returns a doubt if an attached node went away and came back without a fault. It may have crashed, but somebody may
+ * also have restarted it, or a tunnel to it.
+ */
 function unexplainedReturn(history: RunHistory, { name, processes }: NodeTimeline): Answer[] {
   const at = processes.find(({ cause }) => cause === 'none')?.startedAt
   if (at === undefined) return []

@@ -1,7 +1,8 @@
-// With `blocks: duties`: whether each validator fills its slots and votes again. Proposers are drawn by chance, so only the clients
-// know whose slot it was.
+// For chains with `blocks: duties`: judges whether each validator fills its slots and votes again. Proposers are drawn
+// by chance, so only the clients know whose slot it was.
 
 import type { Participation } from '../../../api/observing/observation.ts'
+import { required } from '../../../foundation/required.ts'
 import { percentText, plural } from '../../../foundation/text/format.ts'
 import type { BlockFacts } from '../../history/chain/blocks.ts'
 import { lastCrossedAt } from '../../history/chain/boundaries.ts'
@@ -65,10 +66,13 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
   // An epoch that begins with a boundary does so before the samples show the crossing.
   const isOpen = last.beganAt < lastCrossedAt(history) - inFlightMs(history.record.testnet.blockIntervalMs)
   const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
-    const count = later.length - 1 - later.findLastIndex(({ absent }) => !absent!.includes(validator))
+    const count =
+      later.length -
+      1 -
+      later.findLastIndex(({ absent }) => !required(absent, 'the list of absent validators').includes(validator))
     if (count === 0) return []
     const text = `the chain has no vote of ${name} from the last ${plural(count, 'epoch')}, up to epoch ${last.epoch}`
-    const from = later.at(-count)!.beganAt
+    const from = required(later.at(-count), 'the first epoch without a vote of', name).beganAt
     return [missedCount(history, { from, node: name, count, limit: REPEATS }, text)]
   })
   return silent.length > 0 ? silent : [passes(shareText(last), isOpen)]

@@ -1,5 +1,6 @@
-// Finding: after the heal every node finalizes new blocks, and finality keeps up with the chain.
+// The finding `finalizing`: after the heal every node finalizes new blocks, and finality keeps up with the chain.
 
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { headOfChain } from '../../history/chain/blocks.ts'
 import { lastCrossedAt } from '../../history/chain/boundaries.ts'
@@ -7,6 +8,7 @@ import { chainContains } from '../../history/chain/chains.ts'
 import { distance, distanceText } from '../../history/chain/slots.ts'
 import { holdsQuorum, validatorsAt, validatorsWithoutNode } from '../../history/chain/validator-sets.ts'
 import { CLOCK_MS, DEEP_BLOCKS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/nodes/timeline.ts'
@@ -28,7 +30,7 @@ export function slowFinalityFix(testnet: TestnetFacts): string | undefined {
 }
 
 export function checkFinalizing(history: RunHistory): CheckResult {
-  const { record, rounds, after, before, faults, blocks, blocksBetween } = history
+  const { record, rounds, after, before, blocks, blocksBetween } = history
   const { testnet, experiment } = record
   // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for.
   const hasReported = testnet.finality === 'reported' && highestFinalized(rounds) > 0
@@ -56,16 +58,17 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     const { answers } = timelineOf(history, view.name)
     // Where only the clients know their rules, some kinds of nodes may never name a final block.
     if (hasReported && answers.every(({ status }) => status.finalized.height === 0)) return []
-    const { finalized } = last.digests.get(view.name)!
+    const { finalized } = required(last.digests.get(view.name), 'the status of node', view.name)
     const behind = distance(history, headOfChain(lead), finalized)
     const isNew =
-      finalized.height > oldHeight || (blocks.known.get(finalized.hash)?.madeAt ?? 0) > faults!.to + CLOCK_MS
+      finalized.height > oldHeight ||
+      (blocks.known.get(finalized.hash)?.madeAt ?? 0) > faultSpanOf(history).to + CLOCK_MS
     const isOnChain =
       finalized.height > view.height
         ? finalized.height <= lead.height + MAX_LAG_BLOCKS
         : chainContains(history, view, finalized) !== false
     if (isNew && finalized.height > crossedHeight && isOnChain && behind < usual + DEEP_BLOCKS) return []
-    const from = Math.max(heal.first.at, answers[0]!.at)
+    const from = Math.max(heal.first.at, required(answers[0], 'the first answer of node', view.name).at)
     const count = Math.min(behind, blocksBetween(heightAt(rounds, from), lead.height))
     const what = isOnChain
       ? `finality stalled at height ${finalized.height}`

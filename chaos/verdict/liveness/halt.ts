@@ -1,7 +1,9 @@
-// Finding: the chain did not halt. Healthy nodes that hold the quorum owe blocks: before the faults, during them and after them.
+// The finding `halt`: the chain did not halt. Healthy nodes that hold the quorum must make blocks before, during and
+// after the faults. health.ts says when a node is healthy.
 
 import { hasRotation } from '../../../api/testnet/promises.ts'
 import { milliseconds } from '../../../api/values/units.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { shapeOf } from '../../faults/transactions/action.ts'
 import { longestMeasuredMs } from '../../history/chain/block-interval.ts'
@@ -13,6 +15,7 @@ import {
   validatorsWithoutNode,
 } from '../../history/chain/validator-sets.ts'
 import { BLOCK_WITHIN_INTERVALS, BLOCK_WITHIN_MS, CHANCE_INTERVALS, POLL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { forgivenMs } from '../../history/lateness.ts'
@@ -31,14 +34,18 @@ import { blocksOwed, healthOf, startedUpAt } from '../health.ts'
 import { lackOfQuorumText, lostQuorumOf, validatorCountText } from './lost-quorum.ts'
 import { stateOf } from './network-state.ts'
 
-/** A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when one had; Infinity when none did. */
+/**
+ * A time in which healthy nodes answered, and none of them had a new head. `nextAt` is when a node had one, or Infinity
+ * if none did.
+ */
 interface Pause extends TimeSpan {
   readonly nextAt: number
   readonly height: number
 }
 
 export function checkHalt(history: RunHistory): CheckResult {
-  if (!history.faults) return { answers: [] }
+  const { faults } = history
+  if (!faults) return { answers: [] }
   const cores = coresOf(history, blocksOwed(history))
   const all = pausesOf(history)
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
@@ -47,7 +54,7 @@ export function checkHalt(history: RunHistory): CheckResult {
     .filter(
       ({ from, nextAt }) =>
         history.injecting < nextAt &&
-        nextAt < history.faults!.to &&
+        nextAt < faults.to &&
         disturbancesOf(history).every(({ to }) => to <= from || to >= nextAt),
     )
     .reduce((most, { from, to, nextAt }) => Math.max(most, Math.min(nextAt, to + POLL_MS) - from), 0)
@@ -58,8 +65,8 @@ export function checkHalt(history: RunHistory): CheckResult {
     ...coresOf(history).flatMap(core => crawl(history, core, partsInside(sinceFaults, core))),
     ...(lost ? [lost.answer] : neverResumed(history)),
   ]
-  const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < history.faults!.to)
-  const resumed = history.blocksBetween(heightAfterFaults(history, history.faults), heightAt(history.rounds, Infinity))
+  const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < faults.to)
+  const resumed = history.blocksBetween(heightAfterFaults(history, faults), heightAt(history.rounds, Infinity))
   // The chain may just have stopped.
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > usualMs)
@@ -74,7 +81,10 @@ export function checkHalt(history: RunHistory): CheckResult {
   }
 }
 
-/** Explains the long pauses that only the chain's own set excuses: by the weights of the file, the healthy nodes had the quorum. */
+/**
+ * Explains the long pauses that only the chain's own validator set excuses. By the weights in the file, the healthy
+ * nodes would have had the quorum.
+ */
 function waitsForQuorum(history: RunHistory, pauses: readonly Pause[]): string[] {
   const { testnet } = history.record
   return pauses.flatMap(({ from, to, height }) => {
@@ -93,8 +103,9 @@ function heightAfterFaults({ rounds, after, expected }: RunHistory, faults: Time
 }
 
 /**
- * Returns `promises.blockWithin` while these nodes of a set work, by default all of the file. Each missing validator may cost a timeout,
- * and blocks by chance come less often.
+ * Returns `promises.blockWithin` in milliseconds, for a validator set of which only the `healthy` members work. By
+ * default all validators of the file work. Each missing validator may cost a timeout, and blocks that come by chance
+ * come less often.
  */
 export function blockWithinMs(
   testnet: TestnetFacts,
@@ -144,6 +155,7 @@ function atWorkWithoutNode(history: RunHistory, weights: Weights, time: TimeSpan
   return new Set(validatorsWithoutNode(history, weights).keys().filter(isAtWork))
 }
 
+/** A time in which the same nodes were healthy, and had to make blocks. */
 type Core = TimeSpan & { readonly healthy: ReadonlySet<string> }
 
 const healthyAt = (health: ReadonlyMap<string, readonly TimeSpan[]>, at: number): Set<string> =>
@@ -157,7 +169,7 @@ export function coresOf(history: RunHistory, health = healthOf(history)): Core[]
   const edges = [...new Set([...times, fedFrom])].sort((a, b) => a - b)
   const lostAt = lostQuorumOf(history)?.at ?? Infinity
   return edges.slice(1).flatMap((to, before) => {
-    const from = edges[before]!
+    const from = required(edges[before], 'edge', before)
     const healthy = healthyAt(health, from)
     const isHealed = from >= fedFrom && expected.every(name => healthy.has(name))
     const owed = partsInside(terms, { from, to }).filter(
@@ -167,13 +179,16 @@ export function coresOf(history: RunHistory, health = healthOf(history)): Core[]
   })
 }
 
-/** Returns from when nothing keeps transactions from the chain for long. The pause between two bursts may exceed `blockWithin`. */
+/**
+ * Returns the time from which the chain gets transactions without long pauses. The pause between two bursts may exceed
+ * `blockWithin`.
+ */
 function steadilyFedFrom({ calm, windows, record: { testnet } }: RunHistory): number {
   if (burstPeriodMs(testnet.blockIntervalMs) < blockWithinMs(testnet)) return calm.from
   return Math.max(calm.from, ...windows.flatMap(({ compiled, gone }) => (shapeOf(compiled) === 'bursts' ? gone : [])))
 }
 
-/** Whether these nodes must make blocks without the others in that time. */
+/** Returns whether these nodes must make blocks without the others in that time. */
 export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, time: TimeSpan | number): boolean {
   const { blocks, finality, emptyBlocks } = history.record.testnet
   // A chain that waits for transactions may get none on this side. Where nothing is promised, one node may make all blocks.
@@ -203,8 +218,8 @@ function pausesOf(history: RunHistory): Pause[] {
   let newest: readonly string[] = []
   for (const { name, recent, height, seenAt } of history.rounds.flatMap(({ views }) => views)) {
     const health = isWithin(undisturbed, seenAt - 1) ? healthOf(history) : blocksOwed(history)
-    if (!isWithin(health.get(name)!, seenAt - 1)) continue
-    const last = pauses.at(-1)!
+    if (!isWithin(required(health.get(name), 'the health of node', name), seenAt - 1)) continue
+    const last = required(pauses.at(-1), 'the last pause')
     if (seen.has(recent[0])) last.to = Math.max(last.to, seenAt)
     else {
       seen.add(recent[0])
@@ -215,7 +230,8 @@ function pausesOf(history: RunHistory): Pause[] {
       pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height: isOlder ? last.height : height })
     }
   }
-  // The usual wait in which the first fault came is no part of a halt that the fault has caused.
+  // If the first fault came during an ordinary wait for a block, the time before the fault is not part of the halt that
+  // it caused.
   const { injecting, record } = history
   const usualSince = injecting - inFlightMs(record.testnet.blockIntervalMs)
   return pauses.map(pause =>
@@ -225,7 +241,10 @@ function pausesOf(history: RunHistory): Pause[] {
   )
 }
 
-/** `overcomeMs`: the longest pause that the chain was seen to end by itself during the faults. */
+/**
+ * Returns the answer on a pause, if it was suspiciously long. `overcomeMs` is the longest pause that the chain was seen
+ * to end by itself during the faults.
+ */
 function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], overcomeMs: number): Answer[] {
   const { from, to, nextAt, height } = pause
   const middle = (from + to) / 2
@@ -266,8 +285,10 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
 }
 
 /**
- * In a rotation only a missing validator costs a timeout, so the waits between two of its turns add up. It may also take the block before
- * its own with it, as in HotStuff. Several missing ones can cost timeouts in consecutive blocks. `pace` judges after the faults.
+ * Returns a miss if the chain crawled during the faults: no single pause was too long, but several together were. In a
+ * rotation only a missing validator costs a timeout, so the waits between two of its turns add up. Its absence may also
+ * cost the block before its own, as in HotStuff. The rule applies to at most one missing validator, because several can
+ * cost timeouts in consecutive blocks. After the faults, the check `pace` takes over.
  */
 function crawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
   const { testnet } = history.record
@@ -276,24 +297,29 @@ function crawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonl
   // A change of the set may bring the turns of one validator close together.
   const isUnchanged = validatorSetsIn(history, { from: history.began, to }).length === 1
   const isKnown = hasRotation(testnet) && weights.size - present.size <= 1 && isUnchanged && !testnet.attackerWeight
-  if (!isKnown || to > history.faults!.to) return []
+  if (!isKnown || to > faultSpanOf(history).to) return []
   const presentWeight = weightIn(weights, present)
   const blocks = Math.min(present.size, Math.floor(presentWeight / (weightIn(weights) - presentWeight))) - 1
   const limitMs = blockWithinMs(testnet, weights, healthy)
   const overMs = (waits: readonly Pause[]) => totalMs(waits) - waits.length * longestMeasuredMs(testnet) - limitMs
   const waits = pauses
     .map(({ height }, first) => pauses.slice(first, first + blocks).filter(pause => pause.height < height + blocks))
-    .find(some => some.length > 1 && overMs(some) > 0)
-  if (!waits) return []
+    .find(series => series.length > 1 && overMs(series) > 0)
+  const first = waits?.[0]
+  const last = waits?.at(-1)
+  if (!waits || !first || !last) return []
   const canSpare = goesOnWithout(history, healthy)
-  const miss = { from: waits[0]!.from, to: waits.at(-1)!.to, missedMs: overMs(waits), canSpare }
-  const text = `the chain crawled from height ${waits[0]!.height}: ${present.size} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`
+  const miss = { from: first.from, to: last.to, missedMs: overMs(waits), canSpare }
+  const text = `the chain crawled from height ${first.height}: ${present.size} healthy validators waited ${span(totalMs(waits))} for ${waits.length} blocks, beginning ${moment(history, miss.from)}`
   return [
     missedLimit(history, miss, { text, limit: `\`promises.blockWithin\` allows ${span(limitMs)} more than usual` }),
   ]
 }
 
-/** `trouble`: what was seen of the nodes that do not count as connected. It says more than a count that is too low. */
+/**
+ * Returns the sentence for a halt. `trouble` describes the nodes that do not count as connected, and replaces a count
+ * of validators that is too low.
+ */
 function haltText(
   history: RunHistory,
   height: number,
@@ -305,27 +331,33 @@ function haltText(
   const count = connected.intersection(weights).size
   const isEnough = holdsQuorum(history, connected, at)
   const who = ` ${isEnough ? 'although' : 'while just'} ${validatorCountText(history, connected, weights)} were connected`
-  const why = trouble && !isEnough ? `: ${trouble}` : count > 0 ? who : ''
+  const counted = count > 0 ? who : ''
+  const why = trouble && !isEnough ? `: ${trouble}` : counted
   return `the chain halted at height ${height}${why}${withoutUpgradeText(history)}`
 }
 
-/** Nodes that were away are not healthy before their next block. So a chain that has not healed owes it within `heal.within`. */
+/**
+ * Returns the answer on a chain that made no more blocks after the faults. Nodes that were away do not count as healthy
+ * before their next block, so the pauses do not cover this. A chain that has not healed must make that block within
+ * `heal.within`.
+ */
 function neverResumed(history: RunHistory): Answer[] {
-  const { after, faults, deadline, lastRoundAt: to, record, expected, rounds } = history
+  const { after, deadline, lastRoundAt: to, record, expected, rounds } = history
   const answered = after.filter(({ views }) => views.length > 0)
   if (answered.length === 0 || healOf(history)) return []
-  let height = Math.max(heightAt(rounds, faults!.to), highestHead(answered[0]))
-  let from = faults!.to
+  const faultsEnd = faultSpanOf(history).to
+  let height = Math.max(heightAt(rounds, faultsEnd), highestHead(answered[0]))
+  let from = faultsEnd
   for (const round of answered)
     if (highestHead(round) > height) {
       height = highestHead(round)
       from = round.at
     }
-  const hasGrown = from > faults!.to
+  const hasGrown = from > faultsEnd
   const waitMs =
     hasGrown || record.testnet.finality !== 'instant' ? blockOwedWithinMs(history, new Set(expected), to) : 0
   const dueAt = Math.max(deadline, from + waitMs)
-  const { text, troubled, evidence, limit } = stateOf(history, after.at(-1)!)
+  const { text, troubled, evidence, limit } = stateOf(history, required(after.at(-1), 'the last round'))
   const said = {
     text: haltText(history, height, to, new Set(expected).difference(new Set(troubled)), troubled[0] && text),
     nodes: troubled,

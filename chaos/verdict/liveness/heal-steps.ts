@@ -1,4 +1,5 @@
-// The steps between the end of the faults and one head. They explain a slow heal, and decide nothing.
+// Finds the steps between the end of the faults and one common head. They explain a slow heal, and do not change the
+// result.
 
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'
@@ -6,7 +7,7 @@ import { cutUnder } from '../../model/network/connectivity.ts'
 import { partitionsOf } from '../effects.ts'
 
 export interface HealStep {
-  /** The name of its figure. */
+  /** The name of the step's figure. */
   readonly figure: 'noticedMs' | 'reconnectedMs' | 'caughtUpMs'
   /** The time since the last fault. */
   readonly ms: number

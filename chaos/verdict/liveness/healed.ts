@@ -1,12 +1,14 @@
-// Finding: all nodes were back on one growing chain within `heal.within`, and stayed on it.
+// The finding `healed`: all nodes were back on one growing chain within `heal.within`, and stayed on it.
 
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { type JoinTime, joinText } from '../../../api/testnet/join-time.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
 import { deepestReorgs } from '../../history/chain/reorgs.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { followsWithinMs, type Heal, healOf, roundsOfHeal, sinceCalm } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateTimersMs, runnerStallsIn } from '../../history/lateness.ts'
@@ -61,19 +63,21 @@ export function checkHealed(history: RunHistory): CheckResult {
   }
 }
 
-/** Says so if the heal was in time only because Trellis has raised its limit. */
+/** Returns a remark if the heal was in time only because Trellis has raised its limit. */
 function raisedLimitRemark({ record: { experiment }, faults, deadline }: RunHistory, heal: Heal | undefined): string[] {
   const { askedMs = Infinity } = experiment.heal
-  if (!heal || heal.at > deadline || heal.at - faults!.to <= askedMs) return []
-  return [`the heal took ${span(heal.at - faults!.to)}, and its limit was ${healLimitText(experiment)}`]
+  if (!heal || !faults || heal.at > deadline || heal.at - faults.to <= askedMs) return []
+  return [`the heal took ${span(heal.at - faults.to)}, and its limit was ${healLimitText(experiment)}`]
 }
 
+/** Judges whether a network that has healed did so in time. */
 function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer {
-  const { faults, deadline, after, record } = history
+  const { deadline, after, record } = history
+  const faults = faultSpanOf(history)
   const height = haltedHeight(history)
   const what =
     height === undefined ? 'all nodes were on one chain' : `the chain stood still at height ${height}, and resumed`
-  const text = `${what} ${span(at - faults!.to)} ${timePhrasesOf(history).afterLast}`
+  const text = `${what} ${span(at - faults.to)} ${timePhrasesOf(history).afterLast}`
   const stalledMs = stalledWhileLiftingMs(history)
   if (at <= deadline && at + stalledMs > deadline)
     return doubts(
@@ -84,12 +88,13 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)
-  const miss = { from: faults!.to, to: last.at, missedMs: Math.min(at, before.at + POLL_MS) - deadline }
+  const miss = { from: faults.to, to: last.at, missedMs: Math.min(at, before.at + POLL_MS) - deadline }
   const apart = after.findLast(round => round.at > deadline && round.at < last.at && !isOneHead(round))
   const state = stateOf(history, apart ?? before)
   const late = `the network healed only ${moment(history, at)}: until then ${state.text}`
   if (last === first) return missedHeal(history, miss, { ...state, text: late })
-  const { from } = overruns(splits, followsWithinMs(record.testnet), 'ms')[0]![0]!
+  const [firstRelapse] = overruns(splits, followsWithinMs(record.testnet), 'ms')
+  const { from } = required(firstRelapse?.[0], 'the first split after the heal')
   const relapse = {
     ...state,
     text: `the network healed, but split again ${moment(history, from)}: ${state.text}`,
@@ -97,7 +102,7 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
     evidence: [...state.evidence, `it split ${plural(splits.length, 'time')} more, until ${moment(history, at)}`],
   }
   const isCertain = overruns(splits, followsWithinMs(record.testnet), 'certainMs').some(
-    group => group.at(-1)!.to > deadline,
+    group => required(group.at(-1), 'the last split of a group').to > deadline,
   )
   if (isCertain || first.at > deadline) return missedHeal(history, miss, relapse)
   return doubts(
@@ -107,14 +112,20 @@ function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer 
   )
 }
 
-/** The heal counts from when the runner saw the last fault end. After a stall it may have seen that late, by up to this time. */
+/**
+ * Returns for how long the runner stood still while it lifted the last fault. The heal counts from when the runner saw
+ * that fault end, which may have been late by up to this time.
+ */
 function stalledWhileLiftingMs({ record, windows, faults }: RunHistory): number {
   const last = windows.filter(({ gone }) => gone === faults?.to)
   const liftings = last.map(window => ({ from: Math.min(window.record.plannedEnd, window.to), to: window.gone }))
   return Math.max(0, ...liftings.map(lifting => totalMs(runnerStallsIn(record, lifting))))
 }
 
-/** A pass needs evidence until the end: all nodes answer and agree in the last round, after the shortest observation. */
+/**
+ * Judges whether the network stayed healed. A pass needs evidence until the end: after the shortest observation, all
+ * nodes must answer and agree in the last round.
+ */
 function stayed(history: RunHistory, timing: Answer, last: RunRound): Answer[] {
   const { record, lastRoundAt, deadline } = history
   // The observation begins only after transactions that have outlasted the heal.
@@ -134,8 +145,10 @@ function stayed(history: RunHistory, timing: Answer, last: RunRound): Answer[] {
   return isOpen ? [{ ...timing, isOpen }] : []
 }
 
+/** Returns the answer on a network that has not healed by its last round. */
 function notHealed(history: RunHistory, last: RunRound): Answer {
-  const { faults, deadline, after, rounds } = history
+  const { deadline, after, rounds } = history
+  const faults = faultSpanOf(history)
   const state = stateOf(history, last)
   const said = { ...state, text: `the network had not healed ${moment(history, last.at)}: ${state.text}` }
   const lost = lostQuorumOf(history)
@@ -147,17 +160,20 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
   if (isOneHead(last)) {
     const candidates = roundsOfHeal(history)
     const since = candidates[candidates.findLastIndex(round => !isOneHead(round)) + 1]?.at
-    const isHalted = highestHead(last) <= Math.max(heightAt(rounds, faults!.to), highestHead(after[0]))
+    const isHalted = highestHead(last) <= Math.max(heightAt(rounds, faults.to), highestHead(after[0]))
     if (isHalted || (since ?? Infinity) <= deadline + POLL_MS)
       return doubts('too-short', `all nodes stand at height ${highestHead(last)}`)
   }
   if (last.at <= deadline) return doubts('too-short', said)
   const pruned = whyPrunedAway(history, last)
   if (pruned) return doubts('pruned', { ...said, text: `${said.text}, but ${pruned}` })
-  return missedHeal(history, { from: faults!.to, to: history.lastRoundAt, missedMs: last.at - deadline }, said)
+  return missedHeal(history, { from: faults.to, to: history.lastRoundAt, missedMs: last.at - deadline }, said)
 }
 
-/** Returns the answer on a late heal. A node that stays away from a working chain cannot blame an interrupted one. */
+/**
+ * Returns the answer on a late heal. The interruption of one node does not excuse another that stays away from a
+ * working chain.
+ */
 function missedHeal(history: RunHistory, miss: Miss, said: Statement & { readonly nodes: readonly string[] }): Answer {
   const { nodes, expected, record } = history
   const canSpare: Miss['canSpare'] = (taken, part) =>
@@ -170,13 +186,15 @@ function missedHeal(history: RunHistory, miss: Miss, said: Statement & { readonl
   return missedLimit(history, { ...miss, canSpare }, said)
 }
 
-/** A node that joins later must start when it is due, and must approach the chain until it follows it. */
+/**
+ * Judges the nodes that join later. Each must start when it is due, and must approach the chain until it follows it.
+ */
 function joined(history: RunHistory): Answer[] {
   const { newcomers, stopped, lastRoundAt: to, rounds, record, deadline } = history
   return [...newcomers].flatMap(([node, { joins, dueAt, answeredAt, grewAt, height, followsAt }]): Answer[] => {
     if (followsAt !== undefined)
-      return answeredAt! > rounds[0]!.at
-        ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt!)}`)]
+      return answeredAt !== undefined && answeredAt > required(rounds[0], 'the first round').at
+        ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt)}`)]
         : []
     const from = grewAt ?? dueAt
     if (stopped.has(node)) return []
@@ -199,7 +217,10 @@ function joined(history: RunHistory): Answer[] {
   })
 }
 
-/** Returns whether a node that is not due yet will be so early enough to have `heal.within` before the run has to end. */
+/**
+ * Returns whether a node that is not due yet will be due early enough to get all of `heal.within` before the run has to
+ * end.
+ */
 function isWorthWaiting({ rounds, lastRoundAt, faults, record }: RunHistory, { height = 0, at }: JoinTime): boolean {
   const { experiment, testnet } = record
   const expectedAt = at ?? lastRoundAt + (height - heightAt(rounds, Infinity)) * testnet.blockIntervalMs
@@ -209,7 +230,10 @@ function isWorthWaiting({ rounds, lastRoundAt, faults, record }: RunHistory, { h
   )
 }
 
-/** Names the nodes that join too late for this run. Without a steady state, nobody knows how long it would have lasted. */
+/**
+ * Names the nodes that join too late for this run. It names none if there was no steady state, because the length of
+ * the run is then unknown.
+ */
 export const untestedNewcomers = (history: RunHistory): NonNullable<Verdict['untestedNodes']> =>
   [...history.newcomers].flatMap(([node, { joins, dueAt, answeredAt }]) =>
     !history.faults || (dueAt ?? answeredAt) !== undefined || isWorthWaiting(history, joins)
@@ -220,7 +244,10 @@ export const untestedNewcomers = (history: RunHistory): NonNullable<Verdict['unt
         },
   )
 
-/** The network may heal around a ban, so no other finding has to show it. A validator whose twin has run did sign twice. */
+/**
+ * Returns a failure for each ban of an honest peer. The network may heal around a ban, so no other finding may show it.
+ * A validator whose twin has run did sign twice, and may be banned.
+ */
 function bans(history: RunHistory): Answer[] {
   const twinned = twinnedSince(history)
   return proofsOf(

@@ -2,6 +2,7 @@
 
 import type { AttackTally } from '../../../api/control/attack.ts'
 import { median, quantile } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { percentText, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { AttackAction } from '../../faults/attack.ts'
@@ -48,7 +49,8 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
     const text = `${deliveries.length - late.length} of ${deliveries.length} ${which} in time`
     if (isKept(late)) return passes(text)
     if (isKept(certain)) return doubts('late-machine', `only ${text}, but the machine was late`)
-    return fails('promise', `only ${text}; the first late one was block ${certain[0]!.height} to ${certain[0]!.node}`)
+    const { height, node } = required(certain[0], 'the first late delivery')
+    return fails('promise', `only ${text}; the first late one was block ${height} to ${node}`)
   }
   const overall = judged(all, 'deliveries')
   // In a large testnet the bystanders would hide a victim that gets or sends nothing in time.
@@ -74,15 +76,23 @@ function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWind
 }
 
 /** Returns when a node that joined later had caught up. */
-const followsFrom = ({ newcomers }: RunHistory, node: string): number =>
-  newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Infinity) : Number.NEGATIVE_INFINITY
+function followsFrom({ newcomers }: RunHistory, node: string): number {
+  const newcomer = newcomers.get(node)
+  return newcomer ? (newcomer.followsAt ?? Infinity) : Number.NEGATIVE_INFINITY
+}
 
-/** Returns the delay without stalls. Each node has its own median, so that the delays to and from a distant region are no stalls. */
+/**
+ * Returns the usual delay of a delivery, without stalls. Each node has its own median, so that the delays to and from a
+ * distant region do not count as stalls.
+ */
 function usualDelay(deliveries: readonly Delivery[], share: number): number | undefined {
   const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))
-  const delaysOf = (some: readonly Delivery[]): number[] => some.map(({ ms }) => ms)
+  const delaysOf = (selected: readonly Delivery[]): number[] => selected.map(({ ms }) => ms)
   const medians = new Map(
-    [...Map.groupBy(arrived, ({ node }) => node)].map(([node, own]) => [node, median(delaysOf(own))!]),
+    [...Map.groupBy(arrived, ({ node }) => node)].map(([node, received]) => [
+      node,
+      required(median(delaysOf(received)), 'the median delay of node', node),
+    ]),
   )
   const isUsual = ({ maker, node, ms }: Delivery): boolean =>
     ms <= CLOCK_MS || [maker, node].some(end => ms <= STALL_MEDIANS * (medians.get(end) ?? 0))

@@ -1,6 +1,7 @@
 // Finds the times in which a healthy node followed the chain, but let all requests of one kind time out.
 
 import type { Operation } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { REPEATS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs } from '../../history/lateness.ts'
@@ -23,7 +24,7 @@ const requestNames: Readonly<Record<Operation['kind'], string>> = {
 const hasHung = (operation: Operation): boolean =>
   operation.hasTimedOut === true && !(operation.kind === 'send' && operation.isPoolFull)
 
-/** Returns Trellis' own requests of those kinds of which any has hung, by the name of the kind. */
+/** Returns Trellis' own requests by the name of their kind, for each kind in which any request has hung. */
 const requestsOf = oncePerHistory(({ record: { operations = [] } }) => {
   const all = operations.some(hasHung) ? operations.filter(operation => !('isReported' in operation)) : []
   return [...Map.groupBy(all, ({ kind }) => requestNames[kind])]
@@ -39,10 +40,10 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
   }
   const spells = new Map<string, Spell[]>()
   for (const { name, alike, isPrompt } of requestsOf(history)) {
-    const own = alike.filter(operation => operation.node === node)
-    if (!own.some(hasHung)) continue
+    const atNode = alike.filter(operation => operation.node === node)
+    if (!atNode.some(hasHung)) continue
     const times = servingTimes(history, node, alike.filter(isAnswered))
-      .flatMap(time => unansweredTimes(own, time))
+      .flatMap(time => unansweredTimes(atNode, time))
       .filter(time => isPrompt || isAloneIn(node, alike, time))
     if (times.length > 0) spells.set(name, times.map(toSpell))
   }
@@ -68,7 +69,7 @@ function unansweredTimes(operations: readonly Operation[], time: TimeSpan): Time
   const close = (answeredAt: number): void => {
     const lastEnd = hung.reduce((last, { end }) => Math.max(last, end), -Infinity)
     if (oneAfterAnother(hung).length >= REPEATS)
-      stretches.push({ from: hung[0]!.start, to: Math.min(lastEnd, answeredAt) })
+      stretches.push({ from: required(hung[0], 'the first hung request').start, to: Math.min(lastEnd, answeredAt) })
     hung = []
   }
   for (const operation of inside.sort((a, b) => a.start - b.start))

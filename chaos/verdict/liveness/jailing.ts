@@ -15,29 +15,32 @@ import { healthOf } from '../health.ts'
 
 interface Punishment {
   readonly name: string
-  /** The first height at which a node reported it. */
+  /** The first height at which a node reported the punishment. */
   readonly height: number
-  /** What happened, for a pass. */
+  /** What happened, as the sentence of a pass. */
   readonly text: string
-  /** The same for a failure. */
+  /** What happened, as the statement of a failure. */
   readonly failure: Statement
 }
 
 /** The blocks of one window that a validator has missed. */
 interface Misses {
-  /** Those that came while a fault kept it away, or before it had recovered. */
+  /** The missed blocks that came while a fault kept the validator away, or before it had recovered. */
   readonly away: number
-  /** Those that came while it was healthy. */
+  /** The missed blocks that came while it was healthy. */
   readonly healthy: readonly BlockFacts[]
-  /** Those that came before the run, when an earlier one may have kept it away. */
+  /** The missed blocks that came before the run, when an earlier run may have kept it away. */
   readonly earlier: number
-  /** The heights before the run of which the record does not say whether it has signed them. */
+  /** The heights before the run for which the record does not say whether it signed. */
   readonly unwatched: number
-  /** The other heights of which the record has no block. */
+  /** The other heights for which the record has no block. */
   readonly unknown: number
 }
 
-/** Returns the answer on a validator that the chain has punished. Without a signing window in the calendar, that is the failure. */
+/**
+ * Returns the answer on a validator that the chain has punished. Without a signing window in the calendar, the
+ * punishment is a failure, unless the experiment allows it for a disturbed validator.
+ */
 export function judgePunishment(history: RunHistory, punishment: Punishment): Answer {
   const { name, text, failure } = punishment
   const rule = downtimeRuleOf(history.record.testnet)
@@ -102,7 +105,7 @@ function missesBefore(history: RunHistory, { name, height }: Punishment, { windo
   const kept = keptBlocks(history).filter(block => block.height >= from && block.height < height)
   const blocks = kept.filter(block => block.height > oldHeight)
   const missed = missedAmong(history, name, blocks)
-  // A soak knows of these validators that nothing has kept them away in its earlier rounds.
+  // A soak test knows that nothing kept these validators away in its earlier rounds.
   const lastUnwatched = history.record.previous?.validators?.includes(name) ? 0 : oldHeight
   const old = kept.filter(block => block.height <= lastUnwatched && signaturesOf(history, name, block).length > 0)
   const missedOld = old.filter(block => signaturesOf(history, name, block).includes(false))
@@ -110,7 +113,8 @@ function missesBefore(history: RunHistory, { name, height }: Punishment, { windo
   const ends = [...missedOld, ...missed.away, ...missed.healthy].map(block => Math.max(block.height, firstEnd))
   return [...new Set([firstEnd, ...ends])].map(end => {
     const start = Math.max(lowest, end - window + 1)
-    const inside = (some: readonly BlockFacts[]) => some.filter(block => block.height >= start && block.height <= end)
+    const inside = (candidates: readonly BlockFacts[]) =>
+      candidates.filter(block => block.height >= start && block.height <= end)
     const oldHeights = Math.max(0, Math.min(end, lastUnwatched) - start + 1)
     return {
       away: inside(missed.away).length,
@@ -133,7 +137,10 @@ function signaturesOf(history: RunHistory, name: string, { hash }: BlockFacts): 
   return node ? reports.flatMap(({ event }) => hasSignatureOf(event, node) ?? []) : []
 }
 
-/** A validator that has signed nothing in the run may have been broken since before it. */
+/**
+ * Returns whether the validator has signed any block in this run. One that has not may have been broken since before
+ * the run.
+ */
 function hasSignedInRun(history: RunHistory, name: string): boolean {
   const oldHeight = heightBeforeRun(history)
   // A block that comes after it has left the set does not list it as missing either.
@@ -142,8 +149,9 @@ function hasSignedInRun(history: RunHistory, name: string): boolean {
 }
 
 /**
- * The chain counts the signatures that the next proposer had. So under a fault a block counts if any node lacked the signature, or if
- * none says. Otherwise it counts only if no node had it.
+ * Returns the blocks that the validator missed while it was away, and while it was healthy. The chain counts the
+ * signatures that the next proposer had. So under a fault a block counts as missed if any node lacked the signature, or
+ * if no node reports on it. Otherwise it counts only if no node had the signature.
  */
 function missedAmong(history: RunHistory, name: string, blocks: readonly BlockFacts[]) {
   const health = healthOf(history).get(name)

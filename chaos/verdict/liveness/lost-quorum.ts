@@ -1,4 +1,5 @@
-// A chain whose own validator set leaves the running nodes without a quorum has to stand still. That is no failure, and no pass either.
+// A chain has to stand still if its own validator set leaves the running nodes without a quorum. Such a run neither
+// fails nor passes.
 
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
 import { percentText } from '../../../foundation/text/format.ts'
@@ -63,7 +64,7 @@ export const whileQuorumLasts =
     const lost = lostQuorumOf(history)
     if (!lost) return result
     const needsProgress = ({ holds, cause }: Answer) => cause === 'too-short' || (holds === false && cause !== 'proof')
-    // No longer observation can change the others either.
+    // A longer observation cannot change the other answers either.
     const answers = result.answers.map(answer => (needsProgress(answer) ? lost.answer : { ...answer, isOpen: false }))
     return { ...result, answers }
   }

@@ -1,10 +1,12 @@
-// Describes the state of the network for the findings on a halt and on the heal. It decides nothing.
+// Describes the state of the network for the findings `halt` and `healed`. It does not change the result.
 
 import { shortHash } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { ancestry, headOfChain } from '../../history/chain/blocks.ts'
 import { SPELL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { whySilent } from '../../history/nodes/process-lines.ts'
@@ -37,7 +39,7 @@ export function stateOf(history: RunHistory, round: RunRound) {
     return whySilent(history, node, since) ?? []
   })
   const heights = listed(
-    behind.map(node => `${node} only at ${digests.get(node)!.head.height}`),
+    behind.map(node => `${node} only at ${required(digests.get(node), 'the status of node', node).head.height}`),
     2,
   )
   const astray = groups.length > 1 ? outsiders(groups.map(({ members }) => members)) : behind
@@ -48,7 +50,7 @@ export function stateOf(history: RunHistory, round: RunRound) {
     groups.length === 1 && behind.length > 0 && `the chain was at height ${highestHead(round)}, but ${heights}`,
     ...problems,
   ].flatMap(part => part || [])
-  const areAlone = lonely.every(({ name }) => digests.get(name)!.peers === 0)
+  const areAlone = lonely.every(({ name }) => required(digests.get(name), 'the status of node', name).peers === 0)
   const lost =
     lonely.length > 1 ? `${lonely.length} nodes had lost ${areAlone ? 'all' : 'most'} of their peers` : lonely[0]?.text
   const heads = groups.map(
@@ -67,7 +69,7 @@ export function stateOf(history: RunHistory, round: RunRound) {
 /** Returns the height at which a chain with instant finality stood still in the second half of the last fault, if it did. */
 export function haltedHeight({ record, rounds, faults, windows }: RunHistory): number | undefined {
   const lastGone = Math.max(...windows.flatMap(({ gone, compiled }) => (isLasting(compiled) ? [] : gone)))
-  const { from, to } = windows.find(({ gone }) => gone === lastGone) ?? faults!
+  const { from, to } = windows.find(({ gone }) => gone === lastGone) ?? faultSpanOf({ faults })
   const since = Math.min((from + to) / 2, to - Math.max(SPELL_MS, MAX_LAG_BLOCKS * record.testnet.blockIntervalMs))
   const height = heightAt(rounds, to)
   return record.testnet.finality === 'instant' && height === heightAt(rounds, since) ? height : undefined

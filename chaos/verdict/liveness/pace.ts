@@ -1,4 +1,4 @@
-// Finding: after the heal the chain makes blocks about as fast as before the faults.
+// The finding `pace`: after the heal the chain makes blocks about as fast as before the faults.
 
 import { hasRotation } from '../../../api/testnet/promises.ts'
 import { batchMeans, meanOf, poissonAtMost, ratioTest, relativeError } from '../../../foundation/math/significance.ts'
@@ -15,6 +15,7 @@ import {
   SETTLED_BLOCKS,
   USUAL_PACE,
 } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lateMs, latenessText, lateTimersMs } from '../../history/lateness.ts'
@@ -27,7 +28,10 @@ import { type Answer, type CheckResult, doubts, excusedBy, fails, passes } from 
 import { excusedTime } from '../excuses.ts'
 import { blockWithinMs } from './halt.ts'
 
-/** The blocks of the healed network in `time`: how many were `made`, and the times between them `before` the faults and `after` them. */
+/**
+ * The pace of the healed network. `made` counts its blocks in `time`. `before` and `after` are the times between blocks
+ * before and after the faults.
+ */
 interface Pace {
   readonly time: TimeSpan
   readonly made: number
@@ -36,7 +40,7 @@ interface Pace {
 }
 
 export function checkPace(history: RunHistory): CheckResult {
-  const { record, began, injecting, lastRoundAt, faults } = history
+  const { record, began, injecting, lastRoundAt } = history
   const heal = healOf(history)
   // The user's own limit replaces the comparison.
   if (!heal || findLimit(record.experiment, 'blockRate', 'recovery')) return { answers: [] }
@@ -46,7 +50,7 @@ export function checkPace(history: RunHistory): CheckResult {
     time: { from: heal.last.at, to: lastRoundAt },
     made: Math.max(0, history.blocksBetween(from, to)),
     before: blockGaps(history, { from: began, to: injecting }),
-    after: blockGaps(history, { from: Math.max(faults!.to, heal.at - POLL_MS), to: Infinity }, 'whole'),
+    after: blockGaps(history, { from: Math.max(faultSpanOf(history).to, heal.at - POLL_MS), to: Infinity }, 'whole'),
   }
   const watchedMs = lastRoundAt - heal.last.at
   const { blockIntervalMs } = record.testnet
@@ -64,7 +68,10 @@ export function checkPace(history: RunHistory): CheckResult {
   }
 }
 
-/** A late machine counts against the chain for a pass, and in its favour for a failure. What lies between is unknown. */
+/**
+ * Judges the pace. The chain passes only if it is fast enough without any allowance for a late machine, and fails only
+ * if it is too slow with that allowance. Anything between is unknown.
+ */
 function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const { record, began, injecting, lastRoundAt, deadline } = history
   const { time, before, after } = pace
@@ -118,14 +125,15 @@ function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs
   return Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, scale * meanOf(before) || 0), record.testnet))
 }
 
-/** Returns the least share of the weight that had to make blocks in this time, 0..1. */
+/** Returns the smallest share of the weight that had to make blocks in this time, from 0 to 1. */
 function workingShare(history: RunHistory, time: TimeSpan): number {
   const { expected, newcomers, began, injecting } = history
   // Validators that are gone for good, or have only just joined, make no blocks.
   const working = new Set(expected.filter(name => (newcomers.get(name)?.followsAt ?? 0) <= time.from))
   const shareWithoutNode = (weights: Weights): number =>
     weightIn(validatorsWithoutNode(history, weights)) / weightIn(weights) || 0
-  // Nor do those without a node. If some of them may, the pace before the faults includes the part that they had then.
+  // Validators without a node make none either. If some of them may, they count with the share that they had before the
+  // faults.
   const earlier = validatorSetsIn(history, { from: began, to: injecting }).map(shareWithoutNode)
   const asBefore = keptBlocks(history).some(({ maker }) => !maker) ? Math.min(...earlier) : 0
   const shareIn = (weights: Weights): number =>
@@ -133,7 +141,10 @@ function workingShare(history: RunHistory, time: TimeSpan): number {
   return Math.min(1, ...validatorSetsIn(history, time).map(shareIn))
 }
 
-/** Returns the tests of whether the chain is slower. `part`: the share of the time that the nodes had for their work. */
+/**
+ * Returns the statistical tests of whether the chain is slower. `part` is the share of the time that the nodes had for
+ * their work.
+ */
 function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   const { testnet } = history.record
   const { time, made, before, after } = pace

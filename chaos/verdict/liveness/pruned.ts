@@ -7,8 +7,9 @@ import { retainedBlocksOf } from '../../model/calendar/windows.ts'
 import { highestHead, isOneHead, MAX_LAG_BLOCKS, withoutNodes } from '../../model/chain/convergence.ts'
 
 /**
- * Returns why the nodes that are behind in this round could not catch up, if pruning explains all that is wrong in it. It does when
- * each was further behind than the calendar's `retained-blocks` already at its first contact with a peer after the faults.
+ * Returns why the nodes that are behind in this round could not catch up, if pruning explains all that is wrong in the
+ * round. It does if each of them was already further behind than the calendar's `retained-blocks` at its first contact
+ * with a peer after the faults.
  */
 export function whyPrunedAway({ record, after }: RunHistory, last: RunRound): string | undefined {
   const retained = retainedBlocksOf(record.testnet)

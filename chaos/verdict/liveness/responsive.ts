@@ -1,11 +1,15 @@
-// Finding: no healthy node hangs, even if it recovers. It must answer, also the requests of the workload, and take the blocks that its peers have.
+// The finding `responsive`: no healthy node hangs, even if it recovers later. A node must answer its observer and the
+// workload, and must take the blocks that its peers have. A spell is a time in which it does not, and short spells add
+// up.
 
 import { hasRotation, mayHaveLeader } from '../../../api/testnet/promises.ts'
 import { median } from '../../../foundation/math/statistics.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { keptBlocks } from '../../history/chain/blocks.ts'
 import { holdsQuorum, validatorsAt } from '../../history/chain/validator-sets.ts'
 import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { forgivenMs, lateMs, slowdownOf } from '../../history/lateness.ts'
@@ -32,7 +36,7 @@ import { blockOwedWithinMs } from './halt.ts'
 import { findHungRequests } from './hung-requests.ts'
 
 interface Hang extends Spell {
-  /** Nothing shows it but one request without an answer, which may never have reached the node. */
+  /** The only evidence is one request without an answer, which may never have reached the node. */
   readonly mayBeLostRequest?: boolean
 }
 
@@ -41,13 +45,19 @@ export function checkResponsive(history: RunHistory): CheckResult {
   if (!faults) return { answers: [] }
   const answerMs = respondsWithinMs(record.testnet)
   const followMs = followsWithinMs(record.testnet)
-  const answers = [...timelinesOf(history).values()].flatMap(own => [
-    ...judgeSpells(history, own.name, hangsOf(history, own), answerMs, 'hung: it gave no answer'),
-    ...judgeSpells(history, own.name, stallsOf(history, own), followMs, 'hung: it was behind and took no block'),
-    ...[...findHungRequests(history, own.name)].flatMap(([request, spells]) =>
-      judgeSpells(history, own.name, spells, answerMs, `hung: it answered no ${request}`),
+  const answers = [...timelinesOf(history).values()].flatMap(timeline => [
+    ...judgeSpells(history, timeline.name, hangsOf(history, timeline), answerMs, 'hung: it gave no answer'),
+    ...judgeSpells(
+      history,
+      timeline.name,
+      stallsOf(history, timeline),
+      followMs,
+      'hung: it was behind and took no block',
     ),
-    ...lateReturns(history, own),
+    ...[...findHungRequests(history, timeline.name)].flatMap(([request, spells]) =>
+      judgeSpells(history, timeline.name, spells, answerMs, `hung: it answered no ${request}`),
+    ),
+    ...lateReturns(history, timeline),
   ])
   return {
     answers: orPasses(
@@ -88,9 +98,11 @@ function judgeSpells(
   const spells = found.map(spell => ({ ...spell, ms: Math.max(0, spell.ms - forgivenMs(history, spell, node)) }))
   const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
   const describe = (group: readonly Spell[], but = ''): Statement => {
+    const { from } = required(group[0], 'the first spell of node', node)
+    const { to } = required(group.at(-1), 'the last spell of node', node)
     // A spell is counted from the last good answer, which may be a poll older than the fault that caused it.
-    const at = Math.max(group[0]!.from, Math.min(history.faults!.from, group[0]!.from + POLL_MS))
-    const times = group.length > 1 ? ` in ${group.length} spells within ${span(group.at(-1)!.to - group[0]!.from)}` : ''
+    const at = Math.max(from, Math.min(faultSpanOf(history).from, from + POLL_MS))
+    const times = group.length > 1 ? ` in ${group.length} spells within ${span(to - from)}` : ''
     const text = `${node} ${what} for ${span(totalMs(group))}${times}, beginning ${moment(history, at)}${but}`
     return { text, at, nodes: [node], limit, evidence: [whySilent(history, node, at) ?? []].flat() }
   }
@@ -113,6 +125,10 @@ function judgeSpells(
 
 const headsByNode = oncePerHistory(history => Map.groupBy(history.events('head'), ({ node }) => node))
 
+/** Returns the times of one node from a table of health.ts, which has all nodes of the testnet. */
+const timesOfNode = (table: ReadonlyMap<string, readonly TimeSpan[]>, node: string): readonly TimeSpan[] =>
+  required(table.get(node), 'the health of node', node)
+
 /** Returns the silences of a healthy node, each without the time between two polls. */
 function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] {
   if (silences.length === 0) return []
@@ -122,10 +138,9 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] 
   const parts = silences.flatMap(({ from, to, isOpen }) => {
     const times = [from, ...signs.filter(at => !isOpen && at > from && at < to), to]
     const isSingle = isOneRequest(history, name, { from, to })
-    return times.slice(1).map((end, before) => ({ from: times[before]!, to: end, isSingle }))
+    return times.slice(1).map((end, before) => ({ from: required(times[before], 'time', before), to: end, isSingle }))
   })
-  return answersOwed(history)
-    .get(name)!
+  return timesOfNode(answersOwed(history), name)
     .flatMap(owed => partsInside(parts, owed))
     .filter(time => time.to - time.from > SPELL_MS && !isSharedSilence(history, name, time))
     .map(({ isSingle, ...time }) => {
@@ -139,24 +154,29 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] 
     })
 }
 
-/** Whether the runner has missed only one answer in this silence, and the node's sidecar has reported nothing wrong. */
+/**
+ * Returns whether the runner has missed only one answer in this silence, and the node's sidecar has reported nothing
+ * wrong.
+ */
 function isOneRequest({ rounds, record }: RunHistory, node: string, { from, to }: TimeSpan): boolean {
   const missed = rounds.filter(({ at, silent }) => at > from && at <= to && silent.includes(node))
   return missed.length === 1 && !record.statusErrors?.some(it => it.node === node && it.at > from && it.at <= to)
 }
 
-/** Whether a block came so early in this time that a node which works would have reported it before the end. */
+/** Returns whether a block came so early in this time that a working node would have reported it before the end. */
 const hasBlockToReport = ({ blocks }: RunHistory, { from, to }: TimeSpan): boolean =>
   blocks.known.values().some(({ seenAt }) => seenAt > from && seenAt < to - POLL_MS)
 
 /**
- * Whether the node is silent with all others that are in its place, as a client may be by design. That holds for a side of a cut, and
- * where answers may need a leader, for the healthy validators when a fault hits one. The next leader has `blockWithin`.
+ * Returns whether the node is silent together with all other nodes in the same situation, which may be by design. That
+ * applies to one side of a cut. If answers may need a leader, it also applies to the healthy validators while a fault
+ * hits another validator. The next leader then has `blockWithin` to take over.
  */
 function isSharedSilence(history: RunHistory, node: string, { from, to }: TimeSpan): boolean {
   const middle = (from + to) / 2
-  const isHealthy = (name: string): boolean => isWithin(healthOf(history).get(name)!, middle)
-  const isSilent = (name: string): boolean => isWithin(timelinesOf(history).get(name)!.silences, middle)
+  const isHealthy = (name: string): boolean => isWithin(timesOfNode(healthOf(history), name), middle)
+  const isSilent = (name: string): boolean =>
+    isWithin(required(timelinesOf(history).get(name), 'the timeline of node', name).silences, middle)
   if (!isHealthy(node)) return sideOf(history, node, middle).every(isSilent)
   if (!mayHaveLeader(history.record.testnet)) return false
   const validators = history.names.filter(name => validatorsAt(history, middle).has(name))
@@ -167,7 +187,7 @@ function isSharedSilence(history: RunHistory, node: string, { from, to }: TimeSp
 
 const knownSides = new WeakMap<Reachability, Map<string, readonly string[]>>()
 
-/** Returns the nodes on the side of this one; none while it does not run. */
+/** Returns the nodes that are on the same side as this node, or none while it does not run. */
 function sideOf({ connectivity }: RunHistory, node: string, at: number): readonly string[] {
   const byNode = (network: Reachability) => new Map(network.sides().flatMap(side => side.map(name => [name, side])))
   return knownSides.getOrInsertComputed(connectivity.at(at), byNode).get(node) ?? []
@@ -181,12 +201,16 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
     const index = lastIndexUpTo(answers, ({ at }) => at, (from + to) / 2)
     const before = answers[index]
     const after = answers[index + 1]
-    if (name !== node && before && after && isWithin(health.get(name)!, before.at)) gaps.push(after.at - before.at)
+    if (name !== node && before && after && isWithin(timesOfNode(health, name), before.at))
+      gaps.push(after.at - before.at)
   }
   return median(gaps) ?? 0
 }
 
-/** A runner that has lost its network hears from no node and no sidecar. It does not stay like that for all of `heal.within`. */
+/**
+ * Returns whether the runner can have observed a silence reliably. A runner that has lost its network hears from no
+ * node and no sidecar, but it does not stay that way for all of `heal.within`.
+ */
 function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
   const { rounds, record } = history
   const inside = rounds.filter(({ at }) => at > time.from && at < time.to)
@@ -194,7 +218,7 @@ function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
     inside.every(
       ({ at, views, silent }) =>
         views.length >= silent.length ||
-        views.length >= silent.filter(name => isWithin(healthOf(history).get(name)!, at)).length,
+        views.length >= silent.filter(name => isWithin(timesOfNode(healthOf(history), name), at)).length,
     ) ||
     (record.statusErrors ?? []).some(({ at }) => isWithin([time], at)) ||
     time.to - time.from > record.experiment.heal.withinMs
@@ -206,7 +230,7 @@ const lagsOf = oncePerHistory(history => {
   const health = healthOf(history)
   const full = new Set(history.full)
   const derive = (round: RunRound) => {
-    const healthy = round.views.filter(({ name, seenAt }) => isWithin(health.get(name)!, seenAt - 1))
+    const healthy = round.views.filter(({ name, seenAt }) => isWithin(timesOfNode(health, name), seenAt - 1))
     return {
       healthy: new Map(healthy.map(view => [view.name, view])),
       behindAny: new Set(nodesBehind(round)),
@@ -218,8 +242,9 @@ const lagsOf = oncePerHistory(history => {
 })
 
 /**
- * Returns the times in which a node answered and had its peers, but lacked a block that another one had shown, and took
- * none until it was behind. A node may take longer to leave a branch of its own, or while a request to a node that is gone times out.
+ * Returns the times in which a node answered and had its peers, but lacked a block that another node had shown, and
+ * took no block until it had fallen behind. A node may take longer to leave a branch of its own, or while a request to
+ * a node that is gone times out.
  */
 function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[] {
   const { record, rounds, finalChain, stopped } = history
@@ -228,7 +253,7 @@ function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[]
   const blocks = keptBlocks(history)
   const usual = Math.max(1, usualPeers(history, name))
   const { blocks: kind, finality } = record.testnet
-  const { peers: neighbors, role } = history.nodeOf(name)!
+  const { peers: neighbors, role } = required(history.nodeOf(name), 'node', name)
   // Where validators or a leader send each block to their peers, healthy nodes owe that during the faults too.
   const isSent = role !== 'light' && (hasRotation(record.testnet) || kind === 'leader' || finality === 'instant')
   const isLeftBehind = (now: RunRound, peers: number): boolean => {
@@ -242,17 +267,18 @@ function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[]
     const { head, peers = 0 } = status
     const owedAt = blocks[lastIndexUpTo(blocks, ({ height }) => height, head.height) + 1]?.seenAt ?? Infinity
     if (at <= owedAt || finalChain.get(head.height) !== head.hash) continue
-    if (at < wholeAt ? !isLeftBehind(rounds[round]!, peers) : peers < usual) continue
+    const runRound = required(rounds[round], 'round', round)
+    if (at < wholeAt ? !isLeftBehind(runRound, peers) : peers < usual) continue
     const tookBlock = head.hash !== answers[index - 1]?.status.head.hash
     if (tookBlock || stalls.at(-1)?.round !== round - 1) {
       const from = tookBlock ? at : Math.max(owedAt, answers[index - 1]?.at ?? at)
       stalls.push({ from, to: at, round, isBehind: false })
     }
-    const last = stalls.at(-1)!
+    const last = required(stalls.at(-1), 'the last stall of node', name)
     Object.assign(last, {
       to: at,
       round,
-      isBehind: last.isBehind || lagsOf(history)(rounds[round]!).behindAny.has(name),
+      isBehind: last.isBehind || lagsOf(history)(runRound).behindAny.has(name),
     })
   }
   return stalls

@@ -1,9 +1,11 @@
-// Finding: after the heal every validator proposes and signs again, and the validator set changed only as the experiment allows.
+// The finding `validators`: after the heal every validator proposes and signs again, and the validator set changed only
+// as the experiment allows.
 
 import { can } from '../../../api/abilities.ts'
 import { hasSignatureOf } from '../../../api/observing/signers.ts'
 import type { Gap } from '../../../api/results/verdict.ts'
 import { hasRotation } from '../../../api/testnet/promises.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince } from '../../faults/twins/reactions.ts'
@@ -29,6 +31,7 @@ import {
   UNSIGNED_BLOCKS,
   USUAL_TURNS,
 } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
@@ -77,7 +80,7 @@ export function checkValidators(history: RunHistory): CheckResult {
       .filter(({ madeAt }) => madeAt >= since)
       .reverse(),
   })
-  // Turns count under the last set of members, but a signature is due under any.
+  // Turns are counted only since the set has had its last members, but a signature is due under any set.
   const work = workSince(Math.max(healedAt, lastMembersSince(history)))
   const { due, chain } = work
   const signed = signing(history, { ...workSince(healedAt), due })
@@ -97,20 +100,26 @@ export function checkValidators(history: RunHistory): CheckResult {
   }
 }
 
-/** Returns since when a block shows that a validator has got over the last boundary, and the last change that a fault has made. */
+/**
+ * Returns the time after which a block shows that its validator has survived the last boundary, and the last change of
+ * the set that a fault has made.
+ */
 function pastEventsAt(history: RunHistory): number {
   const changes = history.windows.flatMap(({ compiled, to }) => (compiled.traits.changesValidators ? to : []))
   return Math.max(lastCrossedAt(history), ...changes) + BOUNDARY_BLOCKS * history.record.testnet.blockIntervalMs
 }
 
-/** Returns since when the set has the members that it has at the end. */
+/** Returns since when the set has had the members that it has at the end. */
 function lastMembersSince(history: RunHistory): number {
   const members = new Set(validatorsAt(history).keys())
   const hasOthers = (weights: Weights): boolean => members.symmetricDifference(weights).size > 0
   return history.terms.findLast(term => validatorSetsIn(history, term).some(hasOthers))?.to ?? 0
 }
 
-/** Without a reported set, nobody knows the shares of the file's validators among those that it does not name. */
+/**
+ * Returns whether the shares of the file's validators are unknown. They are if the chain has other validators too, and
+ * no node reports the set.
+ */
 const hasUnknownShares = (history: RunHistory): boolean =>
   !can(history.record.testnet, 'members') &&
   history.eras.length === 0 &&
@@ -143,17 +152,24 @@ export function foreseeValidatorGaps(steady: RunHistory): Gap[] {
   return lacksProducers ? [producerGap(steady), ...unreportedSet(steady)] : unreportedSet(steady)
 }
 
+function kindOfChange(oldWeight: number, newWeight: number): keyof SetRules | undefined {
+  if (newWeight === 0) return 'leave'
+  if (oldWeight === 0) return 'join'
+  return newWeight < oldWeight ? 'loseWeight' : undefined
+}
+
+/** Judges the changes of the validator set by the rules in `heal.validators`. */
 function setChanges(history: RunHistory, rules: SetRules): Answer[] {
-  const { eras, injecting, before, faults, lastRoundAt, deadline } = history
+  const { eras, injecting, before, lastRoundAt, deadline } = history
   const changes = eras.slice(1).flatMap(({ weights, fromHeight, at }, index) => {
-    const earlier = eras[index]!.weights
+    const earlier = required(eras[index], 'era', index).weights
     // A node that catches up passes through the sets of the past.
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
       if (!can(history.record.testnet, 'members') && !history.names.includes(name)) return []
       const was = earlier.get(name) ?? 0
       const is = weights.get(name) ?? 0
-      const kind = is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
+      const kind = kindOfChange(was, is)
       return kind
         ? {
             kind,
@@ -168,13 +184,13 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   const asked = askedChanges(history, changes)
   // The chain may punish a validator whose twin ran, and may punish downtime long after it.
   const twinned = twinnedSince(history)
-  // So it may one that has no node, unless the blocks show that such validators are at work.
+  // It may also punish a validator that has no node, unless the blocks show that such validators are working.
   const isSilent = (name: string): boolean => !history.nodeOf(name) && keptBlocks(history).every(({ maker }) => maker)
   return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
-    const own = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
+    const ofKind = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
     const field = `(\`heal.validators.${kind}\` is \`${rule}\`)`
-    if (rule !== 'expected' || own.length > 0)
-      return own.map(({ name, at, fromHeight: height, text }) => {
+    if (rule !== 'expected' || ofKind.length > 0)
+      return ofKind.map(({ name, at, fromHeight: height, text }) => {
         if (rule !== 'forbidden' || twinned.has(name) || (kind !== 'join' && isSilent(name))) return passes(text)
         const failure = { text: `${text} ${field}`, at, nodes: [name], arose: { from: history.began, to: at } }
         return kind === 'join' ? fails('promise', failure) : judgePunishment(history, { name, height, text, failure })
@@ -182,11 +198,14 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
     // A later stage may still cause it.
-    return [{ ...missedHarm(history, [faults!], text, lastRoundAt < deadline), delaysStage: false }]
+    return [{ ...missedHarm(history, [faultSpanOf(history)], text, lastRoundAt < deadline), delaysStage: false }]
   })
 }
 
-/** `hasSignatures`: the blocks show who signed them, so a validator without a turn has been seen at work. */
+/**
+ * Judges whether each validator proposes blocks again. With `hasSignatures`, the blocks show who signed them, so a
+ * validator without a turn has been seen working.
+ */
 function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatures: boolean): CheckResult {
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
@@ -200,15 +219,15 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const totalIn = (weights: Weights): number =>
     weightIn(weights, owingNames) + (testnet.attackerWeight ?? 0) + weightIn(validatorsWithoutNode(history, weights))
   const isRotation = hasRotation(testnet)
-  const idleIn = (some: readonly BlockFacts[]): RunNode[] =>
-    due.filter(({ name }) => testnet.blocks !== 'leader' && some.every(({ maker }) => maker !== name))
+  const idleIn = (candidates: readonly BlockFacts[]): RunNode[] =>
+    due.filter(({ name }) => testnet.blocks !== 'leader' && candidates.every(({ maker }) => maker !== name))
   const idle = idleIn(chain)
   const pastAt = pastEventsAt(history)
   const unproven = idleIn(chain.filter(({ madeAt }) => madeAt >= pastAt))
   const aimed = new Set(
     windows
       .map(({ compiled }) => aimedAt(compiled))
-      .filter(some => some.length < names.length)
+      .filter(targets => targets.length < names.length)
       .flat(),
   )
   // A rotation promises the target of a fault a turn, however small its weight.
@@ -221,7 +240,10 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
       .map(weights => ({ weight: weights.get(name) ?? validator.weight, total: totalIn(weights) }))
       .reduce((a, b) => (b.weight / b.total < a.weight / a.total ? b : a))
     const share = Math.min(weight / total, turns?.get(name) ?? 1)
-    /** Returns after how many blocks of others chance explains its absence less often than this, whichever validator it is. */
+    /**
+     * Returns after how many blocks of other validators chance explains the absence of any one validator with a
+     * probability below `p`.
+     */
     const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - share)
     const [doubted, limit] = isRotation
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
@@ -254,24 +276,33 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
 }
 
 /**
- * Returns by validator the share of the blocks before the faults with which a turn of it began. Where nothing is promised, those
- * that shared the work must go on at that rate. Under one leader none must.
+ * Returns, for each validator, the share of the blocks before the faults with which one of its turns began. If the
+ * chain promises no schedule, the validators that shared the work must continue at that rate. Under one leader none has
+ * to.
  */
 function turnsBefore(history: RunHistory): Map<string, number> {
   const makers = keptBlocks(history).flatMap(({ madeAt, maker }) => (madeAt < history.injecting ? (maker ?? []) : []))
   const turns = makers.filter((maker, index) => maker !== makers[index - 1])
   if (turns.length - 1 < SHARED_BLOCKS * makers.length) return new Map()
-  return new Map([...Map.groupBy(turns, name => name)].map(([name, own]) => [name, own.length / makers.length]))
+  return new Map(
+    [...Map.groupBy(turns, name => name)].map(([name, itsTurns]) => [name, itsTurns.length / makers.length]),
+  )
 }
 
-/** Counts the blocks and empty slots since the last block that may be the validator's. One that names no producer may be. */
+/**
+ * Counts the blocks and empty slots since the last block that may be the validator's. A block that names no producer
+ * may be.
+ */
 function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[], since: number) {
-  const own = chain.findIndex(
+  const lastIndex = chain.findIndex(
     ({ maker, isSigned, hash }, index) => maker === name || !isSigned || (chain[index - 1]?.parent ?? hash) !== hash,
   )
-  const from = chain[own]?.madeAt ?? since
-  const empty = history.record.testnet.blocks === 'slots' ? emptySlots(history)!.filter(({ at }) => at > from) : []
-  const made = own < 0 ? chain.length : own
+  const from = chain[lastIndex]?.madeAt ?? since
+  const empty =
+    history.record.testnet.blocks === 'slots'
+      ? required(emptySlots(history), 'the list of empty slots').filter(({ at }) => at > from)
+      : []
+  const made = lastIndex < 0 ? chain.length : lastIndex
   return { from, made, count: made + empty.length }
 }
 
@@ -286,13 +317,14 @@ function soleValidators(history: RunHistory, { height, madeAt }: BlockFacts): st
 }
 
 /**
- * A validator that was missing in most signatures before the faults may only be slow, and owes none. A validator that has the quorum alone
- * commits its blocks before they reach the others, and a node that sees the commit first does not vote. So the others may miss those blocks,
- * but each still owes one signature.
+ * Judges whether each validator signs blocks again. A validator that was missing from most blocks' signatures before
+ * the faults may only be slow, and need not sign. A validator that has the quorum alone commits its blocks before they
+ * reach the others, and a node that sees the commit first does not vote. So the others may miss those blocks, but each
+ * must still sign one block.
  */
 function signing(history: RunHistory, { since, due, chain }: Work): CheckResult {
   const { events, blocks, began, injecting } = history
-  /** Holds for each block those of `due` whose signature no node had. */
+  /** For each block, the validators among `due` whose signature no node had. */
   const missing = new Map<string, readonly RunNode[]>()
   for (const { event } of events('block')) {
     if (!event.unsigned && event.unsignedBits === undefined) continue
@@ -318,7 +350,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const outrunBy = missed.flatMap(block => soleValidators(history, block).find(sole => sole !== name) ?? [])
     const count = missed.length - outrunBy.length
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
-    // One that is often late is missing in longer runs.
+    // A validator that is often late is missing from more consecutive blocks, so its limit is higher.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
     if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS && from >= pastAt)) return []
     if (last >= 0 && missed.length <= REPEATS)

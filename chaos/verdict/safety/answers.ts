@@ -1,4 +1,5 @@
-// Finding: an answer about a block is the same on every node and at every time, and a node goes on giving it (ADR 142).
+// The finding `answers`: an answer about a block is the same on every node and at every time, and a node keeps giving
+// it (ADR 142).
 
 import { can } from '../../../api/abilities.ts'
 import {
@@ -11,9 +12,11 @@ import {
 import { type Gap, MAX_EVIDENCE } from '../../../api/results/verdict.ts'
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
 import { shortHash } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { indexWithinMs } from '../../history/chain/head-ranges.ts'
+import { groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { timelineOf } from '../../history/nodes/timeline.ts'
 import { firstLines, moment } from '../../history/wording.ts'
@@ -64,8 +67,9 @@ export function checkAnswers(history: RunHistory): CheckResult {
 }
 
 /**
- * Whether both answers are about the same block. A height stands for one unless the run had two blocks there. If it saw
- * none, a node that promises to keep nothing may have made another after a restart. Other checks judge forks and losses.
+ * Returns whether both answers are about the same block. A height identifies a block unless the run had two blocks
+ * there. If the run saw no block at that height, a node that promises to keep nothing may have made another one after a
+ * restart. Other checks judge forks and losses.
  */
 function isAboutOneBlock(history: RunHistory, { block, height, first, second }: AnswerPair): boolean {
   if (block !== undefined || height === undefined) return true
@@ -75,7 +79,10 @@ function isAboutOneBlock(history: RunHistory, { block, height, first, second }: 
   return restarts.every(({ startedAt }) => startedAt > second.at)
 }
 
-/** Two answers do not show which of them is right, so the sentence blames neither. */
+/**
+ * Returns the violation in a pair of answers, if there is one. Two answers do not show which of them is right, so its
+ * sentence blames neither.
+ */
 function violationIn(history: RunHistory, pair: AnswerPair): Violation | undefined {
   const { name, block, height, first, second } = pair
   const wrong = differencesOf(first, second).filter(difference => !isAllowed(difference, first, second))
@@ -85,13 +92,13 @@ function violationIn(history: RunHistory, pair: AnswerPair): Violation | undefin
   const field = wrong[0].path && ` in \`${wrong[0].path}\``
   const [earlier, later] = shownValues(wrong[0])
   const isOneNode = first.node === second.node
-  const given =
+  const contrast =
     first.kind === second.kind
       ? `${first.node} answered ${first.kind} with ${earlier}, and ${isOneNode ? 'later' : second.node} with ${later}`
       : `${first.node} answered ${first.kind} with ${earlier}, and ${isOneNode ? '' : `${second.node} `}${second.kind} with ${later}`
   const lineOf = ({ node, at, request }: GivenAnswer): string => `${node} ${moment(history, at)}: ${request}`
   return {
-    text: `two answers about ${subject} differ${field}: ${given}`,
+    text: `two answers about ${subject} differ${field}: ${contrast}`,
     at: second.at,
     nodes: [...new Set([first.node, second.node])],
     evidence: [lineOf(first), lineOf(second), ...firstLines(wrong.slice(1).map(differenceLine), MAX_EVIDENCE / 2)],
@@ -115,8 +122,9 @@ function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
       .filter(difference => isAllowed(difference, first, second))
       .map(difference => (difference.path ? `\`${fieldOf(difference)}\` of ${second.kind}` : second.kind)),
   )
-  if (fields.length === 0) return []
-  const { first, second } = across[0]!
+  const [example] = across
+  if (!example || fields.length === 0) return []
+  const { first, second } = example
   const named = firstLines([...new Set(fields)], MAX_EVIDENCE / 2).join(', ')
   return [
     `different builds, as on ${listed([...new Set([first.node, second.node])])}, differ in additional fields or in formatting: ${named}`,
@@ -126,8 +134,8 @@ function remarksOnBuilds(pairs: readonly AnswerPair[]): string[] {
 /** Judges each kind of question for each build by itself, because another build may not know it. */
 function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
   const within = { ms: indexWithinMs(history.record.testnet), field: 'promises.indexWithin' }
-  return [...Map.groupBy(all, ({ kind, build }) => `${kind} ${build}`).values()].flatMap(ofKind => {
-    const { kind } = ofKind[0]!
+  return [...groupByKey(all, ({ kind, build }) => `${kind} ${build}`).values()].flatMap(ofKind => {
+    const { kind } = ofKind[0]
     const tries = owedTries(history, ofKind).map(({ node, start, end, height, error }) => {
       const request = `${kind} about block ${height}`
       return { node, start, end, request, failed: error !== undefined, reason: error }
@@ -139,10 +147,12 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 }
 
 /**
- * Leaves out the errors about what a node need not serve. It owes what a node with its settings has answered, and what its build
- * has answered elsewhere, unless its error says that it keeps no such thing. It owes the data of a block for as long as
- * it has the block, and a state or an index for new blocks, down to the greatest depth at which those were served.
- * The file says itself whether the answer to one of its requests is kept.
+ * Leaves out the errors about what a node need not serve.
+ * - A node must serve what a node with its settings has answered.
+ * - It must also serve what its build has answered elsewhere, unless its error says that it does not keep that data.
+ * - It must serve the data of a block for as long as it has the block.
+ * - It must serve a state or an index for new blocks, down to the greatest depth at which those were served.
+ * - For a request from the testnet's file, the file says whether the answer is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
   const { testnet } = history.record
@@ -167,11 +177,11 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
 
 /** Names the kinds of questions that a node has never answered. */
 function unservedLines(tries: readonly NodeTry[]): string[] {
-  const unserved = [...Map.groupBy(tries, ({ node, kind }) => `${node} ${kind}`).values()]
-    .filter(own => own.every(({ error }) => error !== undefined))
-    .map(([first]) => first!)
-  return [...Map.groupBy(unserved, ({ kind }) => kind)].map(
-    ([kind, same]) => `${listed(same.map(({ node }) => node))} never answered ${kind}: ${same[0]!.error}`,
+  const unserved = [...groupByKey(tries, ({ node, kind }) => `${node} ${kind}`).values()]
+    .filter(ofNode => ofNode.every(({ error }) => error !== undefined))
+    .map(([first]) => first)
+  return [...groupByKey(unserved, ({ kind }) => kind)].map(
+    ([kind, same]) => `${listed(same.map(({ node }) => node))} never answered ${kind}: ${same[0].error}`,
   )
 }
 
@@ -183,21 +193,23 @@ function gapsOf(checks: readonly AnswerCheck[], tries: readonly NodeTry[]): Gap[
   const unanswered = [...Map.groupBy(tries, ({ kind }) => kind)]
     .filter(([, all]) => all.every(({ isListed, error }) => isListed && error !== undefined))
     .map(([kind, all]) => ({
-      reason: `no node answered \`${kind}\` (${all.at(-1)!.error})`,
+      reason: `no node answered \`${kind}\` (${required(all.at(-1), 'the last try of', kind).error})`,
       fix: 'correct the request',
     }))
   return [...unasked, ...unanswered]
 }
 
-/** Whether a node has only just started, and is still to be asked about its blocks. */
+/** Returns whether a node has only just started, and has yet to be asked about its blocks. */
 function awaitsQuestions(history: RunHistory, checks: readonly AnswerCheck[]): boolean {
   // The questions begin after `indexWithin`, and get as long again.
   const since = history.lastRoundAt - 2 * indexWithinMs(history.record.testnet)
   return history.expected.some(node => {
     const startedAt = timelineOf(history, node).processes.at(-1)?.answers[0]?.at ?? -Infinity
-    const own = checks.filter(check => check.node === node)
-    const latest = own.at(-1)
+    const ofNode = checks.filter(check => check.node === node)
+    const latest = ofNode.at(-1)
     if (latest?.isReviewing && latest.end > since) return true
-    return startedAt > since && own.length > 0 && !own.some(({ start, blocks }) => start > startedAt && blocks > 0)
+    return (
+      startedAt > since && ofNode.length > 0 && !ofNode.some(({ start, blocks }) => start > startedAt && blocks > 0)
+    )
   })
 }

@@ -1,15 +1,18 @@
-// Finding: no final blocks contradict each other, no running node gives one up, and none became final without the quorum.
+// The finding `fork`: no final blocks contradict each other, no running node gives up a final block, and no block
+// became final without the quorum.
 
 import { can } from '../../../api/abilities.ts'
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import type { Gap } from '../../../api/results/verdict.ts'
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { type BlockFacts, madeAfter, proposedAfter } from '../../history/chain/blocks.ts'
 import { areOnOneChain } from '../../history/chain/chains.ts'
 import { validatorSetsIn, validatorsOfHeight } from '../../history/chain/validator-sets.ts'
 import { CLOCK_MS, SPELL_MS } from '../../history/constants.ts'
+import { groupByKey } from '../../history/groups.ts'
 import { connectivityUnder, type RunHistory } from '../../history/history.ts'
 import { highestFinalized } from '../../history/rounds.ts'
 import { moment } from '../../history/wording.ts'
@@ -29,12 +32,15 @@ export interface FinalityReport {
   readonly height: number
 }
 
-/** Returns whether the nodes are all validators that there are. Of a genesis that others have made, only reports show that. */
+/**
+ * Returns whether every validator is a node of the testnet. If Trellis did not make the genesis, only the reported
+ * validator sets can show that.
+ */
 const knowsAllWeights = ({ record: { testnet }, eras, names }: RunHistory): boolean =>
   can(testnet, 'members') ||
   (eras.length > 0 && eras.every(({ weights }) => weights.keys().every(name => names.includes(name))))
 
-/** Whether the file or its protocol says how soon blocks become final. */
+/** Returns whether the file or its protocol says how soon blocks become final. */
 const describesFinality = ({ finality, finalityDistance }: TestnetFacts): boolean =>
   finality !== 'reported' || finalityDistance !== undefined
 
@@ -69,7 +75,7 @@ export function checkFork(history: RunHistory): CheckResult {
   const reverted = setbacks.flatMap(it =>
     it.isCertain ? { ...it, ...(!can(record.testnet, 'starts') && { premises: ['disk' as const] }) } : [],
   )
-  // Otherwise only the client knows when a block may become final.
+  // Without votes, only the client knows when a block may become final.
   const isVoted = isFinalByVotes(finality)
   // The user's commands do not show exactly when which votes could pass.
   const knowsVoters = isVoted && can(record.testnet, 'linkRules') && knowsAllWeights(history)
@@ -95,20 +101,25 @@ export function checkFork(history: RunHistory): CheckResult {
   }
 }
 
-/** The first report of each node and block, from events and, where these are missing, from samples. */
+/**
+ * Returns each node's first report of each final block. It uses the events, and the samples where events are missing.
+ */
 export function finalityReports({ events, rounds }: RunHistory): FinalityReport[] {
   const byNode = new Map<string, Map<string, FinalityReport>>()
   const add = (node: string, at: number, { hash, height }: BlockRef, earlierMs: number): void => {
-    const own = byNode.getOrInsertComputed(node, () => new Map())
-    if (at < (own.get(hash)?.at ?? Infinity) - earlierMs) own.set(hash, { node, at, hash, height })
+    const reports = byNode.getOrInsertComputed(node, () => new Map())
+    if (at < (reports.get(hash)?.at ?? Infinity) - earlierMs) reports.set(hash, { node, at, hash, height })
   }
   for (const { node, event } of events('finalized')) add(node, event.at, event, 0)
-  // An event says when exactly. One that is much later is that of another process, which learned it again.
+  // An event has the exact time. But an event that is much later than a sample comes from another process, which
+  // learned of the block again.
   for (const { digests, answeredAt } of rounds)
-    for (const [node, { finalized }] of digests) add(node, answeredAt.get(node)!, finalized, SPELL_MS)
-  return [...byNode.values()].flatMap(own => [...own.values()])
+    for (const [node, { finalized }] of digests)
+      add(node, required(answeredAt.get(node), 'the answer of node', node), finalized, SPELL_MS)
+  return [...byNode.values()].flatMap(reports => [...reports.values()])
 }
 
+/** Returns the pairs of final blocks that are on different branches. */
 function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const conflict = (a: FinalityReport, b: FinalityReport): Violation => {
     const at = Math.max(a.at, b.at)
@@ -119,18 +130,19 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
   }
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const inOrder = reports.filter(({ height }) => height > 0).sort((a, b) => a.at - b.at)
-  const ladder = [...Map.groupBy(inOrder, ({ height }) => height).values()].sort(([a], [b]) => a!.height - b!.height)
+  const ladder = [...groupByKey(inOrder, ({ height }) => height).values()].sort(([a], [b]) => a.height - b.height)
   return ladder.flatMap(([first, ...others], index) => {
-    const rival = others.find(({ hash }) => hash !== first!.hash)
-    if (rival) return conflict(first!, rival)
+    const rival = others.find(({ hash }) => hash !== first.hash)
+    if (rival) return conflict(first, rival)
     const upper = ladder[index + 1]?.[0]
-    return upper && areOnOneChain(history, first!, upper) === false ? conflict(first!, upper) : []
+    return upper && areOnOneChain(history, first, upper) === false ? conflict(first, upper) : []
   })
 }
 
 /**
- * Blocks that a node reports as finalized although the quorum's votes cannot have reached it. Votes for the next checkpoint
- * finalize a checkpoint, so they were cast after that block was made and travelled over the links that existed since.
+ * Returns the blocks that a node reports as final although the votes of a quorum cannot have reached it. A checkpoint
+ * is finalized by the votes for the next checkpoint. So those votes were cast after that block was made, and travelled
+ * over the links that existed since.
  */
 function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const { record, names, windows } = history
@@ -204,13 +216,14 @@ function unsignedByOthers({ events, nodes, record }: RunHistory): Map<string, Re
 function lastSendIn(history: RunHistory, { hash, seenAt }: BlockFacts): number {
   const { log } = workloadOf(history)
   const transactions = log.blocks.get(hashKey(hash))?.transactions ?? []
-  const times = transactions.map(({ id }) =>
-    log.find(id)!.sends.reduce((at, { start }) => Math.min(at, start), Infinity),
-  )
+  const times = transactions.map(({ id }) => log.get(id).sends.reduce((at, { start }) => Math.min(at, start), Infinity))
   return times.reduce((latest, at) => (at <= seenAt ? Math.max(latest, at) : latest), -Infinity)
 }
 
-/** The earliest time of votes that finalize a block, given a time before which they were cast. */
+/**
+ * Returns a function that gives the earliest time of the votes that finalize a block. `before` is a time by which they
+ * had been cast.
+ */
 function firstVotes({ blocks, record }: RunHistory): (block: BlockFacts, before: number) => number {
   const { checkpointInterval, blockIntervalMs } = record.testnet
   if (record.testnet.finality === 'instant') return block => proposedAfter({ blocks, record }, block)

@@ -1,4 +1,4 @@
-// Finding: no node has proof that an honest validator signed twice.
+// The finding `signing`: no node has proof that an honest validator signed twice.
 
 import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
@@ -47,7 +47,10 @@ export function checkSigning(history: RunHistory): CheckResult {
   }
 }
 
-/** Returns a function that says whether a twin explains a proof of double signing: one of this run, or of an earlier one. */
+/**
+ * Returns a function that says whether a twin explains a proof of double signing. A twin is a second node with a
+ * validator's key, which this run or an earlier one has started.
+ */
 function twinFinder(history: RunHistory): (proof: EventOf<'equivocation'>) => boolean {
   const twinned = twinnedSince(history)
   const firstHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))

@@ -1,10 +1,12 @@
-// Finding: nodes that have executed the same block have the same state, of which the validator set is a part.
+// The finding `state`: nodes that have executed the same block have the same state, including the same validator set.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { shortHash } from '../../../api/values/hash.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { REPEATS } from '../../history/constants.ts'
+import { groupByKey } from '../../history/groups.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, outsiders } from '../../history/wording.ts'
@@ -14,18 +16,18 @@ export function checkState(history: RunHistory): CheckResult {
   const reports = history.record.samples.flatMap(({ node, at, status }) =>
     status?.state ? [{ node, at, ...status.state }] : [],
   )
-  const compared = [...Map.groupBy(reports, ({ hash }) => hash).values()].filter(ofBlock =>
-    ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
+  const compared = [...groupByKey(reports, ({ hash }) => hash).values()].filter(ofBlock =>
+    ofBlock.some(({ node }) => node !== ofBlock[0].node),
   )
   const otherSets = findOtherValidatorSets(history)
   const splits = compared
-    .map(ofBlock =>
-      [...Map.groupBy(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })),
-    )
+    .map(ofBlock => [...groupByKey(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })))
     .filter(sides => sides.length > 1)
-  // Only two nodes may have been seen at the first such block. Later ones show which of the two is alone.
+  // Only two nodes may have been sampled at the first block that differs. Later blocks show which of the two is alone.
   const [odd] = splits.map(sides => outsiders(sides.map(nodesOf))).sort((a, b) => a.length - b.length)
-  const roots = splits.map(sides => divergence(history, 'state roots', sides[1]!.its[0]!, sides, odd))
+  const roots = splits.map(sides =>
+    divergence(history, 'state roots', required(sides[1], 'the second side').its[0], sides, odd),
+  )
   const failures = proofsOf([...roots, ...otherSets])
   const unseen = uncompared(history, reports, compared.flat())
   const text = `no state of ${listed(unseen, 3)} since the heal could be compared with that of another node`
@@ -69,9 +71,9 @@ function divergence(
 }
 
 /**
- * Returns where a node began to report another validator set than most nodes at the same time and on the same head. It may report a
- * new set shortly before or after the block that begins it, but not on REPEATS heads in a row. Where the disagreement has halted the
- * chain, it may not last longer than a node may stand behind.
+ * Returns where a node began to report another validator set than most nodes did at the same time and on the same head.
+ * A node may report a new set shortly before or after the block that begins it, but not on `REPEATS` heads in a row. If
+ * the disagreement has halted the chain, it may not last longer than a node may be behind.
  */
 function findOtherValidatorSets(history: RunHistory): Violation[] {
   const sets = new Map<string, { readonly set: string; readonly fromHeight: number }>()
@@ -90,13 +92,13 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
   /** Holds for each node the heads on which it has differed since it last agreed, each with the time at which that began. */
   const streaks = new Map<string, { readonly first: Violation; readonly heads: Map<string, number> }>()
   const found = new Set<Violation>()
-  for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
+  for (const onOneHead of groupByKey(reports, ({ round, hash }) => `${round} ${hash}`).values()) {
     if (onOneHead.length < 2) continue
     const holders = Map.groupBy(onOneHead, ({ set }) => set)
     const sides = [...holders.values()].map((its, index) => ({ name: `set ${index + 1}`, its }))
-    const here = divergence(history, 'validator sets', onOneHead[0]!, sides)
+    const here = divergence(history, 'validator sets', onOneHead[0], sides)
     for (const { node, set, hash, at, isOfNextBlock } of onOneHead) {
-      if (2 * holders.get(set)!.length > onOneHead.length) {
+      if (2 * required(holders.get(set), 'the set of node', node).length > onOneHead.length) {
         streaks.delete(node)
         continue
       }
@@ -113,7 +115,10 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
 
 type Reports = readonly { readonly node: string; readonly at: number }[]
 
-/** Returns the nodes that report states, but none since the heal of a block for which another node has reported one. */
+/**
+ * Returns the nodes that report states, but have reported none since the heal that could be compared with that of
+ * another node.
+ */
 function uncompared(history: RunHistory, reports: Reports, compared: Reports): string[] {
   const healedAt = healOf(history)?.last.at
   const reporting = new Set(reports.map(({ node }) => node)).intersection(new Set(history.expected))

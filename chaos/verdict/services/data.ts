@@ -1,16 +1,18 @@
-// Whether the data of a service agrees with that of its node. The chain moves on between the two requests, and a sound service
-// lags, so only a difference that stays can fail a run.
+// Judges whether the data of a service agrees with that of its node. The chain moves on between the two requests, and
+// even a sound service lags, so only a lasting difference can fail a run.
 
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { REPEATS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment } from '../../history/wording.ts'
 import type { RecordedReading } from '../../journal/record.ts'
+import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { type Answer, doubts, missedLimit, passes } from '../answer.ts'
 
 interface Times {
-  /** When the nodes had healed, when the service had caught up, and when its time is over. */
+  /** `since` is when the nodes had healed, `from` when the service had caught up, and `dueAt` when its time is over. */
   readonly since: number
   readonly from: number
   readonly dueAt: number
@@ -20,12 +22,26 @@ interface Times {
 const trailing = <T>(items: readonly T[], holds: (item: T) => unknown): T[] =>
   items.slice(items.findLastIndex(item => !holds(item)) + 1)
 
-/** `all`: the readings of the service, with the one from before the faults. `own`: the history of the services. */
-export function judgeData(own: RunHistory, all: readonly RecordedReading[], { since, from, dueAt }: Times): Answer {
-  const lagMs = followsWithinMs(own.record.testnet)
-  const lastsMs = Math.max(lagMs, own.record.experiment.heal.withinMs / 2)
+/** Returns the time from the first of these readings to the last. The list must not be empty. */
+const timeOfReadings = (readings: readonly RecordedReading[]): TimeSpan => ({
+  from: required(readings[0], 'the first reading').at,
+  to: required(readings.at(-1), 'the last reading').at,
+})
+
+/**
+ * Returns the answer on the data of one service.
+ * @param serviceHistory The history of the services.
+ * @param all The readings of the service, including the one from before the faults.
+ */
+export function judgeData(
+  serviceHistory: RunHistory,
+  all: readonly RecordedReading[],
+  { since, from, dueAt }: Times,
+): Answer {
+  const lagMs = followsWithinMs(serviceHistory.record.testnet)
+  const lastsMs = Math.max(lagMs, serviceHistory.record.experiment.heal.withinMs / 2)
   const readings = all.filter(({ at }) => at >= from)
-  const last = readings.at(-1)!
+  const last = required(readings.at(-1), 'the last reading of a service')
   const { service: name, node } = last
   /** Returns the answer of the node that the service agrees with. Without a height in the requests, it may be a little older. */
   const matchOf = (reading: RecordedReading) => {
@@ -34,11 +50,15 @@ export function judgeData(own: RunHistory, all: readonly RecordedReading[], { si
     const candidates = [reading, ...(comparison?.isPinned ? [] : earlier)].flatMap(each => each.comparison ?? [])
     return candidates.find(each => each.node === comparison?.service)
   }
-  const hasLasted = (some: readonly RecordedReading[]): boolean =>
-    some.length >= REPEATS && some.at(-1)!.at >= dueAt && some.at(-1)!.at - some[0]!.at >= lastsMs
-  const missed = (some: readonly RecordedReading[], text: string, evidence: readonly string[] = []): Answer => {
-    const miss = { from: some[0]!.at, to: own.lastRoundAt, node: name, missedMs: some.at(-1)!.at - some[0]!.at - lagMs }
-    return missedLimit(own, miss, { text, evidence })
+  const hasLasted = (streak: readonly RecordedReading[]): boolean => {
+    if (streak.length < REPEATS) return false
+    const time = timeOfReadings(streak)
+    return time.to >= dueAt && time.to - time.from >= lastsMs
+  }
+  const missed = (streak: readonly RecordedReading[], text: string, evidence: readonly string[] = []): Answer => {
+    const time = timeOfReadings(streak)
+    const miss = { from: time.from, to: serviceHistory.lastRoundAt, node: name, missedMs: time.to - time.from - lagMs }
+    return missedLimit(serviceHistory, miss, { text, evidence })
   }
 
   const differing = trailing(
@@ -47,11 +67,15 @@ export function judgeData(own: RunHistory, all: readonly RecordedReading[], { si
   )
   const { differences = [], isPinned = false } = differing.at(-1)?.comparison ?? {}
   const lasting = differences
-    .map(text => ({ text, seen: trailing(differing, it => isPinned || it.comparison!.differences.includes(text)) }))
+    .map(text => ({
+      text,
+      seen: trailing(differing, it => isPinned || required(it.comparison, 'a comparison').differences.includes(text)),
+    }))
     .filter(({ seen }) => hasLasted(seen))
-  if (lasting.length > 0) {
-    const { text, seen } = lasting[0]!
-    const said = `the data of ${name} still differed from that of ${node} ${moment(own, seen.at(-1)!.at)}: ${text}`
+  const [firstLasting] = lasting
+  if (firstLasting) {
+    const { text, seen } = firstLasting
+    const said = `the data of ${name} still differed from that of ${node} ${moment(serviceHistory, timeOfReadings(seen).to)}: ${text}`
     return missed(
       seen,
       said,
@@ -65,11 +89,14 @@ export function judgeData(own: RunHistory, all: readonly RecordedReading[], { si
   // A request that has never had a fitting answer may be wrong itself.
   const isSuspect = failureOf(last)?.isMistake && !all.some(({ comparison }) => comparison)
   if (hasLasted(unanswered) && !isSuspect && (last.silence ?? failureOf(last)))
-    return missed(unanswered, `${name} gave no data for ${span(last.at - unanswered[0]!.at)}: ${why}`)
+    return missed(unanswered, `${name} gave no data for ${span(last.at - timeOfReadings(unanswered).from)}: ${why}`)
 
   const agreed = readings.findLast(reading => matchOf(reading)?.isEmpty === false)
   if (agreed && last.at - agreed.at <= lagMs)
-    return passes(`its data agreed with that of ${node} (${matchOf(agreed)!.summary})`, agreed !== last)
+    return passes(
+      `its data agreed with that of ${node} (${required(matchOf(agreed), 'the matching answer of', node).summary})`,
+      agreed !== last,
+    )
   const isOpen = last.at < dueAt
   if (!last.comparison)
     return doubts(

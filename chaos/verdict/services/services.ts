@@ -1,12 +1,15 @@
-// Findings: one for each service. It did not crash, it caught up after the heal, and its data agrees with that of its node.
+// One finding for each service: it did not crash, it caught up after the heal, and its data agrees with that of its
+// node. A service is a program beside the chain, such as an indexer.
 
 import { hasFinishedTask } from '../../../api/observing/node-exit.ts'
 import type { Gap } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { serviceHistoryOf } from '../../faults/history-of.ts'
 import { unseenWrites } from '../../faults/host/unseen-writes.ts'
 import { SPELL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import { followsWithinMs, healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { whyBehind } from '../../history/nodes/services.ts'
@@ -24,20 +27,20 @@ const ALLOW_EXITS = 'if it is meant to end, list it in `spec.compose.allowExits`
 export function checkService(history: RunHistory, service: RunService): CheckResult {
   const { name, uses, hasProgress, hasCompare } = service
   const { faults, record, stopped } = history
-  const own = serviceHistoryOf(history)
+  const serviceHistory = serviceHistoryOf(history)
   const within = span(record.experiment.heal.withinMs)
   const demands = [hasProgress && 'caught up', hasCompare && 'the same data as its node'].filter(Boolean).join(', and ')
   const result = (more: readonly Answer[], remark?: string): CheckResult => ({
-    answers: [...processAnswers(own, service), ...more]
-      .map(answer => unlessExcused(own, answer, ['start']))
+    answers: [...processAnswers(serviceHistory, service), ...more]
+      .map(answer => unlessExcused(serviceHistory, answer, ['start']))
       // Whatever disturbs a node also disturbs the services that use it.
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
     limit: `no crash${demands && `; within ${within} ${timePhrasesOf(history).afterLast} ${demands}`}`,
-    checked: { count: own.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
-    gaps: [...untestedByReorgs(history, service), ...unseenWrites(own, name).slice(0, 1)],
+    checked: { count: serviceHistory.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
+    gaps: [...untestedByReorgs(history, service), ...unseenWrites(serviceHistory, name).slice(0, 1)],
     remarks: remark ? [`the data of ${name} was not checked: ${remark}`] : [],
   })
-  const exits = own.record.exits?.filter(({ node }) => node === name) ?? []
+  const exits = serviceHistory.record.exits?.filter(({ node }) => node === name) ?? []
   if (service.allowsExits) {
     const text = `${name} ended ${plural(exits.length, 'time')}, which \`spec.compose.allowExits\` allows`
     return { answers: faults ? [passes(text)] : [] }
@@ -45,24 +48,24 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const end = exits.at(-1)
   if (service.mayFinish && end && hasFinishedTask(exits)) {
     if (!faults) return { answers: [] }
-    const text = `${name} finished with exit code 0 ${moment(own, end.at)}`
+    const text = `${name} finished with exit code 0 ${moment(serviceHistory, end.at)}`
     // A daemon that gives up because of a fault may end in the same way.
     const doubt = `${text}, perhaps because of a fault; ${ALLOW_EXITS}`
     return { answers: [end.at < faults.from ? passes(text) : doubts('service-ended', doubt)] }
   }
-  const hasRun = exits.length > 0 || own.rounds.some(({ digests }) => digests.has(name))
+  const hasRun = exits.length > 0 || serviceHistory.rounds.some(({ digests }) => digests.has(name))
   if (service.mayFinish && !hasRun) return { answers: [] }
-  const unsteady = service.neededBy && findUnsteadiness(own, name)
+  const unsteady = service.neededBy && findUnsteadiness(serviceHistory, name)
   if (unsteady) return { answers: [], gaps: [unsteady] }
   if (!faults) return result([])
-  const down = own.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
+  const down = serviceHistory.stopped.has(name) ? [name] : uses.every(node => stopped.has(node)) ? uses : []
   if (down.length > 0) return result([], `a fault keeps ${listed(down)} down`)
   // The work of a relayer shows in the finding of its bridge.
   const isRelayer = record.testnet.uses?.some(({ by }) => by === name)
   const remark = hasCompare || service.neededBy || isRelayer ? undefined : 'it has no `compare`'
-  const isSilent = !own.rounds.at(-1)?.digests.has(name)
+  const isSilent = !serviceHistory.rounds.at(-1)?.digests.has(name)
   const awaited = uses.filter(node => stopped.has(node))
-  // Trellis itself keeps it from starting, so its silence is no failure.
+  // Trellis itself keeps the service from starting, so its silence is not a failure.
   if (isSilent && awaited.length > 0 && !service.neededBy) {
     const text = `${name} starts only when all its nodes are ready, and a fault keeps ${listed(awaited)} down`
     return result([doubts('missing-data', text, true)], remark)
@@ -78,9 +81,11 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const first = hasProgress ? after.findIndex(reading => !whyBehind(reading, goal)) : 0
   return result(
     [
-      ...(hasProgress ? [judgeProgress(own, after, { first, goal, dueAt })] : []),
-      ...(hasProgress && first >= 0 ? judgeStall(history, own, after.slice(first)) : []),
-      ...(hasCompare && first >= 0 ? [judgeData(own, readings, { since, from: after[first]!.at, dueAt })] : []),
+      ...(hasProgress ? [judgeProgress(serviceHistory, after, { first, goal, dueAt })] : []),
+      ...(hasProgress && first >= 0 ? judgeStall(history, serviceHistory, after.slice(first)) : []),
+      ...(hasCompare && first >= 0
+        ? [judgeData(serviceHistory, readings, { since, from: required(after[first], 'reading', first).at, dueAt })]
+        : []),
       ...running,
     ],
     remark,
@@ -101,45 +106,55 @@ function findUnsteadiness({ record, injecting, before }: RunHistory, name: strin
   }
 }
 
-/** The checks of the nodes' processes apply as they are. A service has the fields of `client.exec` itself. */
-function processAnswers(own: RunHistory, { name, neededBy }: RunService): Answer[] {
+/**
+ * Applies the checks of crashes and alarms to a service. Their advice is reworded, because a service has the fields of
+ * `client.exec` directly.
+ */
+function processAnswers(serviceHistory: RunHistory, { name, neededBy }: RunService): Answer[] {
   const usualLimit = `only faults end it${neededBy ? `; ${ALLOW_EXITS}` : ''}`
-  const answers = [...checkCrash(own).answers, ...checkAlarms(own).answers]
+  const answers = [...checkCrash(serviceHistory).answers, ...checkAlarms(serviceHistory).answers]
     .filter(({ nodes }) => nodes?.includes(name))
     .map(({ limit = usualLimit, text, ...answer }) => ({
       ...answer,
       text: text.replace('client.exec.', ''),
       limit: limit.replaceAll('`client.exec.', 'its `'),
     }))
-  return answers.length > 0 || !own.faults ? answers : [passes(`${name} did not crash`)]
+  return answers.length > 0 || !serviceHistory.faults ? answers : [passes(`${name} did not crash`)]
 }
 
 /**
- * Returns the height to reach and the time for it. That is the node's first block after the heal, and above the service's first height
- * since then, which may be that of a dead branch. So no earlier state can pass for it.
+ * Returns the height that the service must reach, and by when. The goal is the node's first block after the heal. If
+ * possible, it is also above the service's first height since the heal, which may be that of a dead branch. So no
+ * earlier state can be mistaken for the goal.
  */
 function goalOf({ rounds, deadline, record }: RunHistory, readings: readonly RecordedReading[], since: number) {
-  const { node } = readings[0]!
-  const heights = rounds.flatMap(({ at, digests }) =>
-    at >= since && digests.has(node) ? { at, height: digests.get(node)!.head.height } : [],
-  )
+  const { node } = required(readings[0], 'the first reading of a service')
+  const heights = rounds.flatMap(({ at, digests }) => {
+    const status = digests.get(node)
+    return at >= since && status ? { at, height: status.head.height } : []
+  })
   const { height = 0 } = heights[0] ?? {}
-  const own = readings.find(({ progress }) => progress?.height !== undefined)?.progress?.height ?? 0
-  const passed = [Math.max(height, own), height].find(each => heights.some(later => later.height > each))
+  const serviceHeight = readings.find(({ progress }) => progress?.height !== undefined)?.progress?.height ?? 0
+  const passed = [Math.max(height, serviceHeight), height].find(each => heights.some(later => later.height > each))
   const goal = passed === undefined ? height : passed + 1
   const reachedAt = heights.find(later => later.height >= goal)?.at ?? since
   return { goal, dueAt: Math.max(deadline, reachedAt + followsWithinMs(record.testnet)) }
 }
 
 /** Returns an answer if the service stands still at the end while its node goes on. `readings` begin where it had caught up. */
-function judgeStall({ rounds, record }: RunHistory, own: RunHistory, readings: readonly RecordedReading[]): Answer[] {
+function judgeStall(
+  { rounds, record }: RunHistory,
+  serviceHistory: RunHistory,
+  readings: readonly RecordedReading[],
+): Answer[] {
   const heights = readings.flatMap(({ at, progress }) =>
     progress?.height === undefined ? [] : { at, height: progress.height },
   )
-  const last = readings.at(-1)!
+  const last = required(readings.at(-1), 'the last reading of a service')
   const height = heights.at(-1)?.height
   if (height === undefined || last.progressFailure?.side === 'node') return []
-  const reachedAt = heights[heights.findLastIndex(each => each.height !== height) + 1]!.at
+  const reachedIndex = heights.findLastIndex(each => each.height !== height) + 1
+  const reachedAt = required(heights[reachedIndex], 'the first reading at height', height).at
   const ahead = rounds.flatMap(({ at, digests }) => {
     const head = digests.get(last.node)?.head.height ?? 0
     return at >= reachedAt && at <= last.at && head > height ? { at, head } : []
@@ -147,34 +162,41 @@ function judgeStall({ rounds, record }: RunHistory, own: RunHistory, readings: r
   const from = ahead[0]?.at ?? last.at
   const stoodMs = last.at - from
   if (stoodMs <= followsWithinMs(record.testnet)) return []
-  const text = `${last.service} had caught up, but then made no progress for ${span(stoodMs)}: it ${whyBehind(last, ahead.at(-1)!.head)}`
+  const { head } = required(ahead.at(-1), 'the head of node', last.node)
+  const text = `${last.service} had caught up, but then made no progress for ${span(stoodMs)}: it ${whyBehind(last, head)}`
   // A service may work in batches, so it gets as much time as it had to catch up.
   const missedMs = stoodMs - record.experiment.heal.withinMs
   if (missedMs < 0) return [doubts('too-short', text)]
-  return [missedLimit(own, { from, to: last.at, node: last.service, missedMs }, text)]
+  return [missedLimit(serviceHistory, { from, to: last.at, node: last.service, missedMs }, text)]
 }
 
-/** `first`: the index of the first reading that has caught up, or -1. */
+/** Judges whether a service caught up in time. `first` is the index of the first reading that has caught up, or -1. */
 function judgeProgress(
-  own: RunHistory,
+  serviceHistory: RunHistory,
   readings: readonly RecordedReading[],
   { first, goal, dueAt }: Record<'first' | 'goal' | 'dueAt', number>,
 ): Answer {
   const [caughtUp, behind] = first < 0 ? [undefined, readings.at(-1)] : [readings[first], readings[first - 1]]
-  const name = readings[0]!.service
+  const name = required(readings[0], 'the first reading of a service').service
   if (caughtUp && (!behind || behind.at < dueAt)) {
-    const text = `it had caught up ${moment(own, caughtUp.at)}`
+    const text = `it had caught up ${moment(serviceHistory, caughtUp.at)}`
     return caughtUp.at <= dueAt + SPELL_MS
       ? passes(text)
       : doubts('missing-data', `${name} was not read at the end of \`heal.within\`; ${text}`)
   }
-  const { at, progressFailure } = behind!
-  const text = `${name} had not caught up ${moment(own, at)}: it ${whyBehind(behind!, goal)}`
+  const lastBehind = required(behind, 'the last reading that is behind')
+  const { at, progressFailure } = lastBehind
+  const text = `${name} had not caught up ${moment(serviceHistory, at)}: it ${whyBehind(lastBehind, goal)}`
   if (at < dueAt) return doubts('too-short', text)
   if (progressFailure?.side === 'node') return doubts('missing-data', text, !caughtUp)
   return missedLimit(
-    own,
-    { from: own.faults!.to, to: caughtUp?.at ?? own.lastRoundAt, node: name, missedMs: at - dueAt },
+    serviceHistory,
+    {
+      from: faultSpanOf(serviceHistory).to,
+      to: caughtUp?.at ?? serviceHistory.lastRoundAt,
+      node: name,
+      missedMs: at - dueAt,
+    },
     text,
   )
 }

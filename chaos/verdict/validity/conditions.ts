@@ -1,4 +1,5 @@
-// Finding: the run was a valid test. It began in a steady state, the testnet was left alone, and it was observed until its end.
+// The finding `conditions`: the run was a valid test. It began in a steady state, nothing else changed the testnet, and
+// it was observed until its end.
 
 import { span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -54,7 +55,10 @@ export function checkConditions(history: RunHistory): CheckResult {
   }
 }
 
-/** A restart or a broken stream explains a gap in the events of a node, but not a silence until the end. */
+/**
+ * Returns a doubt if nodes have stopped reporting their blocks. A restart or a broken stream explains a gap in a node's
+ * events, but not a silence until the end.
+ */
 function stoppedEvents(history: RunHistory): Answer[] {
   const { events, full, expected, faults, lastRoundAt, blocksBetween } = history
   const reportedAt = new Map<string, number>()

@@ -25,7 +25,7 @@ export const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok'
 
 const ABOUT_FEE = /\bfees?\b|(?<!replacement.*)underpriced|gas ?price|FeeTooLow/i
 
-/** Tells whether a node has refused a send for its fee. Trellis chooses that, so the node is not at fault. */
+/** Tells whether a node has refused a send because of its fee. Trellis chooses the fee, so the node is not at fault. */
 export const offersTooLittle = ({ reason = '', isPoolFull }: OperationOf<'send'>): boolean =>
   !isPoolFull && ABOUT_FEE.test(reason)
 
@@ -36,7 +36,10 @@ export function isUsuallyPrompt(operations: readonly Operation[]): boolean {
   return !waitsForBlock && (median(answered.map(({ start, end }) => end - start)) ?? Infinity) < POLL_MS
 }
 
-/** The node and the times of what the team's own workload prints may be guesses, so that does not count. */
+/**
+ * Judges the errors of one kind of request. Operations that the user's own workload reports do not count, because their
+ * node and times may be guesses.
+ */
 function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[], kind: Requests<O>): Answer[] {
   if (all.every(isAnswered)) return []
   const tries = all.flatMap(operation => {
@@ -57,8 +60,8 @@ export function judgeReadErrors(history: RunHistory, reads: readonly OperationOf
   for (const read of reads) if (isAnswered(read)) note(read.key, read.end)
   for (const { readings, transactions } of workloadOf(history).log.blocks.values())
     for (const { id, changes } of transactions)
-      for (const { key } of changes ?? workloadOf(history).log.find(id)!.sends[0]?.changes ?? [])
-        note(key, readings[0]!.end)
+      for (const { key } of changes ?? workloadOf(history).log.get(id).sends[0]?.changes ?? [])
+        note(key, readings[0].end)
   return judgeErrors(history, reads, {
     name: 'every read',
     nameOfMost: 'almost every read',
@@ -87,7 +90,7 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
     requestOf: it => (it.kind === 'lookup' ? `the lookup of ${shortHash(it.id)}` : `the lookups in ${it.block}`),
     isOwed: it => {
       const executions = (it.kind === 'lookup' && log.find(it.id)?.executions) || []
-      return executions.some(({ block }) => owesIndex(history, it, tree.find(block.hash)!, 0))
+      return executions.some(({ block }) => owesIndex(history, it, tree.get(block.hash), 0))
     },
   })
 }
@@ -112,8 +115,9 @@ export function judgeEventErrors(history: RunHistory, queries: readonly Operatio
 }
 
 /**
- * Judges the sends. A node rightly refuses a transaction that it may have already, the rival of an earlier one, and one
- * whose predecessor is not in its blocks. Where sends wait for a block, a late error may end that wait.
+ * Judges the errors of sends. A node rightly refuses a transaction that it may already have, one that conflicts with an
+ * earlier one, and one whose predecessor is not in its blocks. If sends wait for a block, a late error may only end
+ * that wait.
  */
 export function judgeSendErrors(history: RunHistory): Answer[] {
   const { log } = workloadOf(history)
@@ -128,11 +132,11 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
       const { id, spends, follows, outcome, start, end } = send
       if (offersTooLittle(send)) return false
       if (mayWait && outcome === 'unknown' && end - start >= POLL_MS) return false
-      const own = id === undefined ? undefined : log.find(id)
+      const transaction = id === undefined ? undefined : log.find(id)
       const rivals = spends === undefined ? undefined : log.conflicts.get(spends)
-      if ([own, ...(rivals ?? [])].some(it => it && mayBeTaken(it, end))) return false
+      if ([transaction, ...(rivals ?? [])].some(it => it && mayBeTaken(it, end))) return false
       const before = follows === undefined ? undefined : log.find(follows)?.executions
-      return before?.some(({ block }) => owesIndex(history, send, tree.find(block.hash)!, 0)) ?? true
+      return before?.some(({ block }) => owesIndex(history, send, tree.get(block.hash), 0)) ?? true
     },
   })
 }

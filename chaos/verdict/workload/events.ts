@@ -18,8 +18,8 @@ type Query = OperationOf<'events'>
 type Events = readonly { readonly id: string; readonly event: string }[]
 
 /**
- * Returns a function that gives the lists of events that are right for a block; undefined if they are unknown. Trellis
- * asks for the events that its wallet shows, and a team's program for those that only its sends declare.
+ * Returns a function that gives the lists of events that are right for a block, or undefined if they are unknown.
+ * Trellis asks for the events that its wallet shows. A user's own workload asks for those that only its sends declare.
  */
 const expectedEventsOf = oncePerHistory(history => {
   const known = new Map<TreeBlock, Record<'shown' | 'declared', Events>>()
@@ -53,7 +53,7 @@ function firstDifference(expected: Events, seen: Events): number {
 
 export const hasEvents = ({ outcome, events }: Query): boolean => outcome === 'ok' && events !== undefined
 
-/** Judges each height by itself, because a reorg may come in the middle of an answer. */
+/** Judges one query of events. It judges each height by itself, because a reorg may come in the middle of an answer. */
 export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTally): void {
   const { node, fromHeight, toHeight, events = [] } = query
   if (!history.full.includes(node)) return void tally.cannotTell(query, 'light')
@@ -84,16 +84,18 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
     const seen = byHeight.get(height) ?? []
     const blocks = tree.at(height, reaching).filter(block => mayHaveHad(history, range, block))
     const lists = blocks.flatMap(block => expectedAt(block, height) ?? [undefined])
-    if (lists.some(list => list && firstDifference(list, seen) < 0)) hasAgreed = true
-    else if (lists.length === 0 || lists.includes(undefined)) continue
-    else if (seen.length > 0 && range.isCertain && !(range.mayHaveUnseen && height > reaching))
-      return void tally.wrong(query, 'events', () => fails('proof', differs(history, query, height, lists[0]!, seen)))
-    else {
-      const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
-      const said = () => ({ ...differs(history, query, height, lists[0]!, seen), limit: indexLimitText(history) })
-      if (owed) return void tally.wrong(query, 'no events', () => indexWasLate(history, query, owed, said()))
-      isSuspect = true
+    if (lists.some(list => list && firstDifference(list, seen) < 0)) {
+      hasAgreed = true
+      continue
     }
+    const [expected] = lists
+    if (!expected || lists.includes(undefined)) continue
+    if (seen.length > 0 && range.isCertain && !(range.mayHaveUnseen && height > reaching))
+      return void tally.wrong(query, 'events', () => fails('proof', differs(history, query, height, expected, seen)))
+    const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
+    const said = () => ({ ...differs(history, query, height, expected, seen), limit: indexLimitText(history) })
+    if (owed) return void tally.wrong(query, 'no events', () => indexWasLate(history, query, owed, said()))
+    isSuspect = true
   }
   if (isSuspect) tally.suspect(query, range.isCertain ? 'index' : 'restart')
   else if (hasAgreed) tally.counts.right++

@@ -3,7 +3,9 @@
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
 import { hashKey } from '../../../api/values/hash.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { CLOCK_MS, INCLUDING_BLOCKS, REPEATS, RESPONDS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { processEnds, timelineOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -21,13 +23,16 @@ import {
 } from './waiting.ts'
 
 /**
- * - `outbid`: a transaction in conflict with it was sent before it was overdue, and executed.
+ * What became of a missing transaction. A `LossExcuse` names a loss that the chain's promises allow. The other fates
+ * are:
+ * - `outbid`: a conflicting transaction was sent before this one was overdue, and was executed.
  * - `underpriced`: it waits in a mempool, and offers less than blocks now demand.
- * - `blocked`: it follows one that was not executed, which has a fate of its own.
+ * - `blocked`: it follows a transaction that was not executed, which has a fate of its own.
  * - `recent`: it was sent in the last moments of a run that had already been observed for long enough.
  * - `unclear`: it has no id, or may be in a block that was not read.
- * - `waiting`: it has not had its time. `overdue`: it has.
- * - `lost`: there is more than its absence to show that it will not come.
+ * - `waiting`: its time for inclusion is not over yet.
+ * - `overdue`: that time is over.
+ * - `lost`: more than its absence shows that it will not be included.
  */
 export type Fate =
   | LossExcuse
@@ -42,12 +47,12 @@ export type Fate =
 
 export interface MissingTransaction {
   readonly transaction: TransactionFacts
-  /** The acceptance by which it is judged. */
+  /** The accepted send by which the transaction is judged. */
   readonly send: OperationOf<'send'>
   readonly fate: Fate
   /** Whether a node's last answer after the faults had it in its mempool. */
   readonly isPooled: boolean
-  /** Whether a node has shown it as executed for good. */
+  /** Whether a node has shown it as executed and final. */
   readonly isFinal: boolean
   /** Whether it has waited for so long that a longer observation would show nothing new. */
   readonly isSettled: boolean
@@ -84,7 +89,7 @@ export function isAboutToBeRead(history: RunHistory, since: number): boolean {
   return oldest !== undefined && oldest.seenAt >= history.lastRoundAt - RESPONDS_WITHIN_MS
 }
 
-/** Returns the blocks that a node has shown as final, and that the chain has dropped all the same. */
+/** Returns the blocks that a node has shown as final, but that the chain has dropped anyway. */
 const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
   const { log, onChain } = workloadOf(history)
   const shown = history.rounds.flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => finalized.hash))
@@ -96,7 +101,10 @@ const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
   return dropped
 })
 
-/** Tells whether a node has shown the transaction as executed for good. What befalls a mempool cannot take it then. */
+/**
+ * Tells whether a node has shown the transaction as executed and final. Nothing that happens to a mempool can then
+ * excuse its loss.
+ */
 function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts): boolean {
   const { finality } = history.record.testnet
   if (mayForgetBlocks(history.record.testnet) || history.record.experiment.heal.lostBlocks > 0) return false
@@ -104,18 +112,24 @@ function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts):
   return executions.some(({ block }) => droppedFinalBlocks(history).has(block.hash))
 }
 
-/** Returns from when the chain could execute it; Infinity if it follows one that was not executed. */
+/**
+ * Returns the time from which the chain could execute the transaction, or Infinity if it follows one that was not
+ * executed.
+ */
 function readyTime(history: RunHistory, { executions }: TransactionFacts, send: OperationOf<'send'>): number {
   const { log, keptExecutions, onChain } = workloadOf(history)
-  const sentAt = executions.reduce((latest, { block }) => Math.max(latest, block.readings[0]!.end), send.end)
+  const sentAt = executions.reduce((latest, { block }) => Math.max(latest, block.readings[0].end), send.end)
   const parent = send.follows === undefined ? undefined : log.find(send.follows)
   if (!parent || parent.sends.includes(send)) return sentAt
   // A failed execution may still have used its nonce.
   const used = keptExecutions(parent).find(({ result }) => result.failure === undefined || result.spends !== undefined)
-  return used ? Math.max(sentAt, onChain.get(used.block.hash)!.seenAt) : Infinity
+  return used ? Math.max(sentAt, required(onChain.get(used.block.hash), 'block', used.block.hash).seenAt) : Infinity
 }
 
-/** Tells whether the process that accepted it no longer knew it, although no block and no rival had taken it. */
+/**
+ * Tells whether the process that accepted the transaction no longer knew it, although it was in no block and no rival
+ * had replaced it.
+ */
 function wasDropped(history: RunHistory, transaction: TransactionFacts, send: OperationOf<'send'>): boolean {
   const { log, chain } = workloadOf(history)
   const { node, spends = '' } = send
@@ -133,11 +147,13 @@ function wasDropped(history: RunHistory, transaction: TransactionFacts, send: Op
   return causes.every(at => at > denial.end)
 }
 
-/** Returns the fate of a transaction that was accepted and is in no block that was read. The run has had its faults. */
+/**
+ * Returns the fate of a transaction that was accepted and is in no block that was read. The history must have faults.
+ */
 export function findFate(history: RunHistory, transaction: TransactionFacts): MissingTransaction {
   const { log, includedIn } = workloadOf(history)
   const { heal } = history.record.experiment
-  const lookups = [...(transaction.absences?.values() ?? [])].filter(({ start }) => start >= history.faults!.to)
+  const lookups = [...(transaction.absences?.values() ?? [])].filter(({ start }) => start >= faultSpanOf(history).to)
   const isPooled = lookups.some(({ found }) => found === 'pool')
   const isFinal = wasFinal(history, transaction)
   const accepted = transaction.sends.filter(({ outcome }) => outcome === 'ok')
@@ -147,7 +163,7 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
     )
   // Each node that accepted it needs an excuse.
   const unexcused = accepted.find(send => isFinal || !excuseOf(send))
-  const send = unexcused ?? accepted[0]!
+  const send = unexcused ?? required(accepted[0], 'the accepted send of a transaction')
   const readyAt = isFinal ? send.end : readyTime(history, transaction, send)
   const winner = send.spends === undefined ? undefined : winners(history).get(send.spends)
   // A sender that takes its nonces from the node replaces a lost transaction without knowing it.
@@ -163,8 +179,8 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   if (excuse && heal.lostTransactions === undefined) return as(excuse)
   // A replacement that came too soon may have displaced one that was only slow.
   const isDoubtful = replacement && !excuse && !wasDropped(history, transaction, send)
-  if (isDoubtful && !wasOverdue(history, send.node, { from: readyAt, to: includedIn(winner!)!.seenAt }))
-    return as('unclear')
+  const replacedAt = (): number => required(winner && includedIn(winner), 'the block of a replacement').seenAt
+  if (isDoubtful && !wasOverdue(history, send.node, { from: readyAt, to: replacedAt() })) return as('unclear')
   if (send.id === undefined || send.start <= unreadPart(history).unclearUntil) return as('unclear')
   if (replacement) return as('lost')
   const mayReturn = isPooled || transaction.executions.length > 0 || heal.includedWithinMs !== undefined
@@ -175,7 +191,10 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   return as(fateByTime(history, send, readyAt, !isPooled && (isFinal || isForgotten || excuse === 'restart')))
 }
 
-/** Returns the transaction that the final chain executed, for each thing that several have tried to spend. */
+/**
+ * Returns the transaction that the final chain executed, for each nonce or coin that several transactions have tried to
+ * spend.
+ */
 const winners = oncePerHistory(history => {
   const { log, includedIn, successes } = workloadOf(history)
   const winnerOf = (rivals: TransactionFacts[]) =>
@@ -184,10 +203,10 @@ const winners = oncePerHistory(history => {
 })
 
 function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: number, isGone: boolean): Fate {
-  const { record, faults, deadline, ended } = history
+  const { record, deadline, ended } = history
   const { experiment, testnet, phases } = record
   const { includedWithinMs } = experiment.heal
-  const wait = { from: Math.max(faults!.to, readyAt), to: unreadPart(history).readUntil }
+  const wait = { from: Math.max(faultSpanOf(history).to, readyAt), to: unreadPart(history).readUntil }
   if (wait.to - Math.max(history.calm.from, send.end) >= (includedWithinMs ?? Infinity)) return 'overdue'
   const observedAt = (phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity) + observeMs(experiment, testnet)
   const isYoung =

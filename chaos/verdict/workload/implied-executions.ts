@@ -1,5 +1,5 @@
-// Finds lookups that missed a transaction of an unread block. Where results come from the index, one missing entry
-// makes its whole block unreadable. But a transaction was executed if one that follows it was.
+// Finds lookups that missed a transaction of an unread block. If results come from the node's index, one missing entry
+// makes its whole block unreadable. But a transaction must have been executed if one that follows it was.
 
 import { shortHash } from '../../../api/values/hash.ts'
 import { blockTreeOf } from '../../history/chain/block-tree.ts'
@@ -10,6 +10,7 @@ import { lastIndexUpTo } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import { workloadOf } from '../../history/workload/workload.ts'
 import type { ReadBlock, TransactionFacts } from '../../history/workload/workload-log.ts'
+import { firstSendOf } from '../../history/workload/workload-log.ts'
 import type { Statement } from '../answer.ts'
 import { unreadPart } from './fates.ts'
 import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
@@ -28,7 +29,7 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
     if (send?.spends === undefined || log.conflicts.has(send.spends)) continue
     const hole = holes[lastIndexUpTo(holes, ({ seenAt }) => seenAt, send.start - CLOCK_MS) + 1]
     const first = hole && tree.find(hole.hash)
-    const last = tree.find(later.hash)!
+    const last = tree.get(later.hash)
     if (!first || first.height > last.height) continue
     for (const [node, lookup] of absences ?? []) {
       if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue
@@ -42,12 +43,15 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
   }
 }
 
-/** Returns the transactions that no read block of the final chain has, each with a block that has a successor. */
+/**
+ * Returns the transactions that are in no read block of the final chain, each with a block that contains one of its
+ * successors.
+ */
 function findSuccessors(history: RunHistory): Map<TransactionFacts, ReadBlock> {
   const { log, successes, includedIn } = workloadOf(history)
   const blocks = new Map<TransactionFacts, ReadBlock>()
   for (const transaction of log.sent.toReversed()) {
-    const { follows } = transaction.sends[0]!
+    const { follows } = firstSendOf(transaction)
     const parent = follows === undefined ? undefined : log.find(follows)
     const block = successes(transaction)[0]?.block ?? blocks.get(transaction)
     if (parent && block && !includedIn(parent)) blocks.set(parent, block)

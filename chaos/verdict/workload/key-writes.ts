@@ -1,6 +1,8 @@
-// What was sent to one key. It explains the reads that the recorded blocks do not, and proves reads stale.
+// Collects the writes that were sent to each key. They explain reads that the recorded blocks do not, and can prove
+// that a read is stale.
 
 import type { OperationOf, StateChange } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { lastIndexUpTo } from '../../history/spans.ts'
 import { sumByKey } from '../../history/workload/replay.ts'
@@ -31,7 +33,10 @@ export class KeyWrites {
   readonly values = new Map<string | null, Write>()
   /** Empty unless the key is an amount. */
   readonly movements: Movement[] = []
-  /** The writes that were acknowledged as executed, by their ends. Each is higher than the one before. */
+  /**
+   * The writes that were acknowledged as executed, in the order of their ends. Each has a greater height than the
+   * previous one.
+   */
   readonly acknowledged: Send[] = []
   /** When each value was first sent without an id, so that no block can show it. Undefined stands for any value. */
   readonly untraced = new Map<string | null | undefined, number>()
@@ -50,13 +55,21 @@ export class KeyWrites {
     const writtenAt = this.values.get(value)?.height ?? Infinity
     if (writtenAt <= high && writtenAt >= (heightAtLow ?? 0)) return true
     // A write that no recorded block has may be in an unread one.
-    return value === null && heightAtLow === undefined && this.#heights.at(-1)! < Infinity
+    return (
+      value === null &&
+      heightAtLow === undefined &&
+      required(this.#heights.at(-1), 'the height of the last write') < Infinity
+    )
   }
 
   /** Tells whether a write without an id may have given the key this value by then. */
   mayBeUntraced(value: string | null, at: number): boolean {
     const isAmount = this.movements.length > 0
-    return [value, undefined, ...(isAmount ? this.untraced.keys() : [])].some(it => this.untraced.get(it)! <= at)
+    const candidates = [value, undefined, ...(isAmount ? this.untraced.keys() : [])]
+    return candidates.some(candidate => {
+      const sentAt = this.untraced.get(candidate)
+      return sentAt !== undefined && sentAt <= at
+    })
   }
 
   /** Tells whether a transaction that was sent by this time moved the amount above the settled height. */
@@ -66,8 +79,9 @@ export class KeyWrites {
   }
 
   /**
-   * Returns by how much a block that nobody saw can have raised and lowered the amount. It may have or lack each transaction that was sent
-   * by this time and is not settled at this height. `down` is undefined where a fee has no limit.
+   * Returns by how much a block that nobody saw can have raised and lowered the amount. Such a block may contain or
+   * lack each transaction that was sent by this time and is not settled at this height. `down` is undefined if a fee
+   * has no limit.
    */
   reachOf(at: number, settledHeight: number): { up: bigint; down: bigint | undefined } {
     // A rollup adds fees beyond the signed limit, so each payment may cost as much again as the largest on the record.
@@ -120,7 +134,8 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
     for (const change of changes) byKey.get(change.key)?.add(change, height, send)
     for (const [key, amounts] of amountsByKey(transaction, keys)) {
       const isPayer = amounts.some(amount => amount <= 0n)
-      const feeLimit = isPayer ? (send?.cost === undefined ? undefined : BigInt(send.cost)) : 0n
+      const signedFee = isPayer && send?.cost !== undefined ? BigInt(send.cost) : undefined
+      const feeLimit = isPayer ? signedFee : 0n
       const size = amounts.map(magnitude).reduce(larger)
       byKey.get(key)?.movements.push({ sentAt: send?.start ?? -Infinity, height, size, feeLimit })
     }
@@ -129,8 +144,8 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
   }
   for (const [send, changes] of acknowledged.sort(([a], [b]) => a.end - b.end))
     for (const { key } of changes) {
-      const own = byKey.get(key)?.acknowledged
-      if (own && send.height! > (own.at(-1)?.height ?? -1)) own.push(send)
+      const ofKey = byKey.get(key)?.acknowledged
+      if (ofKey && required(send.height, 'the height of a write') > (ofKey.at(-1)?.height ?? -1)) ofKey.push(send)
     }
   return byKey
 }

@@ -1,8 +1,10 @@
-// Finding: every node finds the transactions of its blocks by their ids, and names the right block and result.
+// The finding `lookups`: every node finds the transactions of its blocks by their ids, and names the right block and
+// result.
 
 import { isCrash, stopSignalOf } from '../../../api/observing/node-exit.ts'
 import { shortHash } from '../../../api/values/hash.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { percentText, plural, span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { blockTreeOf, type TreeBlock } from '../../history/chain/block-tree.ts'
@@ -27,7 +29,7 @@ type Lookup = OperationOf<'lookup'>
 
 /** The answers of one node for the transactions of one block. */
 interface BlockAnswers {
-  /** When it was last asked for one that it found. */
+  /** When the node was last asked for a transaction of the block that it found. */
   foundAt: number
   readonly misses: Lookup[]
 }
@@ -38,13 +40,16 @@ interface LastMoment {
   readonly isClean: boolean
 }
 
+/** Returns the results of a block that has a recorded execution. */
+const resultsOfBlock = ({ results, height }: TreeBlock): ReadBlock => required(results, 'the results of block', height)
+
 const isAnswer = ({ outcome, found }: Lookup): boolean => outcome === 'ok' && found !== undefined
 
 export function checkLookups(history: RunHistory): CheckResult {
   const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
   const { testnet, workload } = history.record
   const hasIndex = testnet.indexDepth !== 0
-  // Other lookups only tell the fates of transactions that are in no block.
+  // The other lookups only show what became of transactions that are in no block.
   const isInBlock = ({ id, found }: Lookup) => found === 'block' || workloadOf(history).log.find(id)?.executions[0]
   if (batches.length === 0 && !single.some(isInBlock))
     return withoutQueries(history, 'lookup', hasIndex && workload?.queries.includes('lookup'))
@@ -55,8 +60,8 @@ export function checkLookups(history: RunHistory): CheckResult {
   const answersOf = (node: string, block: ReadBlock): BlockAnswers =>
     byBlock.getOrInsertComputed(block, () => new Map()).getOrInsert(node, { foundAt: -Infinity, misses: [] })
   const countFound = ({ node, start }: Pick<Lookup, 'node' | 'start'>, block: ReadBlock, count: number): void => {
-    const own = answersOf(node, block)
-    own.foundAt = Math.max(own.foundAt, start)
+    const ofBlock = answersOf(node, block)
+    ofBlock.foundAt = Math.max(ofBlock.foundAt, start)
     tally.counts.right += count
   }
   const countOffBranch = (lookup: Lookup, block: TreeBlock): void => {
@@ -85,7 +90,7 @@ export function checkLookups(history: RunHistory): CheckResult {
     else {
       const named = findNamedBlocks(history, lookup, executions)
       const right = named.find(block => wasOnBranch(history, lookup, block))
-      if (right) countFound(lookup, right.results!, 1)
+      if (right) countFound(lookup, resultsOfBlock(right), 1)
       else if (!isMisplaced(history, lookup, named)) tally.suspect(lookup, named[0] ? 'branch' : 'unread')
       else if (named[0]) countOffBranch(lookup, named[0])
       else tally.wrong(lookup, 'place', () => misplaced(history, lookup, executions))
@@ -94,10 +99,10 @@ export function checkLookups(history: RunHistory): CheckResult {
   judgeImpliedExecutions(history, tally)
   for (const [{ hash }, byNode] of byBlock)
     for (const [node, { foundAt, misses }] of byNode) {
-      const block = tree.find(hash)!
+      const block = tree.get(hash)
       const overdue = misses.filter(miss => owesIndex(history, miss, block))
       for (const [found, alike] of Map.groupBy(overdue, ({ found }) => found)) {
-        const last = alike.at(-1)!
+        const last = required(alike.at(-1), 'the last miss of node', node)
         const count = new Set(alike.map(({ id }) => id)).size
         // What the node had indexed before a wipe says nothing about its new index.
         const wipedAt = lastWipeBefore(history, node, last.start)
@@ -117,7 +122,7 @@ export function checkLookups(history: RunHistory): CheckResult {
     ...result,
     answers: [...result.answers, ...judgeLookupErrors(history)],
     passTitle: made < due && `Transactions found in a sample of ${share}`,
-    remarks: [...result.remarks!, ...remarks, ...unreviewedBlocks(history, byBlock)],
+    remarks: [...result.remarks, ...remarks, ...unreviewedBlocks(history, byBlock)],
   }
 }
 
@@ -138,9 +143,12 @@ function unreviewedBlocks(history: RunHistory, byBlock: ReadonlyMap<ReadBlock, M
 
 /** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */
 const firstSinceFaults = ({ faults }: RunHistory, misses: readonly Lookup[]): Lookup =>
-  misses.find(({ start }) => faults && start > faults.to) ?? misses.at(-1)!
+  misses.find(({ start }) => faults && start > faults.to) ?? required(misses.at(-1), 'the last miss')
 
-/** Returns the blocks of the executions that the answer describes. Of repeated bytes, the node may name any copy. */
+/**
+ * Returns the blocks of the executions that the answer describes. If the same bytes were executed several times, the
+ * node may name any of them.
+ */
 function findNamedBlocks(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]): TreeBlock[] {
   const { block: hash, height, succeeded } = lookup
   const tree = blockTreeOf(history)
@@ -151,10 +159,10 @@ function findNamedBlocks(history: RunHistory, lookup: Lookup, executions: readon
     const mayHaveFailed = failure !== undefined || (receipt === undefined && !changes)
     return isNamed && (succeeded === undefined || (succeeded ? failure === undefined : mayHaveFailed))
   })
-  return named.map(({ block }) => tree.find(block.hash)!)
+  return named.map(({ block }) => tree.get(block.hash))
 }
 
-/** Tells whether an answer is wrong that names no block which the node was seen with. */
+/** Tells whether an answer is wrong, given that it names no block which the node was seen with. */
 function isMisplaced(history: RunHistory, lookup: Lookup, named: readonly TreeBlock[]): boolean {
   const { node, block: hash, height } = lookup
   const tree = blockTreeOf(history)
@@ -174,8 +182,8 @@ function isMisplaced(history: RunHistory, lookup: Lookup, named: readonly TreeBl
 /** Returns the answer on a lookup that describes a true execution, but in a block that is not on the node's chain. */
 function offBranch(history: RunHistory, lookup: Lookup, block: TreeBlock, crashedAt: number | undefined): Answer {
   const { node, id, end } = lookup
-  const head = indexRangeOf(history, lookup).heads.at(-1)!
-  const place = `block ${block.height} (${shortHash(block.results!.readings[0]!.hash)})`
+  const head = required(indexRangeOf(history, lookup).heads.at(-1), 'the head of node', node)
+  const place = `block ${block.height} (${shortHash(resultsOfBlock(block).readings[0].hash)})`
   const truth =
     block.height > head.height ? `its head was at height ${head.height}` : 'its chain had another block there'
   const cause = crashedAt === undefined ? '' : ' after a crash'
@@ -190,12 +198,12 @@ function offBranch(history: RunHistory, lookup: Lookup, block: TreeBlock, crashe
   })
 }
 
-/** Returns when the node crashed, if the block is older than that and still above its head. */
-function findCrashAbove(history: RunHistory, lookup: Lookup, { height, results }: TreeBlock): number | undefined {
-  if (indexRangeOf(history, lookup).heads.some(head => head.height >= height)) return undefined
-  const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
-  const own = history.record.exits?.filter(({ node, at }) => node === lookup.node && at < lookup.end) ?? []
-  return own.find(exit => isUnclean(exit) && madeAt <= exit.at + SPELL_MS)?.at
+/** Returns when the node crashed, if the block is older than that crash and still above the node's head. */
+function findCrashAbove(history: RunHistory, lookup: Lookup, block: TreeBlock): number | undefined {
+  if (indexRangeOf(history, lookup).heads.some(head => head.height >= block.height)) return undefined
+  const madeAt = madeAfter(blocksByKey(history).get(resultsOfBlock(block).hash))
+  const exitsOfNode = history.record.exits?.filter(({ node, at }) => node === lookup.node && at < lookup.end) ?? []
+  return exitsOfNode.find(exit => isUnclean(exit) && madeAt <= exit.at + SPELL_MS)?.at
 }
 
 const isUnclean = (exit: NodeExit): boolean => isCrash(exit) || !stopSignalOf(exit)
@@ -213,7 +221,7 @@ function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Rec
       .join(' ')
   const kept = executions.findLast(({ block }) => workloadOf(history).onChain.has(block.hash))
   const expected = kept
-    ? placeText(kept.result.failure === undefined, kept.block.height, kept.block.readings[0]!.hash)
+    ? placeText(kept.result.failure === undefined, kept.block.height, kept.block.readings[0].hash)
     : 'is in no block of the chain'
   const seen = `${shortHash(id)} ${placeText(succeeded, height, block)}`
   const text = `${node} said ${moment(history, end)} that ${seen}, but it ${expected}`
@@ -229,7 +237,7 @@ function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Rec
 
 function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: number, ended?: LastMoment): Answer {
   const { node, id, end } = last
-  const what = `${count} of ${plural(block.results!.transactions.length, 'transaction')} of its block ${block.height}`
+  const what = `${count} of ${plural(resultsOfBlock(block).transactions.length, 'transaction')} of its block ${block.height}`
   const cause = ended ? `, one of its last before ${ended.isClean ? 'a clean shutdown' : 'a crash'}` : ''
   return indexWasLate(history, last, block, {
     text: `${node} did not find ${what}${cause}, ${moment(history, end)}`,
@@ -243,19 +251,18 @@ function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: nu
 const lastWipeBefore = (history: RunHistory, node: string, at: number): number =>
   timelineOf(history, node).stops.findLast(({ data, to }) => data === 'lost' && to <= at)?.to ?? -Infinity
 
-/** Returns how, after `since`, a process of the node ended while this block was among its newest. A crash comes before a shutdown. */
-function findEndAfter(
-  history: RunHistory,
-  node: string,
-  { height, results }: TreeBlock,
-  since: number,
-): LastMoment | undefined {
-  const madeAt = madeAfter(blocksByKey(history).get(results!.hash))
+/**
+ * Returns how a process of the node ended after `since`, while this block was among its newest. A crash takes
+ * precedence over a shutdown.
+ */
+function findEndAfter(history: RunHistory, node: string, block: TreeBlock, since: number): LastMoment | undefined {
+  const { height } = block
+  const madeAt = madeAfter(blocksByKey(history).get(resultsOfBlock(block).hash))
   const { processes, stops } = timelineOf(history, node)
   let shutdown: LastMoment | undefined
   for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
-    const before = processes[index]!.answers.at(-1)!
-    const after = answers[0]!
+    const before = required(processes[index]?.answers.at(-1), 'the last answer of a process of', node)
+    const after = required(answers[0], 'the first answer of a process of', node)
     // A wiped node may have synced and crashed without an answer in between.
     const newest = (mayHaveLostData ? after : before).chain.height
     if (after.at < since || height < newest - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue

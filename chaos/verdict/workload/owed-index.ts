@@ -1,6 +1,7 @@
 // Decides for which blocks a node must serve lookups and events.
 
 import type { Operation, OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { buildsOn, type TreeBlock } from '../../history/chain/block-tree.ts'
 import { headRangesOf, indexWithinMs } from '../../history/chain/head-ranges.ts'
@@ -48,7 +49,9 @@ export function indexWasLate(history: RunHistory, query: Operation, block: TreeB
   const { answers } = timelineOf(history, node)
   const withinMs = indexWithinMs(history.record.testnet)
   const wasOwedSince = (at: number): boolean => at > start - withinMs || owesIndex(history, query, block, start - at)
-  const first = answers[lastIndexUpTo(answers, ({ at }) => Number(wasOwedSince(at)), 0) + 1]!
+  // This is a binary search for the first answer since which the node has had to index the block.
+  const firstIndex = lastIndexUpTo(answers, ({ at }) => Number(wasOwedSince(at)), 0) + 1
+  const first = required(answers[firstIndex], 'the answer of node', node)
   const from = Math.min(first.at, start - withinMs)
   const miss = { node, from, to: start, missedMs: start - withinMs - from }
   return missedLimit(history, miss, { ...said, at: end, premises: ['disk'] })
@@ -60,8 +63,8 @@ const holdingsOf = oncePerHistory(history => {
 })
 
 /**
- * Returns up to which heights a snapshot or damage has `excused` the node, and for each time the lowest block that it
- * `served` from then until its next wipe.
+ * Returns which blocks a node must have had. `excused` lists the heights up to which a snapshot or damage excuses it.
+ * `served` gives, for each time, the lowest block that it served from then until its next wipe.
  */
 function findHoldings(history: RunHistory, node: string) {
   const { record, events } = history
@@ -85,9 +88,10 @@ function findHoldings(history: RunHistory, node: string) {
     .map(({ start, height = Infinity }) => ({ start, height }))
     .sort((a, b) => a.start - b.start)
   for (let index = served.length - 2; index >= 0; index--) {
-    const own = served[index]!
-    const next = served[index + 1]!
-    if (!wipes.some(at => at >= own.start && at < next.start)) own.height = Math.min(own.height, next.height)
+    const current = required(served[index], 'served block', index)
+    const next = required(served[index + 1], 'served block', index + 1)
+    if (!wipes.some(at => at >= current.start && at < next.start))
+      current.height = Math.min(current.height, next.height)
   }
   return { excused, served, wipes }
 }

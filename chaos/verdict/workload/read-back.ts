@@ -16,7 +16,7 @@ export function countReadBack(history: RunHistory, shownUpTo: ReadonlyMap<string
   for (const { height, results } of chain) {
     if (!last || height > last.height - readLag) break
     for (const { id, failure, changes } of results?.transactions ?? []) {
-      const [send] = log.find(id)!.sends
+      const [send] = log.get(id).sends
       if (send && failure === undefined)
         for (const { key } of send.changes ?? changes ?? []) firstWrites.getOrInsert(key, height)
     }

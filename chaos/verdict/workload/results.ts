@@ -1,8 +1,9 @@
-// Finding: a block of the final chain has executed what was signed, fits its header, and has the same results at every
-// node and at every time.
+// The finding `results`: a block of the final chain has executed what was signed, fits its header, and has the same
+// results at every node and at every time.
 
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
 import type { BlockReading } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
@@ -74,7 +75,10 @@ function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Vio
   return undefined
 }
 
-/** Writes what must not change. The words of a failure may differ between releases. */
+/**
+ * Returns the parts of a result that must not change, as text. The message of a failure is left out, because it may
+ * differ between releases.
+ */
 function resultText({ id, failure, receipt, changes, events }: RecordedExecution['result']): string {
   return JSON.stringify({ id: hashKey(id), succeeded: failure === undefined, receipt, changes, events })
 }
@@ -88,14 +92,14 @@ function findChange(history: RunHistory, { height, readings, transactions }: Rea
   if (!other) return undefined
   const seen = textsOf(other)
   const place = [...expected, undefined].findIndex((text, index) => text !== seen[index])
-  const { id } = transactions[place] ?? other.transactions![place]!
-  const own = sides[0]!.find(({ node }) => node === other.node)
-  const first = own ?? readings[0]!
+  const { id } = required(transactions[place] ?? other.transactions?.[place], 'transaction', place)
+  const ofSameNode = required(sides[0], 'the first side').find(({ node }) => node === other.node)
+  const first = ofSameNode ?? readings[0]
   const what = `another result for ${shortHash(id)} in block ${height}`
   return {
-    text: `${other.node} gave ${what} than ${own ? 'before' : first.node}, ${moment(history, other.end)}`,
+    text: `${other.node} gave ${what} than ${ofSameNode ? 'before' : first.node}, ${moment(history, other.end)}`,
     at: other.end,
-    nodes: own ? [own.node] : outsiders(sides.map(side => [...new Set(side.map(({ node }) => node))])),
+    nodes: ofSameNode ? [ofSameNode.node] : outsiders(sides.map(side => [...new Set(side.map(({ node }) => node))])),
     evidence: [first, other].map(
       reading => `${reading.node} ${moment(history, reading.end)}: ${textsOf(reading)[place] ?? 'no such transaction'}`,
     ),

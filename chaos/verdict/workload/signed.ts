@@ -8,7 +8,9 @@ type Execution = BlockResults['transactions'][number]
 
 const TAX = 'if the chain takes a tax, set `promises.receiptsShowFees: false`'
 
-/** Returns how the execution differs from the send, as the end of a sentence; undefined if it does not. */
+/**
+ * Returns how the execution differs from the send, as the end of a sentence. Returns undefined if it does not differ.
+ */
 export function findDeparture(send: Send, execution: Execution, showsFees = true): string | undefined {
   const { cost, spends } = send
   // Only Trellis' own wallets give a cost, and only their sends list all effects.

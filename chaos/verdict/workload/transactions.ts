@@ -1,13 +1,18 @@
-// Finding: the final chain executes each transaction that a node accepted, and none that it must not (ADR 112).
+// The finding `transactions`: the final chain executes each transaction that a node accepted, and none that it must not
+// (ADR 112).
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural, span } from '../../../foundation/text/format.ts'
 import { REPEATS } from '../../history/constants.ts'
+import { faultSpanOf } from '../../history/fault-span.ts'
+import { type FilledGroup, groupByKey } from '../../history/groups.ts'
 import { healOf } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { moment, timePhrasesOf } from '../../history/wording.ts'
 import { blocksByKey, workloadOf } from '../../history/workload/workload.ts'
+import { firstSendOf } from '../../history/workload/workload-log.ts'
 import { type Answer, type CheckResult, doubts, fails, missedLimit, passes, proofsOf } from '../answer.ts'
 import { judgeSendErrors, offersTooLittle } from './errors.ts'
 import { forbiddenExecutions, transactionName } from './executions.ts'
@@ -111,10 +116,12 @@ function countTransactions(history: RunHistory) {
     const executions = keptExecutions(transaction)
     if (executions.length > 0) counts.included++
     if (executions.some(({ result }) => result.failure === undefined))
-      counts.lastSuccessSentAt = Math.max(counts.lastSuccessSentAt, sends[0]!.end)
-    else if (executions[0])
-      failures.push({ send: sends[0]!, reason: executions[0].result.failure!, at: includedIn(transaction)!.seenAt })
-    else if (sends.some(isAccepted)) missing.push(findFate(history, transaction))
+      counts.lastSuccessSentAt = Math.max(counts.lastSuccessSentAt, firstSendOf(transaction).end)
+    else if (executions[0]) {
+      const reason = required(executions[0].result.failure, 'the failure of a transaction')
+      const { seenAt } = required(includedIn(transaction), 'the block of a transaction')
+      failures.push({ send: firstSendOf(transaction), reason, at: seenAt })
+    } else if (sends.some(isAccepted)) missing.push(findFate(history, transaction))
     else counts[sends.every(({ outcome }) => outcome === 'failed') ? 'refused' : 'unanswered']++
   }
   return { ...counts, failed: failures.length, failures, missing }
@@ -124,12 +131,13 @@ type Counts = ReturnType<typeof countTransactions>
 
 /** Returns a failure if Trellis' transactions succeeded until the faults, and since then only fail in their blocks. */
 function failuresSinceFaults(history: RunHistory, { failures, lastSuccessSentAt, missing }: Counts): Answer[] {
-  const { record, faults, lastRoundAt, deadline } = history
-  const didWork = lastSuccessSentAt > -Infinity && failures.every(({ at }) => at > faults!.from)
-  const since = failures.filter(({ send }) => send.start >= faults!.to)
-  // The team's own transactions may be meant to fail, so for them this is only a gap.
-  if (!record.workload?.rate || !didWork || lastSuccessSentAt >= faults!.to || since.length < REPEATS) return []
-  const { at, reason } = since[0]!
+  const { record, lastRoundAt, deadline } = history
+  const faults = faultSpanOf(history)
+  const didWork = lastSuccessSentAt > -Infinity && failures.every(({ at }) => at > faults.from)
+  const since = failures.filter(({ send }) => send.start >= faults.to)
+  // The user's own transactions may be meant to fail, so for them this is only a gap.
+  if (!record.workload?.rate || !didWork || lastSuccessSentAt >= faults.to || since.length < REPEATS) return []
+  const { at, reason } = required(since[0], 'the first failure after the faults')
   const { after } = timePhrasesOf(history)
   const text = `all ${since.length} transactions from ${after} failed in their blocks, and none before: ${reason}`
   const operations = since.slice(0, REPEATS).map(({ send }) => send)
@@ -159,10 +167,10 @@ function findGap(history: RunHistory, counts: Counts): Gap | undefined {
   if (included === 0)
     return { reason: 'no transaction was included', fix: 'set `heal.lostTransactions` to excuse fewer' }
   if (included === failed) return { reason: `all transactions failed in their blocks${because(failure)}`, fix }
-  const hasTried = rate || failures.some(({ send }) => send.start >= history.faults!.to)
+  const hasTried = rate || failures.some(({ send }) => send.start >= faultSpanOf(history).to)
   // Without faults there is nothing that a workload could have stopped too early for.
   const isComplete = stopped && history.windows.length === 0
-  if (hasTried && !isComplete && lastSuccessSentAt < history.faults!.to) {
+  if (hasTried && !isComplete && lastSuccessSentAt < faultSpanOf(history).to) {
     const reason = `no transaction from ${timePhrasesOf(history).after} succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
     return { reason, fix: 'see `spec.load`, and the errors in the report' }
   }
@@ -182,13 +190,13 @@ function judgeLosses(history: RunHistory, missing: readonly MissingTransaction[]
   const open = missing.filter(({ fate }) => undecided.includes(fate))
   if (lost.length + open.length <= allowed) return []
   const owed = lost.length > allowed ? [...lost, ...open] : open
-  const groups = Map.groupBy(owed, ({ fate, isPooled, send }) => `${fate} ${isPooled} ${send.node}`)
+  const groups = groupByKey(owed, ({ fate, isPooled, send }) => `${fate} ${isPooled} ${send.node}`)
   return [...groups.values()].sort((a, b) => b.length - a.length).map(group => judgeGroup(history, group))
 }
 
-function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): Answer {
-  const { record, faults, lastRoundAt, deadline } = history
-  const { transaction, send, fate, isPooled, replacement } = group[0]!
+function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>): Answer {
+  const { record, lastRoundAt, deadline } = history
+  const { transaction, send, fate, isPooled, replacement } = group[0]
   const operations = group
     .slice(0, REPEATS)
     .flatMap(it => [it.send, it.replacement ?? it.transaction.absences?.get(send.node) ?? []].flat())
@@ -207,7 +215,8 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     return { ...doubts('missing-data', say(text), sought.length > 0), delaysStage }
   }
   const height = transaction.executions[0]?.block.height ?? send.height
-  const where = fate === 'lost' ? 'is lost' : isPooled ? 'still waits in a pool' : 'is in no block'
+  const place = isPooled ? 'still waits in a pool' : 'is in no block'
+  const where = fate === 'lost' ? 'is lost' : place
   const state = height === undefined ? where : `${where}, although a node had executed it at height ${height}`
   const to = unreadPart(history).readUntil
   if (fate === 'waiting') {
@@ -220,21 +229,24 @@ function judgeGroup(history: RunHistory, group: readonly MissingTransaction[]): 
     const miss = { from, to, missedMs: to - from - includedWithinMs }
     return missedLimit(history, miss, say(`${state} after ${span(to - from)} (\`heal.includedWithin\`)`))
   }
-  // It may have gone with its node, its only receiver or its block. The last one has the fewest such excuses.
+  const lastSentAt = required(group.at(-1), 'the last transaction of a group').send.start
+  // A transaction may have gone with its node, its only receiver or its block. The last one of the group has the fewest such excuses.
   const causes = {
-    arose: { from: group.at(-1)!.send.start, to: lastRoundAt },
+    arose: { from: lastSentAt, to: lastRoundAt },
     premises: ['calm', 'chain'] as const,
-    lastAt: group.at(-1)!.send.start,
+    lastAt: lastSentAt,
     symptom: isPooled ? ('stuck-transaction' as const) : ('lost-transaction' as const),
     suspects: record.testnet.offersTransactionsOnce ? [] : [send.node],
   }
-  const said = say(fate === 'lost' ? state : `${state}, ${span(to - faults!.to)} ${timePhrasesOf(history).after}`)
+  const said = say(
+    fate === 'lost' ? state : `${state}, ${span(to - faultSpanOf(history).to)} ${timePhrasesOf(history).after}`,
+  )
   // A node may bring back what it no longer shows, so the run goes on until enough of the losses are certain.
   const certain = group.filter(it => it.isSettled || ((it.replacement || it.isFinal) && lastRoundAt >= deadline))
   return fails('promise', { ...said, ...causes }, certain.length <= (record.experiment.heal.lostTransactions ?? 0))
 }
 
-/** Returns the answer on the transaction that missed `heal.includedWithin` by most. */
+/** Returns the answer on the transaction that missed `heal.includedWithin` by the most. */
 function lateInclusions(history: RunHistory): Answer[] {
   const { includedWithinMs } = history.record.experiment.heal
   if (includedWithinMs === undefined) return []
@@ -248,7 +260,7 @@ function lateInclusions(history: RunHistory): Answer[] {
     const missedMs = to - from - includedWithinMs
     return missedMs > 0 ? { transaction, send, height: block.height, miss: { from, to, missedMs } } : []
   })
-  // One that had to wait for a replacement, itself or through those before it, was kept waiting by its sender.
+  // A transaction that had to wait for a replacement, of itself or of one before it, was kept waiting by its sender.
   const held = new Set<unknown>()
   for (const { transaction, send } of late) {
     const parent = send.follows === undefined ? undefined : log.find(send.follows)
@@ -263,7 +275,10 @@ function lateInclusions(history: RunHistory): Answer[] {
   return [missedLimit(history, miss, { text, nodes: [send.node], operations: [send] })]
 }
 
-/** A node must take a transaction again within `heal.within`. A group that never took one may not be meant to. */
+/**
+ * Judges the nodes that have refused every transaction since the heal. A node must accept one again within
+ * `heal.within`. A group of nodes that never accepted one may not be meant to.
+ */
 function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: string[] } {
   const { record, expected, deadline, nodeOf } = history
   const observedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? healOf(history)?.last.at ?? Infinity
@@ -281,11 +296,13 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
   }
   const taking = new Set(tookAt.keys().map(node => nodeOf(node)?.group))
   const remarks: string[] = []
-  const answers = [...refusals].flatMap(([node, own]) => {
+  const answers = [...refusals].flatMap(([node, refused]) => {
     if (!expected.includes(node) || (tookAt.get(node) ?? -Infinity) >= observedAt) return []
-    const { start: from } = own[0]!
-    const { start: to, reason = 'no reason', isPoolFull } = own.at(-1)!
-    const all = `all ${plural(own.length, 'transaction')} ${record.experiment.faults.length > 0 ? 'since the heal' : timePhrasesOf(history).after}`
+    const first = required(refused[0], 'the first refusal of node', node)
+    const last = required(refused.at(-1), 'the last refusal of node', node)
+    const { start: from } = first
+    const { start: to, reason = 'no reason', isPoolFull } = last
+    const all = `all ${plural(refused.length, 'transaction')} ${record.experiment.faults.length > 0 ? 'since the heal' : timePhrasesOf(history).after}`
     const text = `${node} refused ${all}, the last ${moment(history, to)}: ${reason}`
     if (isPoolFull && mayStayFull(history, node)) {
       remarks.push(
@@ -293,11 +310,11 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
       )
       return []
     }
-    const said = { text, operations: [own[0]!, own.at(-1)!] }
+    const said = { text, operations: [first, last] }
     const mustTake = taking.has(nodeOf(node)?.group)
-    if (own.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
+    if (refused.length < REPEATS || to < deadline || (isPoolFull && isDraining(history, to)))
       return { ...doubts('too-short', said), delaysStage: mustTake }
-    if (offersTooLittle(own.at(-1)!)) return doubts('missing-data', { ...said, text: `${text}; ${RAISE_FEE}` })
+    if (offersTooLittle(last)) return doubts('missing-data', { ...said, text: `${text}; ${RAISE_FEE}` })
     if (!mustTake) return doubts('missing-data', said)
     return missedLimit(history, { from, to, node, missedMs: (to - from) / 2 }, said)
   })

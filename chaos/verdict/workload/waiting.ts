@@ -3,6 +3,7 @@
 import { type LossCause, mayHaveLeader } from '../../../api/testnet/promises.ts'
 import { hashKey } from '../../../api/values/hash.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { isValidatorIn, validatorSetsIn } from '../../history/chain/validator-sets.ts'
 import { INCLUDING_BLOCKS, REPEATS, RETURNS_WITHIN_MS, SPELL_MS } from '../../history/constants.ts'
 import { followsWithinMs } from '../../history/heal.ts'
@@ -27,20 +28,20 @@ function oncePerNode<T>(derive: (history: RunHistory, node: string) => T): typeo
 const indexAt = (blocks: readonly { readonly seenAt: number }[], time: number): number =>
   lastIndexUpTo(blocks, ({ seenAt }) => seenAt, time)
 
-/** Counts the blocks that appeared in a time. They are in order. */
+/** Counts the blocks that appeared in a span. The blocks must be in the order of time. */
 export const countBlocksIn = (blocks: readonly { readonly seenAt: number }[], { from, to }: TimeSpan): number =>
   indexAt(blocks, to) - indexAt(blocks, from)
 
 /**
- * Returns the places in the final chain of the blocks that had no room for the filler, or have a transaction that had
- * waited for INCLUDING_BLOCKS.
+ * Returns the indexes in the final chain of the blocks that show a backlog. Such a block had no room for all filler
+ * transactions, or has a transaction that had waited for `INCLUDING_BLOCKS`.
  */
 const backlogBlocks = oncePerHistory((history): number[] => {
   const { log, chain, includedIn } = workloadOf(history)
   const oldest = new Map<FinalChainBlock | undefined, number>()
   for (const transaction of log.sent) {
     const block = includedIn(transaction)
-    if (!oldest.has(block)) oldest.set(block, transaction.sends.at(-1)!.end)
+    if (!oldest.has(block)) oldest.set(block, required(transaction.sends.at(-1), 'the last send of a transaction').end)
   }
   const full = new Set(history.record.fillings?.flatMap(it => (it.hasLeftSome ? indexAt(chain, it.at) : [])))
   return chain.flatMap((block, index) =>
@@ -72,17 +73,20 @@ export function hadRoom(history: RunHistory, node: string, time: TimeSpan): bool
   if (!emptyBlocks && idleMs >= INCLUDING_BLOCKS * blockIntervalMs) return true
   if (countBlocksIn(chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
   const { all, byMaker } = producedBlocks(history)
-  const own = byMaker.get(node) ?? []
+  const produced = byMaker.get(node) ?? []
   const mayBeValidator = validatorSetsIn(history, time).some(set => set.has(node))
   // Where nothing is promised, a validator may leave all blocks to a leader.
-  const hasTurns = schedule !== 'leader' && mayBeValidator && (schedule !== 'unknown' || own.length > 0)
-  return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(own, time) >= REPEATS
+  const hasTurns = schedule !== 'leader' && mayBeValidator && (schedule !== 'unknown' || produced.length > 0)
+  return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(produced, time) >= REPEATS
 }
 
-/** Tells whether the chain kept the last blocks that the node made in a cut, so that the cut held none of them up. */
+/**
+ * Tells whether the chain kept the last blocks that the node made during a cut, so that the cut delayed none of its
+ * transactions.
+ */
 function hasProducedThrough(history: RunHistory, node: string, { from, to }: TimeSpan): boolean {
-  const own = producedBlocks(history).byMaker.get(node) ?? []
-  const last = own.slice(indexAt(own, from) + 1, indexAt(own, to) + 1).slice(-REPEATS)
+  const produced = producedBlocks(history).byMaker.get(node) ?? []
+  const last = produced.slice(indexAt(produced, from) + 1, indexAt(produced, to) + 1).slice(-REPEATS)
   const kept = last.filter(({ hash }) => workloadOf(history).onChain.has(hashKey(hash)))
   // A new leader may have passed its transactions on to the old one.
   return kept.length === REPEATS && !mayHaveLeader(history.record.testnet)
@@ -95,29 +99,34 @@ function troubledSpans(history: RunHistory, nodes: readonly string[]): TimeSpan[
     compiled.traits.splitsNetwork ? { from: record.plannedStart, to: gone } : [],
   )
   return unionOf([
-    ...nodes.flatMap(node => partsOutside(healthOf(history).get(node)!, run)),
+    ...nodes.flatMap(node => partsOutside(required(healthOf(history).get(node), 'the health of node', node), run)),
     ...cuts.filter(cut => !nodes.every(node => hasProducedThrough(history, node, cut))),
   ])
 }
 
-/** A user's program may name something else than a node, such as a proxy. Any node may then have the transaction. */
-const nodesBehind = ({ names }: RunHistory, name: string): readonly string[] => (names.includes(name) ? [name] : names)
+/**
+ * Returns the nodes that may have a transaction which was sent to this name. A user's program may name something other
+ * than a node, such as a proxy, and any node may then have it.
+ */
+const receiversOf = ({ names }: RunHistory, name: string): readonly string[] => (names.includes(name) ? [name] : names)
 
 const calmSpans = oncePerNode((history, node) =>
-  partsOutside(troubledSpans(history, nodesBehind(history, node)), { from: -Infinity, to: Infinity }),
+  partsOutside(troubledSpans(history, receiversOf(history, node)), { from: -Infinity, to: Infinity }),
 )
 
 /** Returns the parts of the calm spans that lie in a wait. */
 function partsWithin(calm: readonly TimeSpan[], wait: TimeSpan): TimeSpan[] {
-  const [first, last] = [wait.from, wait.to].map(at => lastIndexUpTo(calm, ({ from }) => from, at))
-  return calm.slice(first, last! + 1).map(it => ({ from: Math.max(it.from, wait.from), to: Math.min(it.to, wait.to) }))
+  const indexOf = (at: number): number => lastIndexUpTo(calm, ({ from }) => from, at)
+  return calm
+    .slice(indexOf(wait.from), indexOf(wait.to) + 1)
+    .map(it => ({ from: Math.max(it.from, wait.from), to: Math.min(it.to, wait.to) }))
 }
 
 /** Tells whether a transaction that waited at the node for this time should have been in a block by its end. */
 export function wasOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
   const { testnet, experiment } = history.record
   return partsWithin(calmSpans(history, node), wait).some(time => {
-    // One that has met a fault may have to be offered again.
+    // A transaction that has met a fault may have to be offered again.
     const leastMs = time.from > wait.from ? experiment.heal.withinMs : followsWithinMs(testnet)
     return time.to - time.from >= leastMs && hadRoom(history, node, time)
   })
@@ -130,7 +139,7 @@ const anyTrouble = oncePerHistory(history => {
 
 const commonCalm = oncePerHistory(history => partsOutside(anyTrouble(history), { from: -Infinity, to: Infinity }))
 
-/** Tells whether it was overdue for so long that no further wait can bring it back. */
+/** Tells whether a transaction was overdue for so long that no further wait can bring it back. */
 export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
   const { testnet, experiment } = history.record
   const leastMs = Math.max(RETURNS_WITHIN_MS, experiment.heal.withinMs, 2 * INCLUDING_BLOCKS * testnet.blockIntervalMs)
@@ -158,26 +167,32 @@ const fullPools = oncePerHistory(({ record, names }) => {
 /** Tells whether the node made no blocks for some of the run, and so depended on its peers and their mempools. */
 const mayRelay = oncePerNode((history, node) => !isValidatorIn(history, node, { from: history.began, to: Infinity }))
 
-/** Returns when each thing was seen that may cost the node's waiting transactions, by the chain's promises. */
+/**
+ * Returns, for each excuse that the chain's promises allow, the times in which it may have cost the node its waiting
+ * transactions.
+ */
 const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const { testnet, experiment, timeJumps = [] } = history.record
   const { losesTransactionsOn: causes = ['restart'], offersTransactionsOnce } = testnet
-  const nodes = nodesBehind(history, name)
-  const own = <T extends { node: string }>(all: readonly T[]): T[] => all.filter(({ node }) => nodes.includes(node))
+  const nodes = receiversOf(history, name)
+  const atReceivers = <T extends { node: string }>(all: readonly T[]): T[] =>
+    all.filter(({ node }) => nodes.includes(node))
   const ends = nodes.flatMap(node => processEnds(timelineOf(history, node)))
   // Even a mempool on disk goes with a node that is wiped or never comes back.
-  const forGood = own(history.stops).filter(({ data, to }) => data === 'lost' || to >= history.ended)
-  const reorgs = own(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
+  const forGood = atReceivers(history.stops).filter(({ data, to }) => data === 'lost' || to >= history.ended)
+  const reorgs = atReceivers(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
   // No run demands that a mempool keeps a transaction for longer. A chain that drops one sooner says so in `losesTransactionsOn`.
   const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= LONGEST_OBSERVE_MS ? { from: at, to: at } : []))
+  const poolsFull = () => (relays ? fullPools(history) : atReceivers(fullPools(history)))
+  const withoutOffer = () => (relays ? anyTrouble(history) : ends)
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
-    ['full-mempool', causes.includes('full-mempool') ? (relays ? fullPools(history) : own(fullPools(history))) : []],
+    ['full-mempool', causes.includes('full-mempool') ? poolsFull() : []],
     ['reorg', causes.includes('reorg') ? reorgs : []],
     ['expiry', [...(causes.includes('expiry') ? anyTrouble(history) : []), ...jumps]],
-    ['offered-once', isOnce ? (relays ? anyTrouble(history) : ends) : []],
+    ['offered-once', isOnce ? withoutOffer() : []],
   ]
   return all.map(([excuse, spans]) => [excuse, unionOf(spans.map(({ from, to }) => ({ from, to: to + 1 })))])
 })

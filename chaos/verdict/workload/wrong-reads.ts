@@ -54,7 +54,7 @@ export function wrongRead(history: RunHistory, read: Read, mismatch: Mismatch): 
     evidence: openings
       .slice(-1)
       .map(it => `the replay starts from ${valueText(it.value)}, which ${it.node} read ${moment(history, it.end)}`),
-    operations: [read, ...openings, ...writers.slice(0, 2).flatMap(id => log.find(id)!.sends.slice(0, 1))],
+    operations: [read, ...openings, ...writers.slice(0, 2).flatMap(id => log.get(id).sends.slice(0, 1))],
     symptom: 'wrong-read',
   })
 }
@@ -76,7 +76,10 @@ function findDifference(history: RunHistory, { key, height }: Read, { range, see
   return { text: name ? `${than} (${name})` : than, mayBeHiddenFee: amounts.hasPaid && nearest < 0n && !name }
 }
 
-/** Returns the names of the amounts that the transactions up to a height have moved for a key. The newest has the name. */
+/**
+ * Returns a name for each amount that the transactions up to a height have moved for a key. If several moved the same
+ * amount, the newest gives the name.
+ */
 function amountsOf(history: RunHistory, key: string, height: number) {
   const names = new Map<bigint, string>()
   let hasPaid = false
