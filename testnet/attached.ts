@@ -1,16 +1,18 @@
-// What follows from the file for a node that already runs. Pure.
+// Describes attached nodes, which somebody else has started. Their identities come from the Testnet's file and not from its seed. Pure.
+
 import { type ListedNode, listedNodeValues } from '../api/testnet/attached.ts'
 import { isProducer } from '../api/testnet/roles.ts'
 import type { TestnetGroup } from '../api/testnet/testnet.ts'
+import { required } from '../foundation/required.ts'
 import type { NodeSpec } from './spec.ts'
 
-/** Returns the fields that replace those which Trellis derives from its seed for the nodes that it starts. */
+/** Returns the fields of an attached node's `NodeSpec` that differ from those of a node that Trellis starts. */
 export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeight: number, canJoin: boolean) {
   const { name, url, source, freezeLimit, peerId = name, validator = name, weight = groupWeight } = node
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
-    // The chain does not list it yet, so its id has to be what the set will call it.
+    // The node is not a validator yet, so the file has no validator id for it. Its peer id must be the name that the set will use.
     ...(canJoin && !isProducer(group) && { validator: peerId.replace(/^0x/, '') }),
     attached: {
       url,
@@ -24,7 +26,7 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
 
 /** Returns the values of the node's placeholders, each name after the prefix. */
 export const attachedValues = ({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> =>
-  listedNodeValues({ name, url: attached!.url }, index, prefix)
+  listedNodeValues({ name, url: required(attached, 'the address of the attached node', name).url }, index, prefix)
 
 /** Returns the port of a selected node inside its container or pod; undefined for any other node. */
 export const selectedPorts = (node: NodeSpec | undefined): { readonly api: number } | undefined =>

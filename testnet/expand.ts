@@ -35,6 +35,7 @@ import { pickFamilySettings } from '../clients/families/specs.ts'
 import { withExec } from '../clients/families/with-exec.ts'
 import { anyProgram } from '../clients/presets/exec.ts'
 import { seededRng } from '../foundation/math/random.ts'
+import { required } from '../foundation/required.ts'
 import { attachedFields } from './attached.ts'
 import { genesisOf } from './configs/genesis.ts'
 import { stackParameters } from './configs/stack-parameters.ts'
@@ -73,7 +74,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const loadKey = (name: string, index: number): string =>
     derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 
-  const alike = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
+  const uniform = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
     const client = clientOf(testnet, group)
     const changes = changesOfGroup(spec, group, client ?? {}, promises)
@@ -87,6 +88,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       (_, at) => derive(seed, `network/${name}/${at + 1}`).seed,
     )
     const peers = staticPeers?.get(name) ?? []
+    const listed = group.nodes && required(group.nodes[index], 'the listed node', name)
     return {
       name,
       group: group.name,
@@ -119,14 +121,14 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
       ...(group.peers && { peerGroups: group.peers }),
       ...(group.joins && { joins: group.joins }),
       ...releaseField(testnet, name, group),
-      ...(group.nodes && attachedFields(group, group.nodes[index]!, weight, changes?.join !== undefined)),
+      ...(listed && attachedFields(group, listed, weight, changes?.join !== undefined)),
     }
   })
 
-  const nodes = withDifferences(alike, spec)
+  const nodes = withDifferences(uniform, spec)
 
   const runAccounts = Array.from({ length: FUNDED_RUN_ACCOUNTS }, (_, index): FundedAccount => {
-    // Another word here would change the genesis of every existing testnet.
+    // These accounts were once called canaries. To rename the purpose would change the genesis of every existing testnet.
     const { seed: key, publicKey } = derive(seed, `canary/${index}`)
     return { seed: key, address: publicKey }
   })
@@ -173,7 +175,7 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   }
 }
 
-/** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
+/** Returns the client that a group's nodes run, with its settings. Built-in nodes have one only if they drive an execution client. */
 export function clientOf(
   { spec }: Pick<Testnet, 'spec'>,
   group: ProcessGroup,
@@ -186,7 +188,7 @@ export function clientOf(
   return { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
 }
 
-/** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */
+/** Returns the fixed peers of each node, or undefined if nodes discover their peers. Light nodes relay no blocks, so the topology connects only the others. */
 function staticPeersOf(
   all: readonly Member[],
   spec: Testnet['spec'],
@@ -208,7 +210,10 @@ function staticPeersOf(
   return new Map([...peers, ...followings(light, first), ...twinPeerings(peers, twinsOf(all))])
 }
 
-/** The weights and accounts of a given genesis. Without one, all nodes are in it with the weights of the spec. */
+/**
+ * Returns lookups for the weight of a validator and for whether an account is funded. If the testnet already has a genesis, that
+ * decides. Otherwise every node gets what the spec asks for. Keys are passed as functions, because they are costly to derive.
+ */
 function membership(genesis: Genesis | undefined) {
   const weights = genesis && new Map(genesis.validators.map(({ publicKey, weight }) => [publicKey, weight]))
   const accounts = genesis && new Set(genesis.accounts.map(({ address }) => address))
@@ -218,11 +223,11 @@ function membership(genesis: Genesis | undefined) {
   }
 }
 
-/** The list without the node's own name. Returns the list itself when the name is not in it, so that nodes share it. */
+/** Returns the bootstrap nodes without the node itself. All nodes of other roles get the same array, which saves memory. */
 const without = (bootstrap: readonly string[], name: string, role: Role): readonly string[] =>
   role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
 
-/** The properties by which experiments select nodes, in the order of the groups. */
+/** Returns each node with the properties by which experiments select nodes, in the order of the groups. */
 export function placements(testnet: Testnet): (SelectableNode & { role: Role })[] {
   const settings = testnetSettings(testnet)
   const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
@@ -245,7 +250,7 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
     region,
     ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
     ...releaseField(testnet, name, group),
-    ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
+    ...(twins.has(name) && { twin: { name: required(twins.get(name), 'the twin of', name) } }),
     ...servicesUsing(name, services),
     ...processes.get(group.name),
   }))
@@ -274,7 +279,7 @@ interface Member {
 const twinsOf = (members: readonly Member[]): ReadonlyMap<string, string> =>
   new Map(members.flatMap(({ name, twinOf }) => (twinOf ? [[twinOf, name]] : [])))
 
-/** The testnet's own settings, over the built-in defaults. */
+/** Returns the settings that apply to the whole testnet: the built-in defaults, overridden by those of its file. */
 function testnetSettings({ spec }: Testnet): Settings {
   return mergeSettings(builtInSettingsOf({ ...spec.network, topology: topologyOf(spec) }), {
     ...spec.defaults,
@@ -299,7 +304,7 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
   })
 }
 
-/** The nodes of role `load`. Clients of other projects need no such group: then those that run from the start share the load. */
+/** Returns the nodes that send the load, which are those with the role `load`. A testnet of clients needs no such group: its ordinary nodes then share the load. */
 function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[] {
   const chosen = members.filter(({ group }) => group.role === 'load')
   if (chosen.length > 0 || !spec.load || !runsClients(spec)) return chosen

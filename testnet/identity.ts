@@ -11,23 +11,23 @@ import { signingKey } from '../foundation/secrets/ed25519.ts'
 /** Changing it changes every identity of every testnet. */
 const SALT = utf8ToBytes('trellis.dev/v1alpha1')
 const KEY_BYTES = 32
-/** About 20 MB. A testnet of 5,000 nodes with 4,096 miners has 9,200 and the accounts of its load nodes. */
+/** This bounds the cache to about 20 MB. A testnet of 5,000 nodes with 4,096 miners has 9,200 identities, and the accounts of its load nodes. */
 const MAX_IDENTITIES = 50_000
 
 /** The purpose and the owner of a key. */
 export type Purpose = `network/${string}` | `validator/${string}` | `load/${string}/${number}` | `canary/${number}`
 
-/** Seed of an ed25519 key, 64 lowercase hex digits: HKDF with SHA-256 (RFC 5869), the purpose as info. */
+/** Returns the seed of an ed25519 key as 64 lowercase hex digits. It uses HKDF with SHA-256 (RFC 5869), with the purpose as its `info`. */
 function keySeed(testnetSeed: string, purpose: Purpose): string {
   return bytesToHex(hkdf(sha256, utf8ToBytes(testnetSeed), SALT, utf8ToBytes(purpose), KEY_BYTES))
 }
 
-/** Public key of an ed25519 seed (RFC 8032), both as 64 lowercase hex digits. It is also the address of an account. */
+/** Returns the public key of an ed25519 seed (RFC 8032), both as 64 lowercase hex digits. It is also the address of an account. */
 export function publicKey(seed: string): string {
   return bytesToHex(signingKey(seed).publicKey)
 }
 
-/** The libp2p peer id (`12D3KooW...`) of a network key's public part. */
+/** Returns the libp2p peer id (`12D3KooW...`) of a network key's public part. */
 export function peerIdOf(publicKey: string): string {
   return peerIdFromPublicKey(publicKeyFromRaw(hexToBytes(publicKey))).toString()
 }
@@ -56,6 +56,7 @@ class DerivedIdentity {
 /** Large testnets are expanded repeatedly. The cache contains secrets, so it must not leave the process. */
 const known = new Map<string, DerivedIdentity>()
 
+/** Returns the keys for this purpose in the testnet with this seed. The same arguments always give the same keys. */
 export function derive(testnetSeed: string, purpose: Purpose): DerivedIdentity {
   const key = JSON.stringify([testnetSeed, purpose])
   const identity = known.get(key) ?? new DerivedIdentity(keySeed(testnetSeed, purpose))

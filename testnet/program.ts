@@ -3,7 +3,7 @@ import { protocolOf, type Testnet } from '../api/testnet/testnet.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
-/** The same for a sidecar, which makes few objects: the young generation would only grow with time. */
+/** Node.js flags for an idle sidecar. It makes few objects, so a larger young generation would only cost memory. */
 const sidecarFlags: readonly string[] = ['--max-semi-space-size=1']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
@@ -16,7 +16,7 @@ export interface ProgramSpec extends Pick<Testnet['spec'], 'load'> {
 /** A service has the sidecar of any program, whatever the nodes run. */
 export const SERVICE_PROGRAM: ProgramSpec = { chain: { protocol: 'exec' } }
 
-/** Under load a sidecar makes many objects, and with a small heap it spent a quarter of its time collecting them. */
+/** Returns the Node.js flags for the processes of a testnet. Under load a sidecar gets a larger heap, because with the small one it spent a quarter of its time on garbage collection. */
 export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
   spec && bundleOf(spec) === 'sidecar' && !spec.load ? sidecarFlags : nodeFlags
 
@@ -25,5 +25,5 @@ export function bundleOf(spec: ProgramSpec): 'node' | 'sidecar' | 'execution' {
   return spec.chain.execution ? 'execution' : 'node'
 }
 
-/** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
+/** Returns the variable that makes native packages load their builds for glibc. In an Alpine image, such as geth's, they would look for musl. */
 export const libcEnvironment = ({ chain }: ProgramSpec) => chain.execution && { LIBC: 'glibc' }

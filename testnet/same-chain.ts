@@ -1,4 +1,4 @@
-// Decides whether a Testnet can continue the data of an earlier one: those that were kept, and those that were saved. Pure.
+// Decides whether a Testnet can continue the data of an earlier one, which was either kept after `down` or saved into a file. Pure.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
@@ -14,10 +14,10 @@ import type { ExpandedTestnet } from './spec.ts'
 /** The hash of the content of `chain.cosmos.genesisFile`. It is absent when the file is gone, because only a new chain needs it. */
 export const GENESIS_FILE_ANNOTATION = 'trellis.dev/genesis-file'
 
-/** Values by the words for them. One that either testnet lacks is not compared. */
+/** Maps the phrase that an error uses for a part of the chain to its value. A part that either testnet lacks is not compared. */
 type ChainParts = ReadonlyMap<string, unknown>
 
-/** Returns the words for what makes the two testnets different chains; undefined when the data of one fit the other. */
+/** Returns what differs between the two chains, as in `the seed, the validators`, or undefined if the data of one fit the other. */
 export function chainDifference(testnet: Testnet, earlier: Testnet): string | undefined {
   const own = chainOf(testnet)
   const other = chainOf(earlier)

@@ -7,11 +7,12 @@ import type { RuleViolation } from '../api/parsing/errors.ts'
 import { type ListedNode, MAX_ATTACHED_NODES } from '../api/testnet/attached.ts'
 import type { Testnet, TestnetGroup } from '../api/testnet/testnet.ts'
 import { milliseconds } from '../api/values/units.ts'
+import { required } from '../foundation/required.ts'
 import { secondsText } from '../foundation/text/format.ts'
 
 const MAX_NAME_CHARS = 63
 
-/** A container, service or pod. One that brings a `name` keeps it, and its place in the order. */
+/** A container, service or pod that a selection has matched. If it already has a `name`, it keeps that name and its place in the order. */
 export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & {
   readonly source: string
   /** How long its owner lets it shut down. */
@@ -20,8 +21,10 @@ export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & {
 
 /** Sorts `node2` before `node10`, whatever the locale. */
 export function compareNaturally(a: string, b: string): number {
-  const [left, right] = [a, b].map(text => `${text.replace(/\d+/g, digits => digits.padStart(20, '0'))} ${text}`)
-  return Number(left! > right!) - Number(left! < right!)
+  const sortKey = (text: string): string => `${text.replace(/\d+/g, digits => digits.padStart(20, '0'))} ${text}`
+  const left = sortKey(a)
+  const right = sortKey(b)
+  return Number(left > right) - Number(left < right)
 }
 
 /** Returns a valid name for a node that is not among those taken. A long name keeps its end, which has the number. */
@@ -37,7 +40,7 @@ export function nodeNameFor(source: string, taken: ReadonlySet<string> = new Set
   }
 }
 
-/** Without a `stopTimeout`, no node is killed sooner than its owner would kill it. */
+/** Gives a group without a `stopTimeout` the grace period of its containers, so that Trellis kills no node sooner than its owner would. */
 function withGracePeriod(group: TestnetGroup, graceMs: number): TestnetGroup {
   const { client } = group
   if (!client?.exec || client.exec.stopTimeout || graceMs <= USUAL_STOP_TIMEOUT_MS) return group
@@ -59,7 +62,7 @@ export function withSelected(
   // A name that is valid as it stands never goes to another node.
   const taken = new Set([...groupNames, ...[...found.values()].flat().map(({ name, source }) => name ?? source)])
   const groups = testnet.spec.groups.map((group, index) => {
-    const { port, validators = {} } = (group.containers ?? group.pods)!
+    const { port, validators = {} } = required(group.containers ?? group.pods, 'the selection of group', group.name)
     const field = group.pods ? 'pods' : 'containers'
     const refuse = (message: string, fix: string) =>
       violations.push({ path: ['spec', 'groups', index, field], message, fix })

@@ -1,4 +1,5 @@
-// A service as a process: a client of any program, in a group of its own that is not among the groups of the chain. Pure.
+// A service, such as an indexer, is started by the same code as a node. This file presents it to that code as a client in a group
+// of its own, which is not among the groups of the chain. Pure.
 
 import { mergeResources, type Resources } from '../api/cluster/pod-settings.ts'
 import { bridgeService } from '../api/testnet/bridge.ts'
@@ -10,6 +11,7 @@ import { withExec } from '../clients/families/with-exec.ts'
 import type { ClientPorts } from '../clients/presets/client.ts'
 import { portsIn, usualEndpoint } from '../clients/presets/endpoints.ts'
 import { anyProgram } from '../clients/presets/exec.ts'
+import { required } from '../foundation/required.ts'
 import type { ExpandedTestnet, ProcessSpec, ServiceSpec } from './spec.ts'
 
 /** A group of nodes, or the group of one service. `role` means nothing for a service. */
@@ -83,11 +85,12 @@ export const usedEndpoints = ({ client }: ProcessSpec): Readonly<Record<string, 
 
 /** Returns the nodes of its testnet that a service uses, and then the services. */
 export const usedProcesses = (testnet: NodesAndServices, { settings }: ServiceSpec): ProcessSpec[] =>
-  [...usedNodesOf(settings), ...usedServicesOf(settings)].map(
-    name => processesIn(testnet).find(it => it.name === name)!,
-  )
+  [...usedNodesOf(settings), ...usedServicesOf(settings)].map(name => {
+    const used = processesIn(testnet).find(each => each.name === name)
+    return required(used, 'the node or service', name)
+  })
 
-/** Returns the ports in those URLs, each with the name of the service's relay to it. */
+/** Returns the ports of all that a service uses, each with the name of the service's relay to it. */
 export const usedPorts = (testnet: NodesAndServices, service: ServiceSpec) =>
   usedProcesses(testnet, service).flatMap(node =>
     [...new Set(Object.values(usedEndpoints(node)).flatMap(portsIn))].map(port => ({

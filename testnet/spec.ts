@@ -20,28 +20,29 @@ import type { LoadFacts } from '../chaos/model/load.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { FamilySettings } from '../clients/families/specs.ts'
 import type { Client } from '../clients/presets/client.ts'
+import { required } from '../foundation/required.ts'
 import type { StackParameters } from './configs/stack-parameters.ts'
 
 export interface NodeSpec {
-  /** The release that it starts with, where its group names one or an earlier run has left it one. */
+  /** The node starts with this release. It is set if the node's group names one, or if an earlier run has changed the node's release. */
   readonly release?: ReleaseName
-  /** `<group>-<index>` */
+  /** The name is `<group>-<index>`, unless the file lists the node under a name of its own. */
   readonly name: string
   readonly group: string
   readonly index: number
   readonly role: Role
-  /** Absent for full sync. */
+  /** If this is absent, the node syncs all blocks from the genesis. */
   readonly sync?: 'snapshot'
-  /** `default` without regions. */
+  /** In a testnet without regions, this is `default`. */
   readonly region: string
-  /** 0 except for validators in genesis. */
+  /** This is the node's voting power in the genesis. It is 0 for every node that is not a validator there. */
   readonly weight: number
   readonly logLevel: Settings['logLevel']
   /** Whether it also listens for WebSocket connections. */
   readonly websocket: boolean
   readonly keys: NodeConfig['keys']
   readonly peerId: string
-  /** Public key of the validator; only for those in genesis, their twins, and the nodes that can join the set. */
+  /** This is the public validator key. Only the validators of the genesis, their twins, and nodes that can join the set have one. */
   readonly validator?: string
   /** The changes of the validator set that it can make. */
   readonly changes?: ChangeSenders
@@ -50,22 +51,22 @@ export interface NodeSpec {
   readonly network: StackParameters & {
     readonly discovery: NodeConfig['network']['discovery']
     readonly limits: NodeConfig['network']['limits']
-    /** Names of the nodes it dials first, without its own. */
+    /** The node dials these nodes first, to learn the addresses of others. The list does not have its own name. */
     readonly bootstrap: readonly string[]
-    /** Names of the nodes it stays connected to. */
+    /** The node stays connected to these nodes. */
     readonly static: readonly string[]
   }
   readonly load?: NonNullable<NodeConfig['load']>
-  /** The program of the node, or its execution client; absent for nodes of our own chain without one. */
+  /** This describes the client that the node runs. A built-in node has it only if it drives an execution client. */
   readonly client?: {
     readonly client: Client
     readonly settings: ClientSettings
     /** The public key of `keys.network`. */
     readonly publicKey: string
   }
-  /** What `spec.chaos.differences` has changed in the settings of its client, for people. */
+  /** Lists for reports what `spec.chaos.differences` has changed in the client's settings, as in `{ cores: '1' }`. */
   readonly differences?: Readonly<Record<string, string>>
-  /** Present for a node that the file lists or selects. It does not have the `keys`. */
+  /** This is present if the file lists or selects the node. Such a node has its own keys, so `keys` means nothing for it. */
   readonly attached?: {
     readonly url: string
     readonly commands: NodeCommands
@@ -73,14 +74,14 @@ export interface NodeSpec {
     readonly source?: string
     /** The freezes that the liveness probe of its pod allows. */
     readonly freezeLimit?: FreezeLimit
-    /** Present when Trellis starts it after all, with a supervisor around its entrypoint. */
+    /** This is true for a Compose service, which Trellis starts itself, with a node supervisor around its entrypoint. */
     readonly isSupervised?: true
   }
-  /** Present for nodes behind NAT. */
+  /** This is false for a node behind NAT, which others cannot dial. */
   readonly reachable?: false
   /** The groups that it dials, where its own group lists them. */
   readonly peerGroups?: readonly string[]
-  /** Absent for nodes that do not join later. */
+  /** Says when the node starts. Without it, the node starts with the testnet. */
   readonly joins?: NonNullable<TestnetGroup['joins']>
 }
 
@@ -93,8 +94,12 @@ export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' 
   readonly attached?: undefined
 }
 
-/** What a supervisor or a StatefulSet runs. */
+/** Anything that Trellis starts in a testnet: a node or a service. */
 export type ProcessSpec = NodeSpec | ServiceSpec
+
+/** Returns the client of a node in a testnet of clients. @throws Error for a built-in node without an execution client */
+export const requiredClient = ({ name, client }: Pick<NodeSpec, 'name' | 'client'>): NonNullable<NodeSpec['client']> =>
+  required(client, 'the client of node', name)
 
 /** An account whose key is derived from the testnet's seed; both fields have 64 hex digits. */
 export interface FundedAccount {
@@ -115,24 +120,24 @@ export interface ExpandedTestnet extends FamilySettings {
   readonly seed: string
   readonly protocol: Protocol
   readonly promises: ChainPromises
-  /** Absent without any entry. */
+  /** This is absent if the chain has no periods or forks. */
   readonly calendar?: CalendarEntry[]
   readonly blockIntervalFrom?: TestnetFacts['blockIntervalFrom']
-  /** Present where clients start from snapshots. */
+  /** This is present only if some clients start from a snapshot. */
   readonly firstSnapshotHeight?: number
   readonly genesis: Genesis
   readonly load: LoadFacts
   readonly defences?: Defences
   readonly watchWrites?: true
-  /** Present when the clients have coverage. */
+  /** This is present if Trellis records which of the clients' code runs. */
   readonly coverage?: { readonly packages: string[] }
   readonly regions: readonly string[]
   /** The links between regions, without the unrestricted ones. */
   readonly links: readonly RegionLink[]
   readonly nodes: readonly NodeSpec[]
-  /** Absent without any. */
+  /** This is absent if the testnet has no services. */
   readonly services?: readonly ServiceSpec[]
-  /** What it uses of other testnets; absent without any. */
+  /** Lists the nodes and services of other testnets that this one uses. It is absent if there are none. */
   readonly uses?: readonly ForeignUse[]
   /**
    * Nodes that were added after the given genesis and are not in it: miners without weight, which follow the chain like

@@ -1,11 +1,7 @@
 // Compares the versions of releases.
-import { required } from '../required.ts'
 
 /** Tells whether `version` is older than the release `since`. A version that is not a release, such as a commit, counts as new. */
 export function isOlder(version: unknown, since: string): boolean {
   const [own, first] = [version, since].map(text => /^v?(\d+(\.\d+)*)(-|$)/.exec(String(text))?.[1])
-  return (
-    own !== undefined &&
-    own.localeCompare(required(first, 'the number of the release', since), 'en', { numeric: true }) < 0
-  )
+  return own !== undefined && own.localeCompare(first ?? since, 'en', { numeric: true }) < 0
 }

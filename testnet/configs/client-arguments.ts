@@ -1,4 +1,4 @@
-// What the `release` and the `args` of another build mean. Pure.
+// A fault such as `replace` restarts nodes with another build, which may name a `release` and `args`. This file applies and checks them. Pure.
 
 import { placeholdersOf } from '../../api/check/clients/exec.ts'
 import { placeholdersIn } from '../../api/client/placeholders.ts'
@@ -10,6 +10,7 @@ import { serviceCommand } from '../../api/testnet/service.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { typesIn, writtenTraits } from '../../chaos/faults/table.ts'
+import { required } from '../../foundation/required.ts'
 
 /** Returns the testnet as it would be if its file gave this release to every group, and these arguments to every client and service. */
 export function withBuild(given: Testnet, { release, args }: OtherBuild): Testnet {
@@ -19,7 +20,10 @@ export function withBuild(given: Testnet, { release, args }: OtherBuild): Testne
     ...group,
     client: { ...client, args: [...args] },
   }))
-  const services = testnet.spec.services?.map(each => ({ ...each, command: [serviceCommand(each)[0]!, ...args] }))
+  const services = testnet.spec.services?.map(service => {
+    const program = required(serviceCommand(service)[0], 'the program of service', service.name)
+    return { ...service, command: [program, ...args] }
+  })
   return { ...testnet, spec: { ...testnet.spec, groups, services } }
 }
 

@@ -163,6 +163,14 @@ test('the transactions for another build are a guess, unless the file says how t
   expect(clients.map(isGuess)).toEqual([undefined, true, undefined])
 })
 
+test('the facts say that the API of Ethereum shows only the state root of a header', () => {
+  const readsHeader = (api: unknown) => {
+    const client = { exec: { command: ['node'], api } }
+    return testnetFacts(expand(testnetOf({ protocol: 'exec' }, validator(client))), {}, () => '', 0).readsRootFromHeader
+  }
+  expect(['ethereum', { standard: 'ethereum' }, 'cometbft'].map(readsHeader)).toEqual([true, true, undefined])
+})
+
 test('a node that joins later dials those that list its group', () => {
   const clients = clientsOf(
     cometbft,

@@ -1,4 +1,5 @@
-// What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
+// Computes which commands a sidecar runs for its node, and which files it writes. A preset proposes these as a `Launch`, and the
+// Testnet's file may change them. Pure.
 
 import { exceptPanic } from '../../api/client/alarm.ts'
 import { apiSettingsOf, mapApiFiles, requestVariables } from '../../api/client/client-api.ts'
@@ -12,8 +13,9 @@ import type { Client, ClientNode, Fields, Launch } from '../../clients/presets/c
 import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { renderFile, renderFiles } from '../../clients/presets/files.ts'
+import { required } from '../../foundation/required.ts'
 import { formsOf } from '../network/direct.ts'
-import type { NodeSpec } from '../spec.ts'
+import { type NodeSpec, requiredClient } from '../spec.ts'
 import type { Placeholders } from './placeholders.ts'
 
 type ClientOwner = Pick<NodeSpec, 'name' | 'client'>
@@ -28,16 +30,19 @@ export interface TestnetParts {
   readonly placeholders: Placeholders
   /** Returns the content of `{genesis}`. */
   readonly chainDocument: () => Fields
-  /** The node that runs the setup; undefined without one. */
+  /** Names the node that runs the setup, which makes files such as the genesis once for all nodes. It is undefined without a setup. */
   readonly setupNode: string | undefined
-  /** Returns a command as it is to be run: on one machine, with absolute paths. */
+  /** Returns a command in the form in which it can run. On one machine, its relative paths become absolute. */
   readonly commandOf: (node: ClientOwner, command: readonly string[]) => string[]
 }
 
-/** Returns the node that runs the testnet's setup: one that knows the most of it and, if possible, starts with the testnet. */
+/**
+ * Chooses the node that runs the testnet's setup, or returns undefined if no client has one. A node whose file describes a setup is
+ * preferred to one whose preset does. Among those, a node that starts with the testnet and is not a twin is preferred.
+ */
 export function setupNodeOf(nodes: readonly NodeSpec[]): string | undefined {
-  const byFile = nodes.filter(({ client }) => client!.settings.exec?.setup)
-  const able = byFile.length > 0 ? byFile : nodes.filter(({ client }) => client!.client.hasSetup)
+  const byFile = nodes.filter(node => requiredClient(node).settings.exec?.setup)
+  const able = byFile.length > 0 ? byFile : nodes.filter(node => requiredClient(node).client.hasSetup)
   return (able.find(({ joins, twinOf }) => !joins && !twinOf) ?? able[0])?.name
 }
 
@@ -47,21 +52,23 @@ export function alarmSettingsOf(exec: ExecSettings | undefined, presetApi?: Clie
   return intendedPanic ? exceptPanic(exec?.alarms, intendedPanic) : exec?.alarms
 }
 
+/** Returns all that the sidecar needs to start and query one client, with every placeholder filled in. */
 export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
   const { node, place, launch } = placed
-  const { client, settings } = node.client!
-  const { peer, member } = formsOf(node.client!)
+  const { client, settings } = requiredClient(node)
+  const { peer, member } = formsOf({ client, settings })
   const { setup: _, processes = [], alarms: _alarms, ...written } = settings.exec ?? {}
   const alarms = alarmSettingsOf(settings.exec, client.api)
   const values = parts.placeholders.of(place, peer, member)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
-  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withOwnProgram(node, command))
   const program = programOf(node)
   const { host, ...ports } = place.listen
   const { watch, stored } = exec
   const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
+  // A path that begins with `/`, `./` or `../` is resolved like an argument of a command. Any other is in the node's folder.
   const fileAt = (path: string): string =>
-    /^\.{0,2}\//.test(path) ? absolute([program, path]).at(-1)! : `${place.home}/${path}`
+    /^\.{0,2}\//.test(path) ? required(absolute([program, path]).at(-1), 'the path', path) : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
   // Even a filter that closes nothing would break TLS.
   const closedMethods = client.closedMethods?.length === 0 && hasTlsRpc(client) ? undefined : client.closedMethods
@@ -119,22 +126,29 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
 }
 
 /** Returns the program that runs the commands of a node's preset. */
-const programOf = ({ client }: ClientOwner): string => client!.settings.command ?? client!.client.program
+function programOf(node: ClientOwner): string {
+  const { client, settings } = requiredClient(node)
+  return settings.command ?? client.program
+}
 
-/** `client.command` takes the place of the program of `exec.command` in every command that runs it. */
-const withBuild = (node: ClientOwner, [first = '', ...args]: readonly string[]): string[] => [
-  first === node.client!.settings.exec?.command?.[0] ? programOf(node) : first,
+/** If a command runs the same program as `exec.command`, this replaces that program with the user's build in `client.command`. */
+const withOwnProgram = (node: ClientOwner, [first = '', ...args]: readonly string[]): string[] => [
+  first === requiredClient(node).settings.exec?.command?.[0] ? programOf(node) : first,
   ...args,
 ]
 
+/** Returns the steps of the testnet's setup, for the node that runs it. */
 function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): SetupSteps {
-  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withBuild(node, command))
-  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id }, setupPlaceholders)
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, withOwnProgram(node, command))
+  const commands = fill(requiredClient(node).settings.exec?.setup ?? [], { chain: place.chain.id }, setupPlaceholders)
   const documents: Readonly<Record<string, () => unknown>> = {
     genesis: parts.chainDocument,
     nodes: () => parts.placeholders.all(),
   }
-  const named = placeholdersIn(commands).filter(name => name in documents)
+  const inputs = placeholdersIn(commands).flatMap(name => {
+    const makeDocument = documents[name]
+    return makeDocument ? [[name, renderFile('.json', makeDocument() as Fields)]] : []
+  })
   const recipe = ({ name, input, file: written }: NonNullable<Launch['setup']>) => {
     const [program = '', file] = absolute([programOf(node), ...(written ? [written] : [])])
     return { name, input, program, ...(file && { file }) }
@@ -142,6 +156,6 @@ function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): Se
   return {
     ...(launch.setup && { recipe: recipe(launch.setup) }),
     commands: commands.map(absolute),
-    inputs: Object.fromEntries(named.map(name => [name, renderFile('.json', documents[name]!() as Fields)])),
+    inputs: Object.fromEntries(inputs),
   }
 }

@@ -1,5 +1,5 @@
-// Derives the files and commands of clients from small inputs. The supervisor does that for all nodes, and in a cluster each pod for
-// itself, so that the cluster stores the genesis and the list of nodes once (ADR 88). Pure.
+// Derives the files and commands of clients from small inputs. On one machine, the testnet supervisor does that for all nodes. In a
+// cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once (ADR 88). Pure.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
@@ -14,13 +14,14 @@ import { withExec } from '../../clients/families/with-exec.ts'
 import type { ClientNode } from '../../clients/presets/client.ts'
 import { anyProgram, chainDocument } from '../../clients/presets/exec.ts'
 import { CannotRunError } from '../../foundation/cannot-run-error.ts'
+import { required } from '../../foundation/required.ts'
 import { udpPortsOf } from '../network/direct.ts'
 import type { NodeSpec } from '../spec.ts'
 import { clientConfig, type TestnetParts } from './client-config.ts'
 import { type ClientMember, restoredMembers, type StoredMember } from './members.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 
-/** Contains no secret. What differs between the nodes of a group does not grow with the testnet. */
+/** The input from which one client is derived. It has no secret, and the part that differs between nodes does not grow with the testnet. */
 interface LaunchInput
   extends FamilySettings,
     Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
@@ -37,7 +38,7 @@ interface LaunchInput
 
 interface LaunchSecrets {
   readonly password: string
-  /** By node: its own keys, and those of all nodes if it runs a setup that names `{nodes}`. */
+  /** Holds keys by the name of their node. A node gets only its own, unless it runs a setup that uses `{nodes}`. */
   readonly keys: Readonly<Record<string, NodeSpec['keys']>>
 }
 
@@ -52,7 +53,7 @@ export interface PlannedClient extends Pick<SidecarConfig, 'name' | 'genesis' | 
 
 export type Planned<Config> = Omit<Config, 'client' | 'genesisHash'> & PlannedClient
 
-/** Returns the configurations with their clients, and without the inputs. All must be of one testnet. */
+/** Replaces the inputs in each planned configuration with the client that is derived from them. All must belong to one testnet. */
 export function withClients<Config extends PlannedClient>(
   planned: readonly Config[],
   commandOf: TestnetParts['commandOf'] = (_, command) => [...command],
@@ -78,15 +79,16 @@ export function withClients<Config extends PlannedClient>(
   return planned.map(({ launch: input, launchSecrets, members: _, client: own, ...config }) => {
     const { name } = config
     const { preset, settings, inPod, setupNode, peers: named, relays, ...where } = input
-    const { publicKey, validator } = byName.get(name)!
-    const { network: seed, validator: validatorSeed } = keys.get(name)!
+    const { publicKey, validator } = required(byName.get(name), 'the member', name)
+    const { network: seed, validator: validatorSeed } = required(keys.get(name), 'the key of node', name)
     const client = withExec(preset === 'exec' ? anyProgram(settings) : clients[preset], settings.exec)
     const isOverUdp = udpPortsOf({ client, settings }, where.discovery !== undefined).includes('p2p')
     const others = members.filter(member => member.name !== name)
     // A pod may read its inputs after its testnet has lost some nodes.
     const peers = (named?.map(peer => byName.get(peer)) ?? others).flatMap((peer, at) => {
       if (!peer) return []
-      const { name, peerId, ports, address = { host: where.listen.host, port: relays![at]! } } = peer
+      const { name, peerId, ports } = peer
+      const address = peer.address ?? { host: where.listen.host, port: required(relays?.[at], 'the relay to', name) }
       const libp2p = isOverUdp && { libp2pId: placeholders.identity(name, 'id.libp2p') }
       // Members keep the names of their pods, because clients store and compare that list.
       const present = where.peerHost !== undefined && { host: addressStandIn(name) }
@@ -121,14 +123,14 @@ export function withClients<Config extends PlannedClient>(
   })
 }
 
-/** Returns the configuration of a pod from its merged files. That of a service has nothing to derive. */
+/** Completes the configuration that a pod has merged from its files, by deriving its client. A service has nothing to derive. */
 export function launchedLayer(layer: ConfigLayer): ConfigLayer {
   const { members: _, ...rest } = layer
   if (!('launch' in layer)) return rest
   const planned = layer as unknown as PlannedClient
   if (!planned.nodes.some(({ name }) => name === planned.name))
     throw new CannotRunError(`the testnet's files do not list ${planned.name}; a new pod gets them within a minute`)
-  const { genesisHash, ...config } = withClients([planned])[0]!
+  const { genesisHash, ...config } = required(withClients([planned])[0], 'the client of node', planned.name)
   // A node with an execution client has a genesis of its own.
   return 'clientDir' in config ? config : { ...config, genesisHash }
 }

@@ -1,8 +1,11 @@
-// Makes the configurations of nodes with an execution client: that of a node, and the client as its sidecar would run it. Pure.
+// Makes the configurations of built-in nodes that drive an execution client, such as geth. Each combines the configuration of a
+// built-in node with the client that a sidecar would run. Pure.
+
 import type { ExecutionConfig } from '../../api/configs/execution-config.ts'
 import { executionClients } from '../../api/testnet/protocols.ts'
 import { describePeriods } from '../../clients/families/specs.ts'
-import type { ExpandedTestnet } from '../spec.ts'
+import { required } from '../../foundation/required.ts'
+import { type ExpandedTestnet, requiredClient } from '../spec.ts'
 import type { Planned } from './client-launch.ts'
 import { restoredMembers, storedMembers } from './members.ts'
 import { nodeConfigs } from './node-config.ts'
@@ -14,26 +17,35 @@ export const executionConfigs = (expanded: ExpandedTestnet, places: SidecarPlace
 /** Returns the configurations with the inputs from which client-launch.ts derives the clients. */
 export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlaces): Planned<ExecutionConfig>[] {
   const { addresses, dataDirOf } = places
-  // Clients know each other by identities of their own. Link rows name those of the nodes.
-  const clients = expanded.nodes.map(node => ({ ...node, peerId: node.client!.client.peerId(node.client!.publicKey) }))
+  // The execution clients have peer ids of their own, while link rules name the peer ids of the built-in nodes.
+  const clients = expanded.nodes.map(node => {
+    const { client, publicKey } = requiredClient(node)
+    return { ...node, peerId: client.peerId(publicKey) }
+  })
   const sidecars = plannedSidecars(
     { ...expanded, nodes: clients },
     { ...places, dataDirOf: node => `${dataDirOf(node)}/execution` },
   )
   const nodes = expanded.nodes.map(({ name, peerId }) => {
-    const { host, p2p, client } = addresses.get(name)!
+    const { host, p2p, client } = required(addresses.get(name), 'the address of node', name)
+    const ports = required(client, 'the list of ports of node', name)
     return {
       name,
       peerId,
       host,
-      p2p: client![FROM_RELAYS] ?? p2p,
-      ...(expanded.firstSnapshotHeight && { api: client!.api! }),
+      p2p: ports[FROM_RELAYS] ?? p2p,
+      ...(expanded.firstSnapshotHeight && { api: required(ports.api, 'the API port of node', name) }),
     }
   })
-  const members = storedMembers(restoredMembers(sidecars[0]!.members, sidecars[0]!.nodes), nodes)
+  const first = required(sidecars[0], 'the first node')
+  const members = storedMembers(restoredMembers(first.members, first.nodes), nodes)
   const lastForkHeight = lastForkHeightOf(expanded)
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {
-    const { client, coverage, launch, launchSecrets, dataDir } = sidecars[index]!
+    const { client, coverage, launch, launchSecrets, dataDir } = required(
+      sidecars[index],
+      'the client of node',
+      config.name,
+    )
     return {
       ...config,
       client,

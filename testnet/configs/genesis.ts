@@ -4,11 +4,12 @@ import { blockIntervalOf, consensusOf, protocolOf, type Testnet } from '../../ap
 import { byteCount, fractionParts } from '../../api/values/units.ts'
 import { chainPromises } from '../experiments/promises.ts'
 
-/** A testnet that was restored under another name has the id of the saved chain there. */
+/** A testnet that was restored under another name keeps the id of the saved chain in this annotation. */
 export const CHAIN_ID_ANNOTATION = 'trellis.dev/chain-id'
 
 export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations?.[CHAIN_ID_ANNOTATION] ?? metadata.name
 
+/** Returns the genesis with these validators. `funded` lists the addresses that get `genesis.balance`, beside the accounts of the file. */
 export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
   const { finality, genesis, maxBlockBytes } = testnet.spec.chain
   const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain

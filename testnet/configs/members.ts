@@ -1,5 +1,8 @@
-// What every client may know of every other node. All pods share one list, which omits what the list `nodes` already says. Pure.
+// A member is a node as the clients of all other nodes may know it: by its name, identity and address. All pods share one list of
+// members. To keep that list small, its stored form omits what the list `nodes` of the configuration already says. Pure.
+
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
+import { required } from '../../foundation/required.ts'
 import type { NodeSpec } from '../spec.ts'
 
 type Ports = Readonly<Record<string, number>>
@@ -10,7 +13,7 @@ export interface ClientMember extends Pick<NodeSpec, 'name' | 'group' | 'index' 
   readonly publicKey: string
   /** The ports of its client besides `p2p`. */
   readonly ports: Ports
-  /** Where all other clients dial it; absent where each has a relay of its own. */
+  /** All other clients dial it at this address. It is absent if each of them reaches it through a relay of its own. */
   readonly address?: { readonly host: string; readonly port: number }
 }
 
@@ -25,7 +28,7 @@ export interface StoredMember
 /** Returns the members in their stored form. `nodes` has the same order. */
 export const storedMembers = (members: readonly ClientMember[], nodes: readonly ListedNode[]): StoredMember[] =>
   members.map(({ publicKey, twinOf, peerId, validator, ports, address }, at) => {
-    const listed = nodes[at]!
+    const listed = required(nodes[at], 'the node at position', at)
     return {
       publicKey,
       ...(twinOf && { twinOf }),
@@ -41,7 +44,8 @@ export const storedMembers = (members: readonly ClientMember[], nodes: readonly 
 export function restoredMembers(stored: readonly StoredMember[], nodes: readonly ListedNode[]): ClientMember[] {
   let ports: Ports = {}
   return stored.map((member, at) => {
-    const { name, peerId, validator, host, port, publicKey, twinOf } = { ...nodes[at]!, ...member }
+    const listed = required(nodes[at], 'the node at position', at)
+    const { name, peerId, validator, host, port, publicKey, twinOf } = { ...listed, ...member }
     const dash = name.lastIndexOf('-')
     ports = member.ports ?? ports
     return {

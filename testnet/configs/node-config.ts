@@ -3,6 +3,7 @@
 import { withNatMark } from '../../api/configs/nat-address.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/configs/node-config.ts'
 import { isHonest } from '../../api/control/attack.ts'
+import { required } from '../../foundation/required.ts'
 import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
 
 /** The addresses of a node. Hosts are IP addresses or DNS names; ports are TCP. */
@@ -15,7 +16,7 @@ export interface NodeAddresses {
   readonly admin: number
 }
 
-/** Upper limit of the connections per host. */
+/** No node allows more connections from one host than this. */
 const MAX_PER_HOST = 1_000
 
 type Peers = NodeConfig['network']['bootstrap']
@@ -29,7 +30,8 @@ const sharedSchema = nodeConfigSchema.pick({ genesis: true, roster: true, links:
 const ownSchema = nodeConfigSchema.omit({ genesis: true, roster: true, links: true })
 
 /**
- * The configurations of all nodes, in their order. Equal parts are shared objects. `addresses`: of every node, by name.
+ * Returns the configurations of all built-in nodes, in their order. Parts that are equal for all nodes are shared objects.
+ * `addresses` must have an entry for the name of every node.
  * @throws Error when a node has no address or a configuration is invalid, which is a bug in the caller
  */
 export function nodeConfigs(
@@ -53,7 +55,7 @@ export function nodeConfigs(
   const { defences, nodes } = expanded
   const sharers = defences?.hostLimits === false ? MAX_PER_HOST : mostOnOneHost(addresses)
   const roster = (nodes.every(isHonest) ? [] : nodes.filter(isHonest)).map(({ name, validator }) => ({
-    ...peersOf([name])[0]!,
+    ...required(peersOf([name])[0], 'the peer', name),
     ...(validator && { validator }),
   }))
   const hasNat = nodes.some(({ reachable }) => reachable === false)
@@ -93,7 +95,7 @@ export function nodeConfigs(
   })
 }
 
-/** The multiaddrs at which other nodes dial the node. */
+/** Returns the multiaddrs at which other nodes dial the node. */
 function multiaddrs(
   { peerId, websocket, reachable }: NodeSpec,
   { host, p2p, websocket: port }: NodeAddresses,
@@ -105,8 +107,8 @@ function multiaddrs(
 }
 
 /**
- * The roster for region links; not needed when all links are open. Hosts with DNS names are omitted, because a connection
- * shows only IP addresses.
+ * Returns the links between regions, and the roster from which a node learns the region of each peer. Both are empty if no link is
+ * restricted. The roster omits hosts that are DNS names, because a connection shows only IP addresses.
  */
 export function rosterOf(
   { nodes, links }: ExpandedTestnet,

@@ -1,4 +1,5 @@
 // The values of the placeholders of a client (api/client/placeholders.ts). Keys are derived only when a text asks for them. Pure.
+
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
 import {
@@ -11,6 +12,7 @@ import {
 import type { ClientNode } from '../../clients/presets/client.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { enodeId, nodeKey } from '../../clients/presets/secp256k1.ts'
+import { required } from '../../foundation/required.ts'
 import { peerIdOf } from '../identity.ts'
 import type { NodeSpec } from '../spec.ts'
 import type { ClientMember } from './members.ts'
@@ -19,9 +21,9 @@ type Identity = (typeof identityPlaceholders)[number]
 /** The keys of other nodes are empty where the setup does not need them. */
 type KnownNode = ClientMember & Pick<NodeSpec, 'keys' | 'weight'>
 
-/** The private secp256k1 key that belongs to an ed25519 public key, 64 hex digits; empty without one. */
+/** Derives a private secp256k1 key of 64 hex digits from an ed25519 public key. Returns an empty string if there is no key. */
 const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nodeKey(publicKey)) : '')
-/** Its compressed public key, 66 hex digits. */
+/** Returns the compressed public key of the secp256k1 key that is derived from this ed25519 key, as 66 hex digits. */
 export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey)))
 
 /** Returns the private keys that the commands and files of a node's client may contain, in hex. */
@@ -39,7 +41,7 @@ const identities: Readonly<Record<Identity, (node: KnownNode, publicKey: string)
 /** Where other nodes reach a node. */
 type NodePlace = Pick<ClientNode['peers'][number], 'name' | 'host' | 'port' | 'ports'>
 
-/** The values of the nodes of one testnet. */
+/** Gives the values of placeholders such as `{id}` and `{peers}` for each node of one testnet. */
 export class Placeholders {
   readonly #nodes: ReadonlyMap<string, KnownNode>
   readonly #validators: readonly string[]
@@ -51,12 +53,12 @@ export class Placeholders {
   constructor(nodes: readonly KnownNode[], { validators }: ClientNode['chain'], places: readonly NodePlace[]) {
     this.#places = new Map(places.map(place => [place.name, place]))
     this.#nodes = new Map(nodes.map(node => [node.name, node]))
-    // Those that can join later follow those of the genesis.
+    // The nodes that can join the set later get the indexes after those of the genesis validators.
     const later = nodes.flatMap(({ name, validator, weight, twinOf }) => (validator && !weight && !twinOf ? name : []))
     this.#validators = [...validators.map(({ name }) => name), ...later]
   }
 
-  /** Returns the values for the commands and files of a node. `peer` and `member`: how each of these is written. */
+  /** Returns the values for the commands and files of a node. `peer` and `member` are the templates for one entry of `{peers}` and `{members}`. */
   of({ name, home, password, chain, listen, peers }: ClientNode, peer: string, member: string): PlaceholderValues {
     const { host, ...ports } = listen
     const place: Record<string, string> = {
@@ -72,7 +74,7 @@ export class Placeholders {
       if (list === undefined) return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
       const [nodes, form] = list === 'peer' ? [peers, peer] : [this.#members(), member]
       const texts = nodes
-        .filter(({ name }) => group === undefined || this.#nodes.get(name)!.group === group)
+        .filter(({ name }) => group === undefined || this.#node(name).group === group)
         .map(node => {
           const address = addressValues(node)
           return fill(form, key => (Object.hasOwn(address, key) ? address[key] : this.#value(node.name, key)))
@@ -97,19 +99,23 @@ export class Placeholders {
 
   /** Returns the identity of a node in this form. */
   identity(name: string, form: Identity): string {
-    const node = this.#nodes.get(name)!
+    const node = this.#node(name)
     return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.publicKey))
   }
 
-  /** A twin is its validator once more, and no further member. */
+  #node(name: string): KnownNode {
+    return required(this.#nodes.get(name), 'node', name)
+  }
+
+  /** Returns all members. A twin is not one of them, because it only repeats the identity of its validator. */
   #members(): (NodePlace | KnownNode)[] {
     return [...this.#nodes.values()].flatMap(node => (node.twinOf ? [] : (this.#places.get(node.name) ?? node)))
   }
 
   #value(name: string, key: string): string | undefined {
     if (Object.hasOwn(identities, key)) return this.identity(name, key as Identity)
-    const own: Readonly<Record<string, () => string>> = this.#own(this.#nodes.get(name)!)
-    return Object.hasOwn(own, key) ? own[key]!() : undefined
+    const own: Readonly<Record<string, () => string>> = this.#own(this.#node(name))
+    return Object.hasOwn(own, key) ? own[key]?.() : undefined
   }
 
   #own({ name, index, keys, validator, publicKey, twinOf }: KnownNode) {

@@ -6,7 +6,7 @@ import { MAX_SHORT_LIST } from '../../api/observing/compact.ts'
 import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { keepsApiOnLoopback } from '../network/direct.ts'
 import { processesIn } from '../services.ts'
-import type { ExpandedTestnet } from '../spec.ts'
+import { type ExpandedTestnet, requiredClient } from '../spec.ts'
 import { type PodConfig, plannedConfigs } from './process-configs.ts'
 import { clientPorts, podClientPorts } from './sidecar-config.ts'
 
@@ -15,6 +15,7 @@ const LISTEN_HOST = '0.0.0.0'
 /** Unless they connect directly, clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
 const CLIENT_HOST = '127.0.0.1'
 
+/** Returns the configuration of each node and service. `hostOf` returns the name or address under which others reach a container. */
 export function containerConfigs(
   {
     expanded,
@@ -25,9 +26,10 @@ export function containerConfigs(
 ): PodConfig[] {
   const portsOf = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
   const ownHosts = new Map(
-    (direct ? expanded.nodes : []).map(({ name, client }) => {
+    (direct ? expanded.nodes : []).map(node => {
+      const { name } = node
       const peerHost = addressStandIn(name)
-      return [name, { peerHost, clientHost: keepsApiOnLoopback(client!) ? CLIENT_HOST : peerHost }]
+      return [name, { peerHost, clientHost: keepsApiOnLoopback(requiredClient(node)) ? CLIENT_HOST : peerHost }]
     }),
   )
   const addresses = new Map(
@@ -50,7 +52,8 @@ export function containerConfigs(
     dataDirOf,
     commandOf: (_, command) => [...command],
   })
-  // For packed link rows. The sidecars of clients find the ids in `nodes`.
+  // In a large testnet, link rules come in a packed form, which a node can only read with the peer ids of all nodes.
+  // The sidecars of clients find these ids in `nodes`.
   const { protocol, nodes } = expanded
   const peerIds =
     protocol === 'trellis' && nodes.length > MAX_SHORT_LIST && nodes.length <= MAX_RUN_NODES

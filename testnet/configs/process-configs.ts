@@ -10,6 +10,7 @@ import { nodeConfigs } from './node-config.ts'
 import { serviceConfigs } from './service-config.ts'
 import { plannedSidecars, type SidecarPlaces, sidecarConfigs } from './sidecar-config.ts'
 
+/** Returns the complete configuration of each node, and then of each service. */
 export function processConfigs(testnet: ExpandedTestnet, places: SidecarPlaces): (NodeConfig | SidecarConfig)[] {
   const expanded = places.direct ? { ...testnet, links: [] } : testnet
   return [...configsOfNodes(expanded, places), ...serviceConfigs(expanded, places)]
@@ -18,7 +19,7 @@ export function processConfigs(testnet: ExpandedTestnet, places: SidecarPlaces):
 /** The configuration of a pod. That of a client has the inputs from which the pod derives the rest (client-launch.ts). */
 export type PodConfig = NodeConfig | SidecarConfig | Planned<ExecutionConfig> | Planned<SidecarConfig>
 
-/** Returns the same configurations, without deriving the files and commands of clients. */
+/** Returns the configurations of `processConfigs`, without deriving the files and commands of clients. */
 export function plannedConfigs(testnet: ExpandedTestnet, places: SidecarPlaces): PodConfig[] {
   const expanded = places.direct ? { ...testnet, links: [] } : testnet
   if (expanded.protocol === 'trellis' && !expanded.genesis.execution) return processConfigs(testnet, places)

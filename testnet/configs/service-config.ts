@@ -6,9 +6,10 @@ import { type ServiceConfig, type SidecarConfig, sidecarConfigSchema } from '../
 import { isVariableName, requestPortOf, serviceCommand } from '../../api/testnet/service.ts'
 import { APPLICATION_ACCOUNTS } from '../../api/testnet/testnet.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
+import { required } from '../../foundation/required.ts'
 import { usedEndpoints, usedPorts, usedProcesses } from '../services.ts'
 import type { ExpandedTestnet, ServiceSpec } from '../spec.ts'
-import type { SidecarPlaces } from './sidecar-config.ts'
+import { addressIn, type SidecarPlaces } from './sidecar-config.ts'
 
 /** A sidecar shows this as the hash of the head of a client without blocks. */
 const NO_CHAIN = '0'.repeat(64)
@@ -18,9 +19,11 @@ export const serviceConfigs = (testnet: ExpandedTestnet, places: SidecarPlaces):
 
 function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: SidecarPlaces): SidecarConfig {
   const { name, group, role, region, peerId, logLevel, settings } = service
-  const { host: outer, clientHost: host = outer, p2p, http, admin, client = {} } = places.addresses.get(name)!
+  const { host: outer, clientHost: host = outer, p2p, http, admin, client = {} } = addressIn(places, name)
   const home = places.dataDirOf(name)
-  const ports = Object.fromEntries(Object.keys(settings.ports ?? {}).map(port => [port, client[port]!]))
+  const ports = Object.fromEntries(
+    Object.keys(settings.ports ?? {}).map(port => [port, required(client[port], `the port ${port} of service`, name)]),
+  )
   const values = { name, home, host, ...portValues(ports) }
   const later = [...placeholdersIn(settings).filter(isVariableName), 'height']
   const { command, prepare = [], env = {}, files = {}, progress, compare } = fill(settings, values, later)
@@ -66,7 +69,7 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
       ...(progress && { progress: { ...progress, ...(progress.command && { command: absolute(progress.command) }) } }),
       ...(compare && { compare }),
     },
-    // It has no peers. In a pod these replace the lists that all nodes share.
+    // A service has no peers. In a pod, these empty lists override the lists that all nodes share.
     nodes: [],
     roster: [],
     links: [],
@@ -76,21 +79,22 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
 const portValues = (ports: Readonly<Record<string, number>>): Record<string, string> =>
   Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))
 
-/** In namespaces a service gets the addresses of its nodes, and otherwise those of its relays to them. */
+/** Returns how a service reaches the nodes that it uses: at their own addresses if connections are direct, and otherwise through relays. */
 function linksOf(
   testnet: ExpandedTestnet,
   service: ServiceSpec,
-  { addresses, direct }: SidecarPlaces,
+  places: SidecarPlaces,
 ): Pick<ServiceConfig, 'uses' | 'relays'> {
-  const own = addresses.get(service.name)!
+  const { direct } = places
+  const own = addressIn(places, service.name)
   const links = usedPorts(testnet, service).map(({ node, port: name, relay }) => {
-    const { host, http, client } = addresses.get(node.name)!
+    const { host, http, client } = addressIn(places, node.name)
     const to = { host, port: client?.[name] ?? http }
-    return { name, node: node.name, to, port: direct ? to.port : own.client![relay]! }
+    return { name, node: node.name, to, port: direct ? to.port : required(own.client?.[relay], 'the relay', relay) }
   })
   return {
     uses: usedProcesses(testnet, service).map(node => {
-      const { host, statusHost = host, http } = addresses.get(node.name)!
+      const { host, statusHost = host, http } = addressIn(places, node.name)
       const ports = links.flatMap(({ name, port, ...link }) => (link.node === node.name ? [[name, port]] : []))
       const values = {
         host: direct ? host : (own.clientHost ?? own.host),
@@ -104,9 +108,9 @@ function linksOf(
   }
 }
 
-/** As for `trellis env`, the client of the first group counts, and the first list of accounts. */
+/** Returns the chain's id and accounts for a service. Like `trellis env`, it takes the client of the first group and the first list of accounts. */
 function chainOf({ nodes, genesis, runAccounts }: ExpandedTestnet): ServiceConfig['chain'] {
-  const { client, settings } = nodes[0]!.client ?? {}
+  const { client, settings } = required(nodes[0], 'the first node').client ?? {}
   const chainId = client?.chainId ?? genesis.chainId
   if (!client) {
     const accounts = runAccounts

@@ -6,10 +6,11 @@ import { isNodeName } from '../../api/testnet/service.ts'
 import { pickFamilySettings } from '../../clients/families/specs.ts'
 import type { ClientPorts } from '../../clients/presets/client.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
+import { required } from '../../foundation/required.ts'
 import { getsMemberAddresses } from '../network/direct.ts'
 import { discoveryAddress, seedNodesOf } from '../network/seeds.ts'
 import { usedPorts } from '../services.ts'
-import type { ExpandedTestnet, NodeSpec, ProcessSpec } from '../spec.ts'
+import { type ExpandedTestnet, type NodeSpec, type ProcessSpec, requiredClient } from '../spec.ts'
 import { setupNodeOf } from './client-config.ts'
 import { type Planned, type PlannedClient, withClients } from './client-launch.ts'
 import { type ClientMember, storedMembers } from './members.ts'
@@ -39,7 +40,7 @@ const FIRST_RELAY_PORT = 17_500
 export const FROM_RELAYS = 'from relays'
 export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
 
-/** The ports that each client needs besides those of its sidecar, with the numbers at which its users expect them. */
+/** Returns a function that gives the named ports of a node's client and of its relays. The client's ports have their usual numbers. */
 export function clientPorts(
   expanded: ExpandedTestnet,
   direct = false,
@@ -65,7 +66,7 @@ export function clientPorts(
   }
 }
 
-/** Whether a client or the setup gets the addresses of all nodes, and no seeds provide such addresses. */
+/** Tells whether every node needs one address that is valid for all others. Seed nodes would provide such addresses in another way. */
 const needsMesh = (expanded: ExpandedTestnet): boolean =>
   seedNodesOf(expanded).length === 0 &&
   [...new Map(expanded.nodes.map(({ group, client }) => [group, client])).values()].some(
@@ -80,28 +81,36 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
   const usual = clientPorts(expanded)
   if (!needsMesh(expanded)) return usual
   const order = new Map(expanded.nodes.map(({ name }, index) => [name, index]))
-  return own => ({ ...usual(own), ...(isNodeName(own) && { p2p: FIRST_RELAY_PORT + order.get(own)! }) })
+  return own => ({
+    ...usual(own),
+    ...(isNodeName(own) && { p2p: FIRST_RELAY_PORT + required(order.get(own), 'node', own) }),
+  })
 }
 
 /**
- * Returns a function for the peers that a node dials. With `dials: once`, only one of a pair does: a twin or the one
- * that joins the running testnet, because the other would by then dial only rarely; or else the one that lists the
- * other's group; or else the later one.
+ * Returns a function that gives the peers that a node dials. With `dials: once`, only one node of a pair dials the other.
+ * That is a twin, or a node that joins the running testnet, because its peer retries only rarely by then. Otherwise it is the node
+ * whose group lists the other's group in `peers`. If that does not decide, it is the later node of the list.
  */
 function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
+  const positionOf = (name: string): number => required(order.get(name), 'node', name)
   const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
-  const dialsAll = ({ client }: NodeSpec): boolean =>
-    (client!.settings.exec?.dials ?? (client!.client.name === 'exec' ? 'all' : 'once')) === 'all'
+  const dialsAll = (node: NodeSpec): boolean => {
+    const { client, settings } = requiredClient(node)
+    const byDefault = client.name === 'exec' ? 'all' : 'once'
+    return (settings.exec?.dials ?? byDefault) === 'all'
+  }
   return node =>
     node.network.static.filter(name => {
-      const peer = nodes[order.get(name)!]!
+      const peer = required(nodes[positionOf(name)], 'node', name)
       if ((node.twinOf && !peer.twinOf) || (dialsAll(node) && dialsAll(peer))) return true
       if (!node.joins !== !peer.joins) return Boolean(node.joins)
-      return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
+      return lists(node, peer) === lists(peer, node) ? positionOf(name) < positionOf(node.name) : lists(node, peer)
     })
 }
 
+/** Where the nodes of a testnet listen and keep their data. Each site provides its own. */
 export interface SidecarPlaces {
   /** Whether clients connect to each other without relays. The kernel then applies the links between regions. */
   readonly direct?: boolean
@@ -110,9 +119,13 @@ export interface SidecarPlaces {
   readonly addresses: ReadonlyMap<string, SidecarAddresses>
   /** Absolute path of a node's data folder. */
   readonly dataDirOf: (node: string) => string
-  /** A command of a client as it is to be run: on one machine, with absolute paths. */
+  /** Returns a client's command in the form in which it can run. On one machine, its relative paths become absolute. */
   readonly commandOf: (node: ProcessSpec, command: readonly string[]) => string[]
 }
+
+/** Returns the addresses of a node or a service. @throws Error if the site has given it none */
+export const addressIn = ({ addresses }: SidecarPlaces, name: string): SidecarAddresses =>
+  required(addresses.get(name), 'the address of', name)
 
 export const sidecarConfigs = (expanded: ExpandedTestnet, places: SidecarPlaces): SidecarConfig[] =>
   withClientsAt(plannedSidecars(expanded, places), expanded, places)
@@ -124,27 +137,26 @@ export function withClientsAt<Config extends PlannedClient>(
   { commandOf }: SidecarPlaces,
 ) {
   const byName = new Map(nodes.map(node => [node.name, node]))
-  return withClients(planned, ({ name }, command) => commandOf(byName.get(name)!, command))
+  return withClients(planned, ({ name }, command) => commandOf(required(byName.get(name), 'node', name), command))
 }
 
-/** Checked for each node, the shared parts would cost the square of the number of nodes. */
+/** These fields are equal for all nodes, and are validated once. To do that for each node would take quadratic time. */
 const sharedFields = { testnet: true, genesis: true, nodes: true, roster: true, links: true } as const
 const sharedSchema = sidecarConfigSchema.pick(sharedFields)
 const ownSchema = sidecarConfigSchema.omit({ ...sharedFields, client: true, genesisHash: true })
 
 /** Returns the configurations with the inputs from which client-launch.ts derives the clients. Equal parts are shared objects. */
-export function plannedSidecars(
-  expanded: ExpandedTestnet,
-  { addresses, dataDirOf, direct = false, inPods = false }: SidecarPlaces,
-): Planned<SidecarConfig>[] {
+export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces): Planned<SidecarConfig>[] {
+  const { dataDirOf, direct = false, inPods = false } = places
   const { name: testnet, genesis, nodes, firstSnapshotHeight: firstHeight } = expanded
-  const addressOf = (name: string): SidecarAddresses => addresses.get(name)!
+  const addressOf = (name: string): SidecarAddresses => addressIn(places, name)
+  const clientPortsOf = (name: string) => required(addressOf(name).client, 'the list of ports of node', name)
   const late = new Set(nodes.flatMap(({ name, joins }) => (joins ? [name] : [])))
   const shared = sharedSchema.parse({
     testnet,
     genesis,
     nodes: nodes.map(({ name, peerId, validator, client, network }) => {
-      const { host, p2p, client: ports } = addressOf(name)
+      const { host, p2p } = addressOf(name)
       const firstPeers = network.static.filter(peer => !late.has(peer)).length
       const waits = client?.client.isTriggered
       return {
@@ -152,7 +164,7 @@ export function plannedSidecars(
         peerId,
         host,
         p2p,
-        ...(firstHeight && { api: ports!.api }),
+        ...(firstHeight && { api: clientPortsOf(name).api }),
         ...(validator !== undefined && { validator }),
         ...(waits && { firstPeers }),
       }
@@ -168,28 +180,36 @@ export function plannedSidecars(
   const inPod = inPods && direct ? { seeds, late: [...late] } : undefined
   const isMesh = inPods && !direct && needsMesh(expanded)
   const commonAddress = (name: string): ClientMember['address'] => {
-    const { host, clientHost, client } = addressOf(name)
-    if (direct || isMesh) return { host: direct ? host : clientHost!, port: client!.p2p! }
-    return seeds.length > 0 ? discoveryAddress(name) : undefined
+    if (!direct && !isMesh) return seeds.length > 0 ? discoveryAddress(name) : undefined
+    const { host, clientHost } = addressOf(name)
+    return {
+      host: direct ? host : required(clientHost, 'the loopback address of node', name),
+      port: required(clientPortsOf(name).p2p, 'the peer port of node', name),
+    }
   }
-  const portsOf = ({ name, client }: NodeSpec) =>
+  const portsOf = (node: NodeSpec) =>
     Object.fromEntries(
-      Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
+      Object.keys(requiredClient(node).client.ports).map(port => [port, clientPortsOf(node.name)[port]]),
     ) as ClientPorts
   const members = nodes.map((node): ClientMember => {
     const { p2p: _, ...ports } = portsOf(node)
     const address = commonAddress(node.name)
-    return { ...node, publicKey: node.client!.publicKey, ports, ...(address && { address }) }
+    return { ...node, publicKey: requiredClient(node).publicKey, ports, ...(address && { address }) }
   })
   const stored = storedMembers(members, shared.nodes)
   const dialled = inPod ? ({ network }: NodeSpec) => network.static : dialledIn(expanded)
   const setupNode = setupNodeOf(nodes)
   const password = apiPassword(expanded.seed)
-  return nodes.map((node, index) => {
+  return nodes.map(node => {
     const { name, validator } = node
-    const { client, settings } = node.client!
+    const { client, settings } = requiredClient(node)
     const { host, p2p, http, admin, clientHost = host, outerHost, peerHost, client: ports = {} } = addressOf(name)
-    const { address } = members[index]!
+    const address = commonAddress(name)
+    const announced = (): string => {
+      const { host, port } = required(address, 'the address of node', name)
+      return `${peerHost ?? host}:${port}`
+    }
+    const relayPortTo = (peer: string): number => required(ports[relayTo(peer)], 'the relay to', peer)
     const peers = seeds.length > 0 ? undefined : dialled(node)
     const knowsAll = name === setupNode && placeholdersIn(settings.exec?.setup).includes('nodes')
     const own = ownSchema.parse({
@@ -236,8 +256,8 @@ export function plannedSidecars(
         ...(firstHeight && { firstSnapshotHeight: firstHeight }),
         ...pickFamilySettings(expanded),
         ...(setupNode !== undefined && { setupNode }),
-        ...(peers ? { peers } : { discovery: { seeds, announce: `${peerHost ?? address!.host}:${address!.port}` } }),
-        ...(peers && !address && { relays: peers.map(peer => ports[relayTo(peer)]!) }),
+        ...(peers ? { peers } : { discovery: { seeds, announce: announced() } }),
+        ...(peers && !address && { relays: peers.map(relayPortTo) }),
       },
       launchSecrets: {
         password,

@@ -10,8 +10,9 @@ type Own<Network> = Network extends unknown ? Omit<Network, 'bootstrap' | 'stati
 export type StackParameters = Own<NodeConfig['network']>
 
 /**
- * The parameters of spec.network with defaults. Those of gossipsub come from the node's settings, because nodes may differ.
- * `spokes`: the number of the node's peers in a star, else 0. They cannot pass an item on to each other, so it offers it to all.
+ * Returns the parameters of `spec.network` with their defaults. Those of gossipsub come from the node's settings, because nodes may differ.
+ * `spokes` is the number of the node's peers in a star, and 0 in any other topology. The peers of a hub cannot pass an item on to
+ * each other, so the hub must offer it to all of them.
  */
 export function stackParameters(network: TestnetNetwork, { gossipsub }: Settings, spokes: number): StackParameters {
   switch (network.stack) {

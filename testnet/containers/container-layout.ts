@@ -13,7 +13,10 @@ type Spec = Testnet['spec']
 export const scriptsOf = (spec: Spec, group: string): readonly ShippedScript[] =>
   spec.scripts && pathWordsOf(spec).some(({ owner }) => owner === group) ? spec.scripts : []
 
-/** Returns a path below the mounted folder. The Testnet's own folder lies so deep in it that `../` does not lead out. */
+/**
+ * Returns where a script is stored, relative to the folder that is mounted in a container. The Testnet's own folder is nested in
+ * that folder deeply enough that a script's `../` stays inside it.
+ */
 export function scriptPlace(scripts: readonly ShippedScript[], path: string): string {
   const depth = Math.max(...scripts.map(script => pathParts(script.path).lastIndexOf('..') + 1))
   return pathParts('_/'.repeat(depth) + path).join('/')
@@ -28,7 +31,7 @@ export function layoutVariables(spec: Spec, group: TestnetGroup): Record<string,
   const { command, exec } = startingClient(spec, group) ?? {}
   const main = command ?? clientOf({ spec }, group)?.client.program
   const containers = (exec?.processes ?? []).flatMap(({ name, image, command: [program] }) =>
-    image === undefined ? [] : [{ process: name, ...(program !== main && { program: program! }) }],
+    image === undefined ? [] : [{ process: name, ...(program !== undefined && program !== main && { program }) }],
   )
   if (scripts.length + containers.length === 0) return {}
   const layout: PodLayout = { ...(scripts.length > 0 && { scripts: scriptsHome(scripts) }), containers }

@@ -2,10 +2,13 @@
 import { IMAGE_ENV_VARIABLE, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 
 const LOADER = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`]
-/** These would change our Node.js. An engine cannot unset a variable of an image, so they are made empty. */
+/** These variables of an image would change how our Node.js runs. An engine cannot unset a variable of an image, so they are made empty. */
 const DISTURBING =
   /^(LD_(PRELOAD|AUDIT|DEBUG)|NODE_(OPTIONS|DEBUG|USE_ENV_PROXY|V8_COVERAGE|ICU_DATA|COMPILE_CACHE)|OPENSSL_CONF|DEBUG)$/
-/** Root needs these for the processes and files of another user, to which an entrypoint may change. Only the first is no default. */
+/**
+ * An entrypoint may change to another user, and root then needs these capabilities for that user's processes and files.
+ * Container engines grant all of them by default, except SYS_PTRACE.
+ */
 const OVER_OTHER_USERS = ['SYS_PTRACE', 'KILL', 'DAC_OVERRIDE', 'FOWNER', 'CHOWN']
 
 interface ContainerFacts {

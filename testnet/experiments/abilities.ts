@@ -1,4 +1,5 @@
-// Finds the site of a testnet, and what its file shows that it lacks there. Pure.
+// Finds the site at which a testnet runs, and the abilities that Trellis lacks there, as far as the Testnet's file shows them.
+// A `Lack` gives the reason why an ability is missing, and the fix. Pure.
 
 import { type Ability, abilities, type Lack, type Lacks } from '../../api/abilities.ts'
 import type { FreezeLimit } from '../../api/cluster/pod-members.ts'

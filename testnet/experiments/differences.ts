@@ -40,7 +40,7 @@ export function withDifferences(nodes: readonly NodeSpec[], spec: Testnet['spec'
   const others = nodes.filter(node => node.client && isHonest(node) && !node.twinOf).slice(1)
   if (wanted.length === 0) return [...nodes]
   const zones = TIME_ZONES.map((TZ): Difference => ({ kind: 'timeZone', value: TZ, client: { env: { TZ } } }))
-  // All kinds are dealt, so that a node keeps its differences when shrinking leaves out another kind.
+  // The kinds that are not wanted are assigned too, and dropped afterwards, so that a node keeps its differences when shrinking leaves out another kind.
   const dealt = Map.groupBy([...zones, ONE_CORE, ...otherCaches(spec)], (_, turn) => others[turn % others.length])
   return nodes.map(node => {
     const own = (dealt.get(node) ?? []).filter(each => wanted.includes(each.kind) && !setsVariableOf(node, each, spec))

@@ -14,6 +14,7 @@ import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.t
 import { compile } from '../../chaos/faults/compile.ts'
 import { typesIn } from '../../chaos/faults/table.ts'
 import type { IntendedRun } from '../../chaos/model/intended-run.ts'
+import { required } from '../../foundation/required.ts'
 import { checkClientArguments } from '../configs/client-arguments.ts'
 import { groupImage } from '../containers/images.ts'
 import { expand, placements } from '../expand.ts'
@@ -22,7 +23,7 @@ import { plannedFacts } from './facts.ts'
 import { experimentOn, longestOpenMs } from './heal-time.ts'
 import { checkLossLimit } from './load.ts'
 
-/** A transfer takes a few rounds of its relayer, or must wait for finality. */
+/** A transfer over a bridge gets at least this time and this many blocks. It takes a few rounds of its relayer, or must wait for finality. */
 const TRANSFER = { leastMs: 60_000, blocks: 60 }
 
 /** One testnet of a run, with the experiment as it runs there. */
@@ -64,7 +65,10 @@ export function intendedRun({ experiment, testnet }: ExperimentPart, world: Worl
   return { experiment: values, compiled: compile(values, facts.nodes), testnet: facts }
 }
 
-/** Returns what is wrong with a single run on this testnet. A wrong file gets no plan, so what its site refuses comes along. */
+/**
+ * Returns the errors of the experiment on this testnet. Missing abilities are usually reported by the plan. A file with errors gets
+ * no plan, so in that case they are added here, and the user sees everything at once.
+ */
 export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation[] {
   const { experiment, testnet, others } = part
   const expanded = expand(testnet)
@@ -114,9 +118,9 @@ export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = 
   }
 }
 
-/** Gives a fault on a link to the testnet that dials. */
+/** Assigns a `link` fault between two testnets to the one that opens the connections, because its relays carry them. */
 function withLinkAtDialer(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
-  const { link, select: { testnet = all[0]!.metadata.name } = {} } = fault
+  const { link, select: { testnet = required(all[0], 'the first testnet').metadata.name } = {} } = fault
   /** In a Compose project both may dial, and then a dependent chain must know of the fault. */
   const needOf = (from: string | undefined, to: string | undefined): number => {
     const uses = all
@@ -135,7 +139,7 @@ export function bridgesIn(experiment: ChaosExperiment, testnet: Testnet) {
   const blocksMs = testnetsIn(testnet).map(({ spec }) => TRANSFER.blocks * blockIntervalOf(spec))
   // The `duration` of a fault with a time limit is not its length.
   const timed = experiment.spec.faults.filter(fault => !typesIn(fault)[0]?.timeLimit)
-  // A relayer that doubles its wait after each failure tries again at most as late again, and has a backlog.
+  // A relayer that doubles its wait after each failure may retry as long after a fault as the fault lasted. It then has a backlog too.
   const backoffMs = Math.max(0, ...timed.map(({ duration = '0s' }) => milliseconds(duration)))
   const usualMs = Math.max(TRANSFER.leastMs, ...blocksMs)
   return bridgesOf(testnet).map((bridge): typeof bridge & TransferLimit => {

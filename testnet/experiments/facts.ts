@@ -18,17 +18,17 @@ import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
 import { lacksOf, lacksOfCommands, lacksOfProbe, type WorldName } from './abilities.ts'
 import { namedProcesses } from './node-processes.ts'
 
-/** True for a node without discovery. */
+/** Tells whether a node has fixed peers, because it discovers none. */
 const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
 
-/** True for another build that gets the transactions of its API whatever application it contains. */
+/** Tells whether Trellis only guesses the format of this node's transactions, because the user's build may contain another application. */
 function getsGuessedTransactions({ client }: NodeSpec): boolean {
   const { command, image, exec } = client?.settings ?? {}
   const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
   return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
 
-/** Returns the fields that no mapping has. What a script or a standard API reports shows only in a run. */
+/** Returns the fields of a status that no node's `exec.api` maps, and that are therefore never reported. What a script or a standard API reports shows only in a run. */
 const unreportedBy = (nodes: readonly NodeSpec[]) =>
   (['finalized', 'producer', 'doubleSigners', 'validators'] as const).filter(field =>
     nodes.every(({ client }) => {
@@ -40,8 +40,10 @@ const unreportedBy = (nodes: readonly NodeSpec[]) =>
   )
 
 /**
- * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
- * since the epoch. `portsOf` returns the ports of a node's client, where they may have been moved.
+ * Returns all that the runner and the judge need to know about a testnet. The record of a run stores the result.
+ * @param hostOf Returns a node's IP address, or an empty string if that is not known.
+ * @param startedAt The time at which the testnet was started, in milliseconds since the epoch.
+ * @param portsOf Returns the ports of a node's client. Pass it if they may differ from the usual ones.
  */
 export function testnetFacts(
   {
@@ -113,6 +115,9 @@ export function testnetFacts(
     ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
+    ...(nodes.some(({ client }) => describeApi(client?.client.api).readsRootFromHeader) && {
+      readsRootFromHeader: true,
+    }),
     ...(validatorChanges && { validatorChanges }),
     lacks,
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
@@ -125,6 +130,7 @@ export function testnetFacts(
       .map(node => {
         const { name, group, role, region, weight, validator, changes, joins, client } = node
         const { peerId, host, peers } = reach(node)
+        const twin = twins.get(name)
         return {
           name,
           group,
@@ -143,7 +149,7 @@ export function testnetFacts(
           ...(node.attached && !node.attached.source && { lacks: lacksOfCommands(group, node.attached.commands) }),
           ...(node.attached?.freezeLimit && { lacks: lacksOfProbe(name, node.attached.freezeLimit) }),
           ...(client && { processes: namedProcesses(client, genesis.execution === true, portsOf?.(name)) }),
-          ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
+          ...(validator && twin && { twin: reach(twin) }),
           ...servicesUsing(name, served),
         }
       }),

@@ -26,8 +26,9 @@ const HEAL_BLOCKS = 20
 const LENGTH_STEP = 1.2
 
 /**
- * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
- * is portable, or does not fix `heal.within`, gives clients of other projects the time that they need by their own timers.
+ * Resolves an experiment for this testnet. On a chain whose blocks do not become final by votes, the run waits for finality only if
+ * the experiment asks for that. If the experiment is portable or has no fixed `heal.within`, the time for the heal is raised to what
+ * the clients need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
   const resolved = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
@@ -63,7 +64,10 @@ const endingAfter = (values: Experiment, lastsMs: number): Experiment => ({
 export const longestOpenMs = ({ faults }: Experiment): number =>
   Math.max(0, ...faults.filter(hasOpenLength).map(({ durationMs }) => durationMs ?? 0))
 
-/** Returns growing lengths up to the longest that such a fault can take. The runner, which knows no client, picks among them. */
+/**
+ * Returns a series of lengths in milliseconds, up to the longest that a fault of open length can take. The time for the heal is
+ * computed in advance for each, because the runner, which measures the real length, knows nothing about clients.
+ */
 function possibleLengths(values: Experiment): number[] {
   const mostMs = longestOpenMs(values)
   const lengths: number[] = []
@@ -76,7 +80,7 @@ function neededMs(values: Experiment, testnet: Testnet): number {
   const { blocks, finality, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
-  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
+  // TCP doubles its wait after each retransmission, so after a fault the next one may be as far away as the fault was long.
   const retransmitMs = mayDropPackets
     ? Math.min(
         longestMs(
@@ -109,7 +113,7 @@ function neededMs(values: Experiment, testnet: Testnet): number {
   return Math.max(0, ...needs)
 }
 
-/** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */
+/** Returns the longest time for which the faults that `counts` accepts follow each other without a gap. Faults that never end need no heal. */
 function longestMs(faults: readonly ExperimentFault[], counts: (traits: FaultTraits) => unknown): number {
   let longest = 0
   let from = 0

@@ -14,10 +14,12 @@ import { describeApi, executionSpecs } from '../../clients/families/specs.ts'
 import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
 
 /**
- * The default rate is the lowest that these give. Every node handles every transaction, so large testnets get fewer.
+ * Each of these limits gives a rate of transactions, and the default rate is the lowest of them.
+ * Every node handles every transaction, so a large testnet gets fewer.
  */
 const MODEST = { perSecond: 5, perBlock: 20, shareOfBlock: 0.25, perSecondAtAllNodes: 50 }
 
+/** Returns the rate and size of the workload's transactions, who pays for them, and why there are none if Trellis cannot send any. */
 export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], blockIntervalMs: number): LoadFacts {
   const asked = spec.load ?? (nodes.some(({ role }) => role === 'load') ? builtInLoad : undefined)
   const payloadBytes = byteCount((asked ?? builtInLoad).payload)

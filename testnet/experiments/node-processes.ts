@@ -3,7 +3,7 @@ import { MAIN_PROCESS } from '../../api/client/exec.ts'
 import type { NamedProcess } from '../../chaos/model/select.ts'
 import type { NodeSpec } from '../spec.ts'
 
-/** `ports`: the numbers of the client's ports, where Trellis has moved them. */
+/** Returns the processes of a node, each with the ports over which it talks to the others. Pass `ports` if Trellis has changed their numbers. */
 export function namedProcesses(
   { client, settings }: Pick<NonNullable<NodeSpec['client']>, 'client' | 'settings'>,
   isExecution: boolean,

@@ -22,6 +22,7 @@ import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { plannedConnectivity, plannedSpan } from '../../chaos/model/timeline.ts'
 import { type Experiment, type ExperimentFault, writtenName } from '../../chaos/model/values.ts'
 import { describeApi, describeProtocol } from '../../clients/families/specs.ts'
+import { required } from '../../foundation/required.ts'
 import { expand } from '../expand.ts'
 import type { ExpandedTestnet } from '../spec.ts'
 import { lacksOf } from './abilities.ts'
@@ -119,7 +120,7 @@ function allowedLeaves(facts: TestnetFacts, faults: readonly CompiledFault[]): P
   return { validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }
 }
 
-/** Lets a fault that aims at a period which the chain calls otherwise aim at the longest one that a run can wait for. */
+/** If a fault waits for a period that this chain does not have, this makes it wait for the chain's longest period that fits into a run. */
 function atOwnPeriod(fault: ExperimentFault, facts: TestnetFacts): ExperimentFault {
   const { when } = fault
   if (when?.boundary === undefined || facts.calendar?.some(({ name }) => name === when.boundary)) return fault
@@ -152,7 +153,10 @@ function stretched(fault: ExperimentFault, stretch: (ms: number) => number): Exp
   }
 }
 
-/** Whether the bound rests on how many blocks fit into a fault, who makes them, and how soon nodes reconnect. An exact depth does not. */
+/**
+ * Tells whether a limit depends on the pace of the chain: on how many blocks fit into a fault, who makes them, and how soon nodes
+ * reconnect. A limit that demands an exact depth does not.
+ */
 const dependsOnPace = ({ figure, atLeast }: Limit): boolean =>
   figure === 'producers' || ((figure === 'lag' || figure === 'reorgDepth') && atLeast === undefined)
 
@@ -182,4 +186,7 @@ function networksDuring(some: readonly CompiledFault[], all: readonly CompiledFa
 }
 
 const sidesWithQuorum = (network: Reachability, facts: TestnetFacts, without = new Set<string>()): number =>
-  network.sides().filter(([first]) => votingPower(network.heardBy(first!).difference(without), facts).hasQuorum).length
+  network.sides().filter(([first]) => {
+    const voters = network.heardBy(required(first, 'the first node of a side')).difference(without)
+    return votingPower(voters, facts).hasQuorum
+  }).length

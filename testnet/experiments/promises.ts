@@ -73,7 +73,10 @@ function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> 
   }
 }
 
-/** Returns how a run knows the block interval of clients that make their own blocks; undefined where it neither measures nor compares it. */
+/**
+ * Returns where a run gets the block interval of the user's own client from. With `measurement` the run measures it. With `file` the
+ * Testnet states it, and the run compares that with what it sees. Returns undefined if the run does neither.
+ */
 export function blockIntervalSource({ spec }: Pick<Testnet, 'spec'>): TestnetFacts['blockIntervalFrom'] {
   const { blocks, emptyBlocks } = chainPromises({ spec })
   const isTriggered = spec.groups.some(({ client }) => client?.exec?.produce)

@@ -27,12 +27,12 @@ import { plannedFacts } from './facts.ts'
 import { experimentOn } from './heal-time.ts'
 import { whyUnfit } from './portable.ts'
 
-/** The limits of `steadyState.within` and `heal.within`. */
+/** The schema allows no larger values for `steadyState.within` and `heal.within`. */
 const MAX_STEADY_MS = 3_600_000
 const MAX_HEAL_MS = 7_200_000
 
 export interface SoakSubject {
-  /** It has `spec.soak`. */
+  /** This is the experiment that asks for the soak with `spec.soak`. */
   readonly experiment: ChaosExperiment
   readonly testnet: Testnet
   readonly world: WorldName

@@ -8,6 +8,7 @@ import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { hasListedNodes, listedNodeValues } from '../../api/testnet/attached.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
+import { required } from '../../foundation/required.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { chainIdOf } from '../configs/genesis.ts'
 import { clientOf } from '../expand.ts'
@@ -43,7 +44,11 @@ export function nodeEndpoints(
   { host, http, client = {}, podUrl }: NodePorts,
 ): Endpoints {
   const trellis = `http://${host}:${http}`
-  if (selectsPods(testnet.spec)) return { ...(podUrl && { rpc: selectedUrl(testnet, node.name!, podUrl) }), trellis }
+  if (selectsPods(testnet.spec))
+    return {
+      ...(podUrl && { rpc: selectedUrl(testnet, required(node.name, 'the name of a selected pod'), podUrl) }),
+      trellis,
+    }
   const listed = testnet.spec.groups.flatMap(({ nodes = [] }) => nodes).find(({ name }) => name === node.name)
   if (listed)
     return {
@@ -67,15 +72,16 @@ export function nodeEndpoints(
 
 /** Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path of `api.url`. */
 function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
-  const { client, nodes } = spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))!
-  const index = nodes!.findIndex(node => node.name === name)
+  const group = spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))
+  const { client, nodes = [] } = required(group, 'the group of node', name)
+  const index = nodes.findIndex(node => node.name === name)
   return fill(apiSettingsOf(client?.exec?.api).url ?? origin, listedNodeValues({ name, url: origin }, index))
 }
 
-/** Returns the id and the funded accounts of the chain. `reported`: the parameters in the status of a node; empty while none answers. */
+/** Returns the id and the funded accounts of the chain. `reported` has the parameters from a node's status, and is empty while no node answers. */
 export async function chainAccess(testnet: Testnet, reported: ChainParameters): Promise<ChainAccess> {
   const { name } = testnet.metadata
-  const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
+  const client = groupClient(testnet, { group: required(testnet.spec.groups[0], 'the first group').name })
   // Trellis did not choose the id of an attached chain.
   const chosenId = hasListedNodes(testnet.spec) ? '' : (client?.chainId ?? chainIdOf(testnet))
   const { chainId = chosenId, ...parameters } = reported

@@ -1,14 +1,16 @@
 // Chooses the peers of each node for topologies without discovery.
+
 import { MAX_STATIC_PEERS } from '../../api/testnet/testnet.ts'
 import { type Rng, shuffled } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 
 export type StaticShape = 'full' | 'ring' | 'star' | 'random'
 
 /**
- * The peers of each name; the relation is symmetric. The hub of a star is the first name. `random` with degree d is the
+ * Returns the peers of each node by its name. If A has B as a peer, B also has A. The hub of a star is the first name. `random` with degree d is the
  * union of d/2 random rings, so that it is connected and an expander (Law and Siu, INFOCOM 2003), with more edges until
- * every node has at least d peers; d must be below the number of names. `joinsAt`: when each node starts. The nodes that
- * have started are connected at any time.
+ * every node has at least d peers; d must be below the number of names. `joinsAt` says when each node starts. At any time,
+ * the nodes that have started so far form a connected network.
  */
 export function peerings(
   shape: StaticShape,
@@ -24,7 +26,8 @@ export function peerings(
     peers.get(b)?.add(a)
   }
   const joinRing = (ring: readonly string[]) => {
-    for (const [index, name] of ring.entries()) join(name, ring[(index + 1) % ring.length]!)
+    for (const [index, name] of ring.entries())
+      join(name, required(ring[(index + 1) % ring.length], 'the next node of the ring'))
   }
   const inTime = (list: readonly string[]): string[] => [...list].sort((a, b) => joinsAt(a) - joinsAt(b))
   const [hub] = inTime(names)
@@ -36,7 +39,7 @@ export function peerings(
       joinRing(inTime(names))
       break
     case 'star':
-      for (const name of names) join(hub!, name)
+      for (const name of names) join(required(hub, 'the hub'), name)
       break
     case 'random': {
       for (let ring = 0; ring < Math.ceil(degree / 2); ring++) {
@@ -77,7 +80,10 @@ export function withListedPeers(
   return new Map(nodes.map(node => [node.name, [...(peers.get(node.name) ?? []), ...listed(node)]]))
 }
 
-/** The peers of each twin: those of its validator, and their twins. Nodes do not dial twins. `twins`: by the names of their validators. */
+/**
+ * Returns the peers of each twin, which are the peers of its validator and their twins. Ordinary nodes do not dial twins.
+ * `twins` maps the name of each validator to that of its twin.
+ */
 export const twinPeerings = (
   peers: ReadonlyMap<string, readonly string[]>,
   twins: ReadonlyMap<string, string>,
@@ -89,17 +95,16 @@ export const twinPeerings = (
     }),
   )
 
-/** Full nodes that each light node follows without discovery. */
+/** Without discovery, each light node follows this many full nodes. */
 const FOLLOWED = 2
 
-/** The full nodes that each light node dials, in turn. These do not dial light nodes. */
+/** Returns the full nodes that each light node dials. They are assigned round-robin, and do not dial light nodes themselves. */
 export const followings = (light: readonly string[], full: readonly string[]): Map<string, string[]> =>
   new Map(
     light.map((name, index) => [
       name,
-      Array.from(
-        { length: Math.min(FOLLOWED, full.length) },
-        (_, next) => full[(index * FOLLOWED + next) % full.length]!,
+      Array.from({ length: Math.min(FOLLOWED, full.length) }, (_, next) =>
+        required(full[(index * FOLLOWED + next) % full.length], 'a full node'),
       ),
     ]),
   )

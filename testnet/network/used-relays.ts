@@ -1,8 +1,9 @@
 // Where the programs of a testnet reach the other testnets that they use. Each port has a relay, so that a fault can cut the link. Pure.
 
 import type { TestnetRelay, UsedProcess } from '../../api/testnet/several-testnets.ts'
+import { required } from '../../foundation/required.ts'
 
-/** Among the ports that no client may use, above those of the relays between peers. */
+/** The relays begin at this port. It is in the range that no client may use, above the ports of the relays between peers. */
 const FIRST_PORT = 17_760
 
 function destinationOf(url: string): TestnetRelay['to'] {
@@ -28,12 +29,17 @@ export const relayPorts = (used: readonly UsedProcess[]): Record<string, number>
 
 /** Returns the relays, which listen on this host. */
 export const relaysTo = (used: readonly UsedProcess[], host: string, ports = relayPorts(used)): TestnetRelay[] =>
-  [...destinationsOf(used)].map(([name, relay]) => ({ ...relay, at: { host, port: ports[name]! } }))
+  [...destinationsOf(used)].map(([name, relay]) => ({
+    ...relay,
+    at: { host, port: required(ports[name], 'the port of the relay to', name) },
+  }))
 
 /** Returns the same nodes and services with URLs that lead to the relays. */
 export function behindRelays(used: readonly UsedProcess[], relays: readonly TestnetRelay[]): UsedProcess[] {
   const relayed = (url: string): string => {
-    const { at } = relays.find(({ to }) => textOf(to) === textOf(destinationOf(url)))!
+    const destination = textOf(destinationOf(url))
+    const relay = relays.find(({ to }) => textOf(to) === destination)
+    const { at } = required(relay, 'the relay to', destination)
     return url.replace(/(?<=^\w+:\/\/(?:[^/]*@)?)[^/@?]+(?=[/?]|$)/, textOf(at))
   }
   return used.map(each => ({

@@ -12,8 +12,9 @@ import {
   variablesOfOther,
 } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 
-/** Of the ten accounts of a Cosmos SDK chain, the transfers of a run have the last. Relayers get those below it. */
+/** A Cosmos SDK chain has the funded accounts 0 to 9. The transfers of a run use the last, and relayers count down from this one. */
 const FIRST_RELAYER_ACCOUNT = 8
 
 /** Returns what another testnet gets of this node or service. */
@@ -33,7 +34,9 @@ export function whyUnknownVariable(
   for (const { name, client } of spec.groups) {
     const unknown = placeholdersIn(client).find(each => isOfDependency(each, spec))
     if (!unknown) continue
-    const known = variablesToSuggest(client!.env).filter(each => isOfDependency(each, spec))
+    const known = variablesToSuggest(required(client, 'the client of group', name).env).filter(each =>
+      isOfDependency(each, spec),
+    )
     return [
       `group ${name} of ${testnet.metadata.name}: {${unknown}} is not a variable`,
       `write one of ${known.join(', ')}`,
@@ -67,7 +70,7 @@ export function withUsedTestnets(
     if (!names[0]) return service
     return withVariables(service, {
       ...variablesOfAll(used, names),
-      // A preset cannot know the name.
+      // A preset cannot know the name of the other testnet, so the first one is also called `other`.
       ...variablesOfOther('other', variablesAt(used, names, names[0].testnet)),
       ...(account >= 0 && { TRELLIS_RELAYER_ACCOUNT: String(account) }),
     })
@@ -90,6 +93,10 @@ const variablesOfAll = (used: readonly UsedProcess[], names: readonly ForeignNam
 function variablesAt(used: readonly UsedProcess[], names: readonly ForeignName[], testnet: string) {
   const own = names
     .filter(each => each.testnet === testnet)
-    .map(({ name }) => used.find(each => each.testnet === testnet && each.name === name)!)
-  return { ...own[0]!.variables, ...toVariables('', own[0]!.endpoints, ' url'), ...nodeVariables(own) }
+    .map(({ name }) => {
+      const found = used.find(each => each.testnet === testnet && each.name === name)
+      return required(found, 'the used node or service', name)
+    })
+  const first = required(own[0], 'a used node of testnet', testnet)
+  return { ...first.variables, ...toVariables('', first.endpoints, ' url'), ...nodeVariables(own) }
 }

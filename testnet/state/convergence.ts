@@ -4,6 +4,7 @@ import type { TestnetCondition } from '../../api/cluster/conditions.ts'
 import { isHonest } from '../../api/control/attack.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
 import { blocksAbove, chainInStatus, MAX_LAG_BLOCKS, type NodeChain } from '../../chaos/model/chain/convergence.ts'
+import { required } from '../../foundation/required.ts'
 import { plural, pluralIs } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'
@@ -26,7 +27,7 @@ export interface Observation {
 
 export interface ChainTerms {
   readonly blockIntervalMs: number
-  /** null where blocks are never final. */
+  /** This is in blocks, and null if blocks never become final. */
   readonly checkpointInterval: number | null
   /** With `false` the chain rests while nobody sends transactions. */
   readonly emptyBlocks?: boolean | undefined
@@ -46,16 +47,16 @@ export interface NetworkAnswers {
   readonly silent: readonly string[]
   /** Names of the attackers: a silent node cannot tell its role. */
   readonly attackers?: readonly string[] | undefined
-  /** Blocks that heads of one round may be apart. */
+  /** The heads of one round may be this many blocks apart. */
   readonly maxLag: number
   /** Age of the newest head in milliseconds; infinite when it is not known. */
   readonly headAgeMs: number
 }
 
-/** Whether a condition holds, for programs and for people. */
+/** Says whether a condition holds, with a code for programs and a reason for people. */
 export interface ConditionState {
   readonly holds: boolean
-  /** CamelCase; does not change with the numbers in `reason`. */
+  /** The code is in CamelCase. It stays the same when only the numbers in `reason` change. */
   readonly code: string
   /** What holds, or what is missing. */
   readonly reason: string
@@ -72,12 +73,12 @@ const LAG_SLACK = 4 / 3
 /** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
 const STILL_BLOCKS = 20
 const STILL_MS = 30_000
-/** The same where the interval is not known. A slower chain must declare its interval. */
+/** If the block interval is not known, a chain stands still after this time. A slower chain must declare its interval. */
 const UNKNOWN_STILL_MS = 300_000
 /** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
 const CLOCK_TOLERANCE_MS = 5_000
 
-/** Blocks that heads may be apart which were seen at these times: the chain grows in between. */
+/** Returns by how many blocks heads may differ if they were seen at these times (in milliseconds), since the chain grows meanwhile. */
 export function maxLag(seenAt: readonly number[], blockIntervalMs: number): number {
   const spreadMs = seenAt.length === 0 ? 0 : seenAt.reduce(max) - seenAt.reduce(min)
   return MAX_LAG_BLOCKS + Math.ceil((2 * spreadMs) / blockIntervalMs)
@@ -85,7 +86,7 @@ export function maxLag(seenAt: readonly number[], blockIntervalMs: number): numb
 const max = (a: number, b: number): number => Math.max(a, b)
 const min = (a: number, b: number): number => Math.min(a, b)
 
-/** All conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes are ready. */
+/** Returns all conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes are ready. */
 export function localConditions(now: Observation, chain: ChainTerms, remark = ''): NamedConditionState[] {
   const latest = [...now.nodes.values()].flatMap(status => status ?? [])
   const silent = [...now.nodes].filter(([, status]) => status === null).map(([name]) => name)
@@ -113,8 +114,9 @@ export function localConditions(now: Observation, chain: ChainTerms, remark = ''
 }
 
 /**
- * Connected, Converged and, where blocks become final, Finalizing. `held`: whether a condition held before. Such a one is given
- * up only when two rounds say so, or when finality falls behind further. Attackers do not count.
+ * Returns the conditions Connected, Converged and, if blocks become final, Finalizing. Attackers do not count.
+ * `held` tells whether a condition held in the previous round. So that it does not flap, Converged then ends only when two rounds
+ * agree, and Finalizing only when finality falls further behind.
  */
 export function networkConditions(
   all: NetworkAnswers,
@@ -144,14 +146,14 @@ export function networkConditions(
   ]
 }
 
-/** The state of `Ready` when all other conditions hold; otherwise it has that of the first that does not. */
+/** Returns the state of `Ready` when all other conditions hold. If one does not, `Ready` takes the state of the first such condition. */
 export const healthy = ({ checkpointInterval }: ChainTerms): ConditionState => ({
   holds: true,
   code: 'Healthy',
   reason: `all nodes are ready, on one chain that grows${checkpointInterval === null ? '' : ' and is finalized'}`,
 })
 
-/** Milliseconds since the newest head was made, by the clocks of the nodes. `at`: when the answer came. */
+/** Returns the milliseconds since the newest head was made, by the clocks of the nodes. `at` is the time at which each answer came. */
 export function headAge(answers: readonly { readonly status: NodeStatus; readonly at: number }[], now: number): number {
   const ages = answers.map(({ status, at }) => {
     const age = status.now - status.head.timestamp + (now - at)
@@ -201,9 +203,11 @@ function connection({ present, silent }: NetworkAnswers): ConditionState {
   return { holds: false, code: 'NodesAlone', reason: `without peers: ${listed(alone.map(({ name }) => name))}${why}` }
 }
 
-/** A clause to append; empty when the answers show no cause. */
+/** Returns a clause that explains why these nodes have no peers, or an empty string if the answers show no cause. */
 function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcerpt[]): string {
-  const usual = present.find(({ peers }) => peers && peers.inbound + peers.outbound > 0) ?? present[0]!
+  const usual =
+    present.find(({ peers }) => peers && peers.inbound + peers.outbound > 0) ??
+    required(present[0], 'a node that answers')
   const other = alone.find(({ genesis }) => genesis !== usual.genesis)
   if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
   const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
@@ -237,7 +241,7 @@ function convergence(
     : { holds: false, code: 'HeightStill', reason: `one head at height ${height}, waiting for it to advance` }
 }
 
-/** One chain, and heads at most `maxLag` blocks apart. */
+/** Checks that the nodes follow one chain, and that their heads are at most `maxLag` blocks apart. */
 export function oneChain(answered: readonly HeadStatus[], maxLag: number): ConditionState {
   if (answered.length === 0) return noAnswer([])
   const following = followers(answered)
@@ -289,7 +293,7 @@ function finality(
   }
 }
 
-/** The greatest of the values; undefined when there are none. */
+/** Returns the greatest value that `of` gives for an item, or undefined for an empty list. */
 export function greatestOf<T>(list: readonly T[], of: (item: T) => number): number | undefined {
   return list.length === 0 ? undefined : list.reduce((most, item) => Math.max(most, of(item)), Number.NEGATIVE_INFINITY)
 }

@@ -4,6 +4,7 @@
 import type { AttackFigures } from '../../api/control/attack.ts'
 import { type TestnetMetrics, testnetMetrics } from '../../api/metrics/testnet.ts'
 import type { MetricsRegistry } from '../../foundation/metrics/metrics-registry.ts'
+import { required } from '../../foundation/required.ts'
 import {
   experimentSamples,
   type GaugeName,
@@ -37,6 +38,7 @@ const gauges = Object.entries(testnetMetrics).flatMap(([name, { type }]) =>
   type === 'gauge' ? [name as GaugeName] : [],
 )
 
+/** Keeps the metrics that describe whole testnets and experiments, as the operator or the testnet supervisor sees them from outside. */
 export class OutsideMetrics {
   readonly #metrics: Metrics
   /** Testnets with counters. */
@@ -63,7 +65,8 @@ export class OutsideMetrics {
     const there = new Set(testnets.map(keyOf))
     for (const [key, labels] of this.#counted) if (!there.has(key)) this.#forget(key, labels)
     for (const testnet of testnets) this.#begin(testnet)
-    for (const [key, figures] of this.#attacks) this.#showAttack(this.#counted.get(key)!, figures)
+    for (const [key, figures] of this.#attacks)
+      this.#showAttack(required(this.#counted.get(key), 'testnet', key), figures)
   }
 
   count({ namespace, testnet, verdict, healMs, attack }: RunOutcome): void {

@@ -23,11 +23,14 @@ export type ReportedView = Pick<
   | 'parameters'
 >
 
-/** Returns the first of the statuses that have a validator set and the highest head among those. */
+/** Among the statuses that have a validator set, returns the one with the highest head. */
 export const withNewestSet = (statuses: readonly (NodeStatus | null | undefined)[]): NodeStatus | undefined =>
   statuses.flatMap(status => (status?.validators ? status : [])).sort((a, b) => b.head.height - a.head.height)[0]
 
-/** What of a view the node says itself, wherever it runs; nothing when it says nothing. `newest`: from `withNewestSet`. */
+/**
+ * Returns the fields of a node's view that come from its own status. They are null or absent if the node does not answer.
+ * `newest` is the result of `withNewestSet`: only that node's view gets the validator set.
+ */
 export const reportedView = (status: NodeStatus | undefined, newest: NodeStatus | undefined): ReportedView => ({
   height: status?.head.height ?? null,
   head: status?.head.hash ?? null,
