@@ -28,7 +28,7 @@ export const watchBench: Bench = async ({ long, say }) => {
 }
 
 /** Runs the dashboards of both checkouts at the same time, so that they get the same data and the same machine. */
-export async function compareWatch(
+async function compareWatch(
   checkouts: { readonly old: string; readonly current: string },
   size: Size,
   seconds: number,

@@ -1,7 +1,7 @@
 // The horizontal rule that begins a section of the screen: `── title ──────── hint ──`.
 import { Box, type BoxProps } from 'ink'
 import { createElement as h, memo, type ReactNode } from 'react'
-import { AsManyAsFit, Stack, useMeasuredBox } from './layout.ts'
+import { AsManyAsFit, Stacked, useMeasuredBox } from './layout.ts'
 import { Toned, Unshrinkable } from './text.ts'
 
 const rule: BoxProps = {
@@ -48,9 +48,9 @@ export function ClippedSection({ title, maxRows, children }: ClippedSectionProps
   if (maxRows < 2) return null
   const hiddenRows = content.size.rows - (maxRows - 1)
   return h(
-    Stack,
+    Stacked,
     { maxHeight: maxRows, overflowY: 'hidden' },
     h(SectionHeading, { title, hint: hiddenRows > 0 ? `${hiddenRows} more` : '' }),
-    h(Box, { ref: content.ref, flexDirection: 'column', flexShrink: 0 }, children),
+    h(Stacked, { ref: content.ref }, children),
   )
 }

@@ -1,7 +1,16 @@
 // Boxes for Ink's flexbox layout. A list must know its height to render only its visible rows, so `Area` measures the
 // room that the layout has given it, and its children read that with `useArea`.
 import { Box, type BoxProps, type DOMElement, measureElement } from 'ink'
-import { createContext, createElement as h, type ReactNode, use, useLayoutEffect, useRef, useState } from 'react'
+import {
+  createContext,
+  createElement as h,
+  type ReactNode,
+  type RefAttributes,
+  use,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from 'react'
 import { MIN_SCREEN, type ScreenSize } from '../model/window.ts'
 
 type BoxWithChildren = BoxProps & { readonly children?: ReactNode }
@@ -37,21 +46,9 @@ export function Area({ children, ...style }: BoxWithChildren) {
   )
 }
 
-/** With this weight, a sibling whose `flexShrink` is 1 loses a row only after the area has reached its minimum. */
-const SHRINKS_FIRST = 1_000
-
-interface ShrinkingAreaProps {
-  readonly rows: number
-  readonly minRows: number
-  readonly children?: ReactNode
-}
-
-/** Makes an `Area` with a height of `rows`, which shrinks down to `minRows` if its siblings need the room. */
-export const ShrinkingArea = ({ rows, minRows, children }: ShrinkingAreaProps) =>
-  h(Area, { flexGrow: 0, flexShrink: SHRINKS_FIRST, flexBasis: rows, minHeight: minRows }, children)
-
 /** Stacks its children, and is as high as they are. */
-export const Stack = (props: BoxWithChildren) => h(Box, { flexDirection: 'column', flexShrink: 0, ...props })
+export const Stacked = (props: BoxWithChildren & RefAttributes<DOMElement>) =>
+  h(Box, { flexDirection: 'column', flexShrink: 0, ...props })
 
 /** Puts its children side by side on one line, after the margin of the screen. */
 export const Inline = (props: BoxWithChildren) => h(Box, { paddingLeft: 1, height: 1, flexShrink: 0, ...props })

@@ -7,7 +7,7 @@ import type { ViewListing } from '../model/lists.ts'
 import { cursorIndex, type ListState, windowTop } from '../model/rows.ts'
 import { CURSOR_MARK } from '../theme.ts'
 import { SectionHeading } from './heading.ts'
-import { Area, Stack, useArea } from './layout.ts'
+import { Area, Stacked, useArea } from './layout.ts'
 import { RowOfCells } from './row.ts'
 import { ForcedTone, Toned } from './text.ts'
 
@@ -30,7 +30,7 @@ export function DataTable<T>({ rows, columns, cursor = -1, order }: TableProps<T
   const top = windowTop(rows.length, visibleRows, cursor)
   const renderRow = (cells: CellRow) => h(RowOfCells, { cells, indent: INDENT, gap: COLUMN_GAP })
   return h(
-    Stack,
+    Stacked,
     null,
     renderRow(headerCells(fitted, order)),
     rows
@@ -66,7 +66,7 @@ function Highlight({ isOn, children }: { readonly isOn: boolean; readonly childr
   return h(
     ForcedTone,
     { value: isOn ? 'chosen' : outerTone },
-    h(Stack, null, isOn && h(Box, { position: 'absolute' }, h(Toned, null, CURSOR_MARK.padEnd(columns))), children),
+    h(Stacked, null, isOn && h(Box, { position: 'absolute' }, h(Toned, null, CURSOR_MARK.padEnd(columns))), children),
   )
 }
 

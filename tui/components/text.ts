@@ -40,19 +40,22 @@ export const TextLine = ({ indent = 1, ...props }: IndentedProps) =>
   h(Box, { paddingLeft: indent, height: 1, flexShrink: 0 }, h(Toned, props))
 
 interface ParagraphProps extends IndentedProps {
-  /** This glyph stands before the first line, like the bullet of a list. */
-  readonly bullet?: string
+  /** All lines but the first are indented by this many more columns. */
+  readonly hangingIndent?: number
   readonly maxRows?: number
 }
 
 /** Shows text on as many lines as it needs. */
-export const Paragraph = ({ indent = 1, bullet, maxRows, tone, children }: ParagraphProps) =>
-  h(
+export function Paragraph({ indent = 1, hangingIndent = 0, maxRows, tone, children }: ParagraphProps) {
+  const transform = (line: string, index: number): string =>
+    index === 0 ? line : ' '.repeat(hangingIndent) + dropLeadingSpace(line)
+  return h(
     Box,
-    { paddingLeft: indent, columnGap: 1, flexShrink: 0, maxHeight: maxRows, overflowY: 'hidden' },
-    bullet !== undefined && h(Unshrinkable, { tone }, bullet),
-    h(Box, { flexGrow: 1, flexBasis: 0 }, h(Transform, { transform: dropLeadingSpace }, h(Toned, { tone }, children))),
+    // Ink wraps the text before it calls `transform`, so the right padding keeps room for the hanging indent.
+    { paddingLeft: indent, paddingRight: hangingIndent, flexShrink: 0, maxHeight: maxRows, overflowY: 'hidden' },
+    h(Box, { flexGrow: 1, flexBasis: 0 }, h(Transform, { transform }, h(Toned, { tone }, children))),
   )
+}
 
 /** When a line is exactly full, Ink begins the next one with the space that follows it. */
 const dropLeadingSpace = (line: string): string =>

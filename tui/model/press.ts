@@ -10,7 +10,7 @@ import {
   openView,
   topOf,
   type ViewKind,
-  withList,
+  withListState,
   withViews,
   withViewsAboveRoot,
 } from './state.ts'
@@ -61,9 +61,9 @@ function runCommand(
     case 'prompt':
       return { ...state, prompt: { kind: 'command', text: '' } }
     case 'sort':
-      return withList(state, nextSort(state))
+      return withListState(state, nextSort(state))
     case 'reverse':
-      return withList(state, { ...top.list, descending: !top.list.descending })
+      return withListState(state, { ...top.list, descending: !top.list.descending })
     case 'describe':
       return open('describe', selectedId(state))
     case 'logs':
@@ -97,7 +97,7 @@ function openNextLinked(state: DashboardState): DashboardState {
 /** Clears the filter, or closes the view if it has no filter. */
 function goBack(state: DashboardState): DashboardState {
   const { list } = topOf(state)
-  if (list.filter !== '') return withList(state, { ...list, filter: '' })
+  if (list.filter !== '') return withListState(state, { ...list, filter: '' })
   return state.views.length > 1 ? withViews(state, state.views.slice(0, -1)) : state
 }
 
@@ -113,10 +113,10 @@ function selectedId(state: DashboardState): string {
 function moveDown(state: DashboardState, rows: number): DashboardState {
   const { kind, list } = topOf(state)
   const listing = listingOf(state)
-  if (listing) return withList(state, moveCursor(list, listing.ids, rows))
+  if (listing) return withListState(state, moveCursor(list, listing.ids, rows))
   // The position in a log counts from its end, so that the view stays at the end while the log grows.
   const index = kind === 'log' ? list.index - rows : list.index + rows
-  return withList(state, { ...list, index: Math.max(0, Math.min(MAX_SCROLL_ROWS, index)) })
+  return withListState(state, { ...list, index: Math.max(0, Math.min(MAX_SCROLL_ROWS, index)) })
 }
 
 /** Sorts by the next column, or by none after the last. A column of numbers starts with the greatest. */

@@ -12,7 +12,7 @@ import {
   type Prompt,
   topOf,
   type ViewKind,
-  withList,
+  withListState,
   withViewsAboveRoot,
 } from './state.ts'
 
@@ -57,7 +57,7 @@ function answerQuestion(state: DashboardState, action: Action, key: string): Key
 }
 
 const withFilter = (state: DashboardState, filter: string): DashboardState =>
-  withList(state, { ...topOf(state).list, filter })
+  withListState(state, { ...topOf(state).list, filter })
 
 function editText(text: string, key: string): string {
   if (key === 'backspace') return Array.from(text).slice(0, -1).join('')

@@ -100,7 +100,7 @@ export function openView(state: DashboardState, view: OpenView): DashboardState 
 }
 
 /** Replaces the cursor, filter and order of the view that is on screen. */
-export const withList = (state: DashboardState, list: ListState): DashboardState => ({
+export const withListState = (state: DashboardState, list: ListState): DashboardState => ({
   ...state,
   views: [...state.views.slice(0, -1), { ...topOf(state), list }],
 })

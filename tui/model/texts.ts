@@ -6,7 +6,7 @@ import type { CellRow } from './cells.ts'
 import { logCells } from './log-cells.ts'
 import { allFactsOf, openNodeOf } from './node-facts.ts'
 import { peerRows } from './peer-rows.ts'
-import { type DashboardState, topOf, withList } from './state.ts'
+import { type DashboardState, topOf, withListState } from './state.ts'
 
 export interface ScrollingText {
   readonly title: string
@@ -34,7 +34,7 @@ export function limitScroll(state: DashboardState, visibleRows: number): Dashboa
   if (!text) return state
   const { list } = topOf(state)
   const maxIndex = Math.max(0, text.rows.length - visibleRows)
-  return list.index > maxIndex ? withList(state, { ...list, index: maxIndex }) : state
+  return list.index > maxIndex ? withListState(state, { ...list, index: maxIndex }) : state
 }
 
 /** Lists the keys of the view in which the user pressed `?`. */

@@ -6,7 +6,7 @@ import { glyphs } from '../../foundation/text/theme.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { type VerdictSection, verdictSections } from '../../sdk/watch/verdict-sections.ts'
 import { SectionHeading } from '../components/heading.ts'
-import { Area, ShrinkingArea, useArea } from '../components/layout.ts'
+import { Area, useArea } from '../components/layout.ts'
 import { ListHeading, ListTable } from '../components/table.ts'
 import { EmptyNote, Paragraph, TextLine, Toned } from '../components/text.ts'
 import { experimentListing, rowAtCursor } from '../model/lists.ts'
@@ -37,8 +37,9 @@ export function ExperimentsView({ state, now }: ViewProps) {
     null,
     h(ListHeading<WatchedExperiment>, { name: 'experiments', listing, list }),
     h(
-      ShrinkingArea,
-      { rows: listing.rows.length + 1, minRows: MIN_TABLE_ROWS },
+      Area,
+      // The table is as high as its rows and its header, and shrinks if the details need the room.
+      { flexBasis: listing.rows.length + 1, flexGrow: 0, flexShrink: 1, minHeight: MIN_TABLE_ROWS },
       h(ListTable<WatchedExperiment>, { listing, list }),
     ),
     experiment && h(Details, { experiment, now }),
@@ -91,12 +92,13 @@ function FindingGroup({ title: groupTitle, lines: findings }: VerdictSection) {
     Fragment,
     null,
     passed.length > 0
-      ? h(Paragraph, { bullet: `${groupTitle}: ${bullets.passed}` }, passed.join(', '))
+      ? h(Paragraph, { hangingIndent: 4 }, `${groupTitle}: ${bullets.passed} ${passed.join(', ')}`)
       : h(TextLine, null, groupTitle),
     ...others.map(({ outcome, title, value }) =>
       h(
         Paragraph,
-        { indent: 3, bullet: bullets[outcome], tone: outcome === 'failed' ? 'bad' : undefined },
+        { indent: 3, hangingIndent: 2, tone: outcome === 'failed' ? 'bad' : undefined },
+        `${bullets[outcome]} `,
         value ? `${title}: ${value}` : title,
       ),
     ),

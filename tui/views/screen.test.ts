@@ -1,15 +1,18 @@
 import fc from 'fast-check'
+import { createElement } from 'react'
 import { describe, expect, test } from 'vitest'
+import { coloured, type Style } from '../../foundation/text/theme.ts'
 import { widthOf } from '../../foundation/text/width.ts'
 import { createFeed, type FeedScope } from '../../sdk/watch/feed.ts'
 import { update } from '../../sdk/watch/state.ts'
-import { colouredLines, screenLines as shown } from '../../test/fixtures/dashboard-screen.ts'
+import { colouredLines, ink, screenLines as shown } from '../../test/fixtures/dashboard-screen.ts'
 import { NOW, names, node, picture, watching } from '../../test/fixtures/watched-testnet.ts'
 import { applyInput } from '../input/apply-input.ts'
 import { bindingsOf } from '../keys.ts'
 import { press } from '../model/press.ts'
 import { type DashboardState, initialState } from '../model/state.ts'
 import { MIN_SCREEN } from '../model/window.ts'
+import { toneProps } from '../theme.ts'
 
 const keys = (state: DashboardState, ...pressed: readonly string[]): DashboardState =>
   pressed.reduce((now, key) => press(now, key, 10).state, state)
@@ -192,7 +195,8 @@ test('a text scrolled to its end scrolls back with the next key', () => {
 
 test.each([14, 15, 24, 41])('a screen of %d rows shows the cursor wherever it is, beside many branches', rows => {
   const sides = Array.from({ length: 6 }, (_, side) => names(60).filter((_, index) => index % 6 === side))
-  const state = watching(picture(sides, [experiment]))
+  const faults = [...experiment.faults, ...experiment.faults]
+  const state = watching(picture(sides, [{ ...experiment, faults }]))
   for (const pressed of [[], ['pagedown', 'pagedown'], ['G']])
     expect(shown(keys(state, ...pressed), 60, rows).join('\n')).toMatch(/^❯ miner-/m)
 })
@@ -321,4 +325,9 @@ describe('several testnets', () => {
   test('a short screen says how many rows it leaves out', () => {
     expect(shown(watchingBoth(), MIN_SCREEN.columns, 17)[2]).toContain('1 more')
   })
+})
+
+test.each(Object.keys(toneProps) as Style[])('the tone %s has the colour that the other commands use', tone => {
+  const [opening] = coloured(tone, 'text').split('text')
+  expect(ink.renderToString(createElement(ink.Text, toneProps[tone], 'text'))).toContain(`${opening}text`)
 })

@@ -6,7 +6,7 @@ import { glyphs } from '../../foundation/text/theme.ts'
 import { condensed } from '../../sdk/watch/event-text.ts'
 import { faultsOn, type TestnetPicture, type WatchedBlock } from '../../sdk/watch/picture.ts'
 import { SectionHeading } from '../components/heading.ts'
-import { Area, ShrinkingArea, useArea } from '../components/layout.ts'
+import { Area, Stacked, useArea, useMeasuredBox } from '../components/layout.ts'
 import { DataTable, ListSection } from '../components/table.ts'
 import { Paragraph, TextLine, Toned } from '../components/text.ts'
 import { chainsTitle } from '../model/chain-texts.ts'
@@ -39,36 +39,33 @@ interface StateProps {
 }
 
 export function OverviewView({ state, now }: ViewProps) {
+  const { rows } = useArea()
+  const aboveBranches = useMeasuredBox()
+  const belowBranches = useMeasuredBox()
   const { picture, branches, spreads } = state
-  const linked = h(LinkedTestnetTables, { state, maxRows: useArea().rows - MIN_ROWS_BELOW_LINKED })
+  const linked = h(LinkedTestnetTables, { state, maxRows: rows - MIN_ROWS_BELOW_LINKED })
   if (!picture) return linked
+
   const { report, experiments, progress } = picture
   const title = chainsTitle(branches, faultsOn(report.name, experiments))
   const problems = h(Problems, { picture })
   const experiment = h(ExperimentStatusLines, { experiments, now })
-  const chains = h(
-    Fragment,
-    null,
-    h(
-      ShrinkingArea,
-      { rows: Math.min(MAX_BRANCH_ROWS, branches.length), minRows: Math.min(1, branches.length) },
-      h(BranchBars, { branches }),
-    ),
-    h(HeightSpread, { spreads }),
-  )
   // An experiment acts on all linked testnets, so there it stands above the part about the open testnet.
-  const summary =
-    state.linked.length > 0
-      ? [linked, experiment, h(SectionHeading, { title: `${report.name}: ${title}` }), problems, chains]
-      : [problems, h(SectionHeading, { title }), chains, experiment]
+  const isLinked = state.linked.length > 0
+  const topSections = isLinked
+    ? [linked, experiment, h(SectionHeading, { title: `${report.name}: ${title}` }), problems]
+    : [problems, h(SectionHeading, { title })]
+  const freeRows = rows - aboveBranches.size.rows - belowBranches.size.rows - MIN_NODE_ROWS
   const traffic = experiments.find(({ over, traffic }) => traffic && !over)?.traffic
   return h(
     Fragment,
     null,
-    ...summary,
+    h(Stacked, { ref: aboveBranches.ref }, ...topSections),
+    h(BranchBars, { branches, maxRows: Math.max(1, Math.min(MAX_BRANCH_ROWS, freeRows)) }),
+    h(Stacked, { ref: belowBranches.ref }, h(HeightSpread, { spreads }), !isLinked && experiment),
     h(
       Area,
-      { flexBasis: MIN_NODE_ROWS, flexShrink: 1 },
+      null,
       progress && h(QuorumSections, { progress, reservedRows: MIN_NODE_ROWS }),
       h(
         Area,
@@ -88,7 +85,7 @@ function Problems({ picture: { report, progress, note } }: { readonly picture: T
   return h(
     Fragment,
     null,
-    halt && h(Paragraph, { tone: 'bad', bullet: glyphs.bad }, halt),
+    halt && h(Paragraph, { tone: 'bad', hangingIndent: 2 }, `${glyphs.bad} ${halt}`),
     unmet &&
       h(TextLine, null, h(Toned, { tone: 'warn' }, `${glyphs.warn} not ${unmet.name.toLowerCase()}: `), unmet.reason),
     note && h(TextLine, { tone: 'warn' }, `${glyphs.warn} ${note}`),

@@ -18,16 +18,14 @@ const BAR_TEXT_WIDTH = 70
 
 interface BranchBarsProps {
   readonly branches: readonly HeadSummary[]
-  /** By default, the bars may take all rows of the enclosing area. */
-  readonly maxRows?: number
+  readonly maxRows: number
 }
 
 /** Shows a bar for each branch, whose length is its share of the nodes. If rows are short, the largest branches stay. */
 export function BranchBars({ branches, maxRows }: BranchBarsProps) {
   const area = useArea()
-  const rows = maxRows ?? area.rows
   // If some branches are left out, the last row says so.
-  const barCount = branches.length > rows ? Math.max(0, rows - 1) : rows
+  const barCount = branches.length > maxRows ? maxRows - 1 : maxRows
   const largest = branches.toSorted((a, b) => b.count - a.count).slice(0, barCount)
   const shown = branches.filter(branch => largest.includes(branch))
   const hiddenCount = branches.length - shown.length

@@ -31,7 +31,7 @@ export function QuorumSections({ progress: { sides, rounds }, reservedRows }: Qu
       h(
         ClippedSection,
         { title: 'what the nodes wait for', maxRows: maxRows - sideRows },
-        ...rounds.map(text => h(Paragraph, null, text)),
+        ...rounds.map(text => h(Paragraph, { hangingIndent: 2 }, text)),
       ),
   )
 }
