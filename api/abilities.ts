@@ -1,4 +1,4 @@
-// What Trellis can do to nodes and see of them, and the one function that refuses what needs more (ADR 132). sites.ts
+// What Trellis can do to nodes and see of them, and the one function that refuses what needs more (ADR 3). sites.ts
 // says which site has which ability. All other code asks for an ability, and never for a site.
 
 import { z } from 'zod'

@@ -1,4 +1,4 @@
-// The table of the sites at which nodes run, and of what Trellis can do and see at each (ADR 132). Every cell is
+// The table of the sites at which nodes run, and of what Trellis can do and see at each (ADR 3). Every cell is
 // required. testnet/experiments/abilities.ts reads the column of a testnet, and docs/reference/sites.md is generated from here.
 
 import type { Ability, Lack } from './abilities.ts'

@@ -1,4 +1,4 @@
-// Finds the Node.js that Trellis runs on (ADR 128). The user's own Node runs this file, so it must work on Node 20.
+// Finds the Node.js that Trellis runs on (ADR 36). The user's own Node runs this file, so it must work on Node 20.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, realpathSync } from 'node:fs'

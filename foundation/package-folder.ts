@@ -14,7 +14,7 @@ export function packageFolder(here: string = dirname(fileURLToPath(import.meta.u
   return here
 }
 
-/** Returns the name of the package that has Node.js and the tracer for this machine (ADR 128). */
+/** Returns the name of the package that has Node.js and the tracer for this machine (ADR 36). */
 export const platformPackage = (): string =>
   `${JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).name}-${process.platform}-${process.arch}`
 

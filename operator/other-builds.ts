@@ -1,4 +1,4 @@
-// Names the nodes and net agents that run another build of Trellis than the operator and its runners (ADR 138). Pure.
+// Names the nodes and net agents that run another build of Trellis than the operator and its runners (ADR 29). Pure.
 
 import { selectsPods } from '../api/cluster/pod-members.ts'
 import type { NodeStatus } from '../api/observing/observation.ts'

@@ -1,4 +1,4 @@
-// A twin has the key of another validator, so its process runs no node until a fault asks for it (ADR 50):
+// A twin has the key of another validator, so its process runs no node until a fault asks for it (ADR 16):
 //
 //   PUT /v1/twin   {"until"}   on the administration port: starts the node; the process ends at that time
 //

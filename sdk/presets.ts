@@ -1,4 +1,4 @@
-// Finds and reads the presets that a Testnet names. A preset is data: nothing of its package is loaded or run (ADR 68).
+// Finds and reads the presets that a Testnet names. A preset is data: nothing of its package is loaded or run (ADR 24).
 
 import { existsSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'

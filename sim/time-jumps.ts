@@ -1,4 +1,4 @@
-// The jumps of the time that each simulated host has stored, and how its process follows them (ADR 154).
+// The jumps of the time that each simulated host has stored, and how its process follows them (ADR 19).
 import { aheadMsAt, type ChainTime, mergeJumps, type TimeJump, type TimeJumps } from '../api/control/time-jumps.ts'
 import { currentProcess, type SimulatedProcess, schedule } from './clock.ts'
 import { runMap } from './run-map.ts'

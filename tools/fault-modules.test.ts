@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { faultKinds, searchKinds } from '../chaos/faults/table.ts'
 
-// Holds a rule of ADR 60 that imports cannot show.
+// Holds a rule of ADR 16 that imports cannot show.
 
 const root = join(import.meta.dirname, '..')
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')

@@ -1,4 +1,4 @@
-// Makes the npm package of one platform, which has Node.js and the static tracer (ADR 128).
+// Makes the npm package of one platform, which has Node.js and the static tracer (ADR 36).
 import { hash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
 // What the operator tells the sidecar in a pod about the place of its scripts, and about the containers of processes that have an
-// image of their own (ADR 86).
+// image of their own (ADR 30).
 
 /** The variable of the node's container that has a `PodLayout` as JSON. */
 export const LAYOUT_VARIABLE = 'TRELLIS_POD_LAYOUT'

@@ -1,4 +1,4 @@
-// What the operator, the runner and the observers share about pods that others have made (`groups[].pods`, ADR 119).
+// What the operator, the runner and the observers share about pods that others have made (`groups[].pods`, ADR 28).
 import { z } from 'zod'
 
 /** Trellis reads and disturbs such pods only in a Namespace that has this label. */

@@ -1,4 +1,4 @@
-// The parts of an experiment's status that are stored as text, because `kubectl describe` prints a line for every field (ADR 139).
+// The parts of an experiment's status that are stored as text, because `kubectl describe` prints a line for every field (ADR 29).
 import { plural } from '../../foundation/text/format.ts'
 import { type TrafficSeries, trafficSchema, type Waits } from '../results/traffic.ts'
 import type { ExperimentStatus } from './status.ts'

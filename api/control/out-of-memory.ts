@@ -1,4 +1,4 @@
-// The one rule for a node that is killed for its memory, wherever it runs (ADR 140). Pure.
+// The one rule for a node that is killed for its memory, wherever it runs (ADR 19). Pure.
 import type { ProcessExit } from '../observing/node-exit.ts'
 
 /** The supervisor of a container ends with one of these codes when the kernel has killed any process in it. */

@@ -1,4 +1,4 @@
-// The jumps of a testnet's time (ADR 154). After one, the chain's time is ahead of the true time for good. Everything that Trellis
+// The jumps of a testnet's time (ADR 19). After one, the chain's time is ahead of the true time for good. Everything that Trellis
 // observes, records and shows is in true time, and these functions convert between the two. Pure.
 
 import { z } from 'zod'

@@ -1,4 +1,4 @@
-// A soak test: the field of an experiment that asks for one, and what its verdict says besides the findings (ADR 158).
+// A soak test: the field of an experiment that asks for one, and what its verdict says besides the findings (ADR 33).
 
 import { z } from 'zod'
 import { duration } from '../values/units.ts'

@@ -1,4 +1,4 @@
-// A client's whole answers about blocks, in the same form for every chain (ADR 142). A sidecar collects them, the runner
+// A client's whole answers about blocks, in the same form for every chain (ADR 13). A sidecar collects them, the runner
 // compares them, and the record keeps those that differ.
 
 import { z } from 'zod'

@@ -1,4 +1,4 @@
-// The compact forms of a node's answers and of link rows, with which one runner can follow a thousand nodes (ADR 88). Each says
+// The compact forms of a node's answers and of link rows, with which one runner can follow a thousand nodes (ADR 29). Each says
 // exactly what the plain form says. With the header, a node answers:
 //
 //   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or `consensus.missing` is

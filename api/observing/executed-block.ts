@@ -1,4 +1,4 @@
-// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree (ADR 166).
+// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree (ADR 13).
 
 import { z } from 'zod'
 import { MAX_HASH_CHARS } from '../values/hash.ts'

@@ -1,4 +1,4 @@
-// Bugs of a client that are known in public, so that they need not fail every run (ADR 110).
+// Bugs of a client that are known in public, so that they need not fail every run (ADR 10).
 
 import { z } from 'zod'
 

@@ -1,5 +1,5 @@
 // Joins the calendar of a Testnet with the periods of its preset, so that the two cannot disagree. An entry of the calendar sets
-// the client's setting, and a setting in the file becomes an entry (ADR 159). Pure.
+// the client's setting, and a setting in the file becomes an entry (ADR 21). Pure.
 
 import { describePeriods } from '../../clients/families/specs.ts'
 import type { PeriodContext, PeriodSpec, PeriodValue } from '../../clients/spec/periods.ts'

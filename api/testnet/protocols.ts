@@ -26,7 +26,7 @@ export const presetFiles = namesIn(presetFileSpecs)
 export type PresetFile = (typeof presetFiles)[number]
 export const isPresetFile = (name: unknown): name is PresetFile => presetFiles.includes(name as PresetFile)
 
-/** Our presets that are code (ADR 68). */
+/** Our presets that are code (ADR 24). */
 export const clientNames = namesIn(clientSpecs)
 export type ClientName = (typeof clientNames)[number]
 export const presetNames = [...clientNames, ...presetFiles] as const

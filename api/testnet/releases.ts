@@ -1,4 +1,4 @@
-// The previous and the next release of a testnet's client, and what their makers promise about the change (ADR 157).
+// The previous and the next release of a testnet's client, and what their makers promise about the change (ADR 21).
 
 import { z } from 'zod'
 import { clientText } from '../client/exec.ts'

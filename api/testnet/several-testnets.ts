@@ -1,4 +1,4 @@
-// The Testnets of one file, and which of them need each other (ADR 125). Pure.
+// The Testnets of one file, and which of them need each other (ADR 26). Pure.
 
 import { z } from 'zod'
 import { dependencyOrder } from '../../foundation/dependency-order.ts'

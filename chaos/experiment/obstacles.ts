@@ -1,5 +1,5 @@
 // Finds the obstacles of a run, which are the reasons why an experiment cannot run on a testnet or can only end
-// inconclusive. `plan`, the search, the operator and the runner all use this module (ADR 133).
+// inconclusive. `plan`, the search, the operator and the runner all use this module (ADR 11).
 // chaos/verdict/foresight.ts adds the gaps that the judge is sure to report. Pure.
 
 import { type Ability, can, type Lacks, refusalsOf, refusalText, type SiteRefusal } from '../../api/abilities.ts'

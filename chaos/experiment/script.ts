@@ -1,4 +1,4 @@
-// The faults of a scripted experiment, which a program injects and lifts while the run goes on (ADR 37). The program publishes
+// The faults of a scripted experiment, which a program injects and lifts while the run goes on (ADR 2). The program publishes
 // the whole state after each change, so a runner that misses one still does the right thing.
 import { z } from 'zod'
 import { experimentSpecSchema } from './schema.ts'
@@ -7,7 +7,7 @@ import { experimentSpecSchema } from './schema.ts'
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'
 /**
  * This annotation lets the script use privileged fields. The admission policy then checks everybody who writes either
- * annotation (ADR 136).
+ * annotation (ADR 31).
  */
 export const PRIVILEGED_SCRIPT_ANNOTATION = 'trellis.dev/privileged-script'
 

@@ -1,6 +1,6 @@
 // Chooses the theme of each ordinary run of a search, which is what that run is about. Whole runs differ, because
 // faults hide each other's bugs: a restart clears what has built up in a process, and a chain that is halted all the
-// time stays young (ADR 122).
+// time stays young (ADR 32).
 
 import type { SearchKind, ThemeName } from '../../api/results/search.ts'
 import { Chance } from '../../foundation/math/chance.ts'

@@ -1,4 +1,4 @@
-// The limits of an experiment, and the table of the figures that they can name (ADR 61).
+// The limits of an experiment, and the table of the figures that they can name (ADR 14).
 
 import { z } from 'zod'
 import { type Criteria, criteriaFields } from '../../api/experiment/criteria.ts'

@@ -1,4 +1,4 @@
-// The shapes of load, and what each means for the rate of all that a run sends (ADR 165). Pure.
+// The shapes of load, and what each means for the rate of all that a run sends (ADR 22). Pure.
 
 import type { FillerRequest } from '../../api/workload/generator.ts'
 

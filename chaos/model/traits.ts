@@ -1,6 +1,6 @@
 // The traits of a fault describe what it does. The planner, the runner, the judge and the search read only the traits,
 // and never ask for the kind of a fault. A trait is shared by several faults, and what only one fault needs belongs in
-// its module (ADR 97).
+// its module (ADR 16).
 
 import type { Ability } from '../../api/abilities.ts'
 import type { Link } from '../../api/control/link.ts'

@@ -1,4 +1,4 @@
-// Watches nodes for the operator, the supervisor of one machine, the commands and the dashboard (ADR 103). The watcher
+// Watches nodes for the operator, the supervisor of one machine, the commands and the dashboard (ADR 9). The watcher
 // keeps one stream to a node while anybody listens to its events, and then gets the node's statuses over that stream
 // too. It keeps no connection to other nodes.
 import pLimit from 'p-limit'

@@ -1,4 +1,4 @@
-// The interface that a node has at every site (ADR 134). It is all that a site has to implement for a run.
+// The interface that a node has at every site (ADR 3). It is all that a site has to implement for a run.
 //
 // A call resolves when the change is done, and otherwise rejects with the reason. A node never retries a fault, because
 // a kill whose answer came late would then happen twice.

@@ -1,5 +1,5 @@
 // Decides which failures are not the client's, because Trellis, Kubernetes or a person may have caused them. Each
-// excuse reaches only some nodes, some time and some kinds of failure (ADR 99).
+// excuse reaches only some nodes, some time and some kinds of failure (ADR 10).
 
 import { can } from '../../api/abilities.ts'
 import { aheadMsAt } from '../../api/control/time-jumps.ts'

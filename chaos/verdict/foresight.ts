@@ -1,4 +1,4 @@
-// Predicts the gaps that will keep a run from passing, as far as they are certain before the first fault (ADR 133).
+// Predicts the gaps that will keep a run from passing, as far as they are certain before the first fault (ADR 11).
 // Each gap comes from the module of its check, and the judge's own rule decides whether it blocks.
 
 import type { Lacks } from '../../api/abilities.ts'

@@ -1,4 +1,4 @@
-// The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 144).
+// The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 13).
 
 import { isRateLimit } from '../../api/observing/observation.ts'
 import type { Operation } from '../../api/workload/operations.ts'
@@ -174,7 +174,7 @@ function judgeStreak(
   if (missedMs <= 0) return mayGoOn ? doubts('too-short', said, isOpen) : undefined
   const answer = missedLimit(history, { ...time, node, missedMs }, said)
   if (answer.holds === false) return answer
-  // A young testnet keeps any machine busy (ADR 141).
+  // A young testnet keeps any machine busy (ADR 10).
   if (answer.cause === 'late-machine' && time.to <= injecting && !mayGoOn) return undefined
   return { ...answer, isOpen: mayGoOn }
 }

@@ -1,5 +1,5 @@
 // The workload of a run sends transactions, reads their results and the state, and records all of that as operations.
-// It decides no verdict (ADR 109).
+// It decides no verdict (ADR 12).
 //
 // It begins with an opening, in which it funds its accounts and reads the first state. It then works in short steps,
 // each of which starts the requests that are due. At the end it winds down and makes the closing reads.

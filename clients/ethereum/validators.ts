@@ -1,4 +1,4 @@
-// The validators of a chain whose headers are sealed (seals.ts), and which of them a node is (ADR 149).
+// The validators of a chain whose headers are sealed (seals.ts), and which of them a node is (ADR 25).
 
 import { z } from 'zod'
 import { type EthereumRpc, unlessRefused, ZEROS } from './rpc.ts'

@@ -19,7 +19,7 @@ export const protocolSpecs = { cometbft: cometbftProtocol, cosmos: cosmosProtoco
 /** The values of `chain.execution`: the clients that execute the blocks of Trellis' own chain. */
 export const executionSpecs = { geth: gethExecution }
 
-/** The presets that are code (ADR 68), with the ports that their users expect. A protocol's first is its default. */
+/** The presets that are code (ADR 24), with the ports that their users expect. A protocol's first is its default. */
 export const clientSpecs = {
   cometbft: { protocol: 'cometbft', ports: cometbftPorts },
   cosmos: { protocol: 'cosmos', ports: cosmosPorts },

@@ -1,4 +1,4 @@
-// Keeps a node supplied with filler: transactions that do nothing but take room (ADR 165).
+// Keeps a node supplied with filler: transactions that do nothing but take room (ADR 22).
 //
 // Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
 // ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.

@@ -1,4 +1,4 @@
-// Collects what one process of a client says about blocks, for as long as a runner asks for it (ADR 142).
+// Collects what one process of a client says about blocks, for as long as a runner asks for it (ADR 13).
 
 import { hash as digest, randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'

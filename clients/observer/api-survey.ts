@@ -1,4 +1,4 @@
-// What a family of clients says about its API, so that whole answers can be compared (ADR 142).
+// What a family of clients says about its API, so that whole answers can be compared (ADR 13).
 
 import type { SurveyQuestion } from '../../api/observing/answers.ts'
 import type { BlockRef } from '../../api/observing/observation.ts'

@@ -1,5 +1,5 @@
 // Takes over the ids, validators and accounts that a team's own generator has made. Trellis keeps its own keys as the
-// names of nodes in a record, and readers translate to them (ADR 108). Pure.
+// names of nodes in a record, and readers translate to them (ADR 24). Pure.
 import { IDENTITIES_FILE, identitiesSchema, type SetupIdentities } from '../../api/client/identities.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'

@@ -54,7 +54,7 @@ export function serveTestnet() {
     /** Notes that nobody waits for the testnet to be ready any more. */
     markReady(): void {
       isStarting = false
-      // V8 would let the heap grow fourfold. Not earlier, because it then refuses compiled code (ADR 34).
+      // V8 would let the heap grow fourfold. Not earlier, because it then refuses compiled code (ADR 7).
       setFlagsFromString('--heap-growing-percent=25')
     },
     start: (name: string) => supervised(name).start(),

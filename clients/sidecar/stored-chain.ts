@@ -1,4 +1,4 @@
-// Reads what a stopped client has on its disk, before it starts again and its peers can refill it (ADR 106).
+// Reads what a stopped client has on its disk, before it starts again and its peers can refill it (ADR 11).
 import { z } from 'zod'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'

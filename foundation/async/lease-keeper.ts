@@ -1,4 +1,4 @@
-// Undoes a fault when its lease ends, so that no fault depends on a living runner (ADR 135).
+// Undoes a fault when its lease ends, so that no fault depends on a living runner (ADR 3).
 import { type AlarmOptions, alarmAt } from './alarm.ts'
 
 interface KeeperOptions<Held> extends AlarmOptions {

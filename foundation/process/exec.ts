@@ -1,4 +1,4 @@
-// The one interface for running a command somewhere: on this machine, in a node, or in a pod (ADR 136).
+// The one interface for running a command somewhere: on this machine, in a node, or in a pod (ADR 3).
 
 /**
  * Runs a program with its arguments, and resolves when it has ended.

@@ -1,5 +1,5 @@
 // Follows a command of the user from its start to its end. It bounds the output, enforces a time limit, and kills the processes
-// that the command leaves behind (ADR 136). The caller spawns the command, because only the caller knows in which process group
+// that the command leaves behind (ADR 3). The caller spawns the command, because only the caller knows in which process group
 // and namespaces it belongs.
 import type { ChildProcess } from 'node:child_process'
 import type { EventEmitter } from 'node:events'

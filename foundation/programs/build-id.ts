@@ -1,4 +1,4 @@
-// Tells builds of Trellis apart, which may have the same version and the same tag (ADR 138).
+// Tells builds of Trellis apart, which may have the same version and the same tag (ADR 29).
 
 /** tools/build.mjs defines it in every bundle. */
 declare const TRELLIS_BUILD_ID: string | undefined

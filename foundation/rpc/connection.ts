@@ -1,4 +1,4 @@
-// Typed calls in both directions between two of our processes or threads (ADR 100).
+// Typed calls in both directions between two of our processes or threads (ADR 2).
 // The library and the page import this file, so it must run on Node 20 and in browsers.
 import { createBirpc } from 'birpc'
 

@@ -1,5 +1,5 @@
 // How many columns text takes on a terminal: wide characters take two, combining marks none (Unicode TR11, TR29).
-// string-width and the packages built on it take too long to load for every command (ADR 38).
+// string-width and the packages built on it take too long to load for every command (ADR 1).
 import { stripVTControlCharacters } from 'node:util'
 import { eastAsianWidth } from 'get-east-asian-width'
 

@@ -1,4 +1,4 @@
-// The supervisor's side of the agent: the container through which Trellis reaches, breaks and cleans up the others (ADR 114).
+// The supervisor's side of the agent: the container through which Trellis reaches, breaks and cleans up the others (ADR 27).
 
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'

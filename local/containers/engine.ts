@@ -1,4 +1,4 @@
-// The connection to Docker or Podman (ADR 114).
+// The connection to Docker or Podman (ADR 27).
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { Agent } from 'node:http'

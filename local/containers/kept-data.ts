@@ -1,4 +1,4 @@
-// The data of a testnet in containers, be they of images or of a Compose project (ADR 140). A stopped testnet keeps its
+// The data of a testnet in containers, be they of images or of a Compose project (ADR 27). A stopped testnet keeps its
 // volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the volumes in it:
 //   added/NODE/       the files that a container has added outside its volumes
 //   volumes/KEY       a volume as the engine's tar archive, which keeps modes and links; only in a copy

@@ -1,4 +1,4 @@
-// The one image that Trellis brings into an engine (ADR 114). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
+// The one image that Trellis brings into an engine (ADR 27). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
 
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs'

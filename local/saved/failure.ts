@@ -1,4 +1,4 @@
-// Saves testnets as they are at a failure (ADR 151). Unlike `trellis save`, it waits for no common head and shuts no node down,
+// Saves testnets as they are at a failure (ADR 15). Unlike `trellis save`, it waits for no common head and shuts no node down,
 // because a shutdown would change the data, and would end a hang. It freezes all nodes, so the copy is what a kill would leave.
 
 import { rm, statfs } from 'node:fs/promises'

@@ -1,4 +1,4 @@
-// What earlier runs have done to the releases of a testnet that still runs (ADR 157).
+// What earlier runs have done to the releases of a testnet that still runs (ADR 21).
 
 import type { Lacks } from '../../api/abilities.ts'
 import type { ReleaseName } from '../../api/testnet/releases.ts'

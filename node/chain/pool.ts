@@ -124,7 +124,7 @@ export class Pool {
     return message.amount + message.fee > balance ? 'insufficient-balance' : undefined
   }
 
-  /** Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted (ADR 127). */
+  /** Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted (ADR 7). */
   add(signed: SignedTransaction, view: AccountReader, isOwn = false): AddResult {
     const entry = this.#entryOf(signed)
     const { id, sender } = entry

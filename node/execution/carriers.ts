@@ -1,5 +1,5 @@
 // How a block carries a payload: in pieces, as the data of transactions from its producer to itself. So blocks have one format on
-// the wire and on disk, with or without an execution client (ADR 22). Pure.
+// the wire and on disk, with or without an execution client (ADR 25). Pure.
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { MIN_BYTES_IN_BODY } from '../chain/body.ts'
 import { MAX_PAYLOAD_BYTES } from '../chain/bounds.ts'

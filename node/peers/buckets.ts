@@ -1,5 +1,5 @@
 // The buckets of the address book, after Bitcoin's address manager. One network group reaches only a few of them, and
-// cannot tell which. They have no size of their own: a full table takes room from its fullest bucket (ADR 31).
+// cannot tell which. They have no size of their own: a full table takes room from its fullest bucket (ADR 6).
 
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { groupOfPeer } from '../../foundation/net/address-host.ts'

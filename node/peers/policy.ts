@@ -24,7 +24,7 @@ export const OUTBOUND_SLACK = 2
 export const TRIM_AFTER_MS = 30_000
 /**
  * One lost peer is dialled this often, also with enough peers. Without that a partition of a large network would never heal: each
- * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 127).
+ * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 7).
  */
 export const SEEK_INTERVAL_MS = 1_000
 /** One connection heals a whole side, so each connected peer adds up to one interval. At most so many count. */

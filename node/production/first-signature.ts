@@ -1,5 +1,5 @@
 // Decides when a validator without a record of its signatures may sign. It is new, or it has lost its data and with them its
-// last vote and its blocks (ADR 2).
+// last vote and its blocks (ADR 4).
 import { MISSING_PEERS_MS } from '../../api/control/wipe.ts'
 import type { Millis } from '../chain/types.ts'
 

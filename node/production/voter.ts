@@ -87,7 +87,7 @@ export class Voter {
     }
   }
 
-  /** Blocks that must lie on a checkpoint before the next vote. Where forks are common, votes for the newest block split (ADR 2). */
+  /** Blocks that must lie on a checkpoint before the next vote. Where forks are common, votes for the newest block split (ADR 4). */
   #depthNow(): number {
     const { finalized, genesis } = this.#chain
     const { depth, finalizedHeight } = this.#waited

@@ -1,4 +1,4 @@
-// Checks signatures by the rule of zebra/, with libsodium where that is faster (ADR 20).
+// Checks signatures by the rule of zebra/, with libsodium where that is faster (ADR 7).
 import sodium from 'sodium-native'
 import type { SignatureJob } from '../chain/types.ts'
 import { isValidBatch, isWellFormed } from './zebra/index.ts'

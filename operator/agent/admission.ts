@@ -3,7 +3,7 @@
 //
 //   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
 //
-// A Testnet may instead select the pod by its labels, but only in a Namespace that has opted in (ADR 120).
+// A Testnet may instead select the pod by its labels, but only in a Namespace that has opted in (ADR 28).
 
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
 import { endPhases } from '../../api/cluster/status.ts'

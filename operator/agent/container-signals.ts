@@ -1,4 +1,4 @@
-// Freezes and signals the container of a pod that others have made (ADR 120).
+// Freezes and signals the container of a pod that others have made (ADR 28).
 import { readdirSync } from 'node:fs'
 import { constants } from 'node:os'
 import { stopUntilStill } from '../../foundation/process/freeze.ts'

@@ -1,5 +1,5 @@
 // Keeps processes stopped through a child process, native/freeze.c. The kernel continues them when that child ends: at a thaw,
-// with its lease, or with the agent (ADR 138).
+// with its lease, or with the agent (ADR 28).
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 

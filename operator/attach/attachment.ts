@@ -1,4 +1,4 @@
-// The I/O for one Testnet that selects pods: it watches those pods, and tells each observer what to read (ADR 119).
+// The I/O for one Testnet that selects pods: it watches those pods, and tells each observer what to read (ADR 28).
 import { AIM_EVERY_MS, type ObserverReport, type PodMember } from '../../api/cluster/pod-members.ts'
 import { testnetDocument } from '../../api/testnet/testnet.ts'
 import type { Api } from '../runtime/api.ts'

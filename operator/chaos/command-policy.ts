@@ -1,5 +1,5 @@
 // Whether the author of an experiment was allowed to write its privileged fields. Only the API server knows the author, and
-// checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 52).
+// checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 31).
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { PRIVILEGED_SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import type { Api } from '../runtime/api.ts'

@@ -1,4 +1,4 @@
-// Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 84).
+// Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 30).
 
 import { randomBytes } from 'node:crypto'
 import { isSameSecret } from '../../foundation/secrets/same-secret.ts'

@@ -1,4 +1,4 @@
-// Tells the tracer where the lines and functions of a client's programs are, for coverage and for failpoints (ADR 169).
+// Tells the tracer where the lines and functions of a client's programs are, for coverage and for failpoints (ADR 20).
 import { createHash, hash } from 'node:crypto'
 import { type FileHandle, open, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'

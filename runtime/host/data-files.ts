@@ -1,4 +1,4 @@
-// The files of a node: those in its folder, and in a container those at its further paths (ADR 116).
+// The files of a node: those in its folder, and in a container those at its further paths (ADR 27).
 import {
   accessSync,
   type BigIntStats,

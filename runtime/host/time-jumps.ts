@@ -1,4 +1,4 @@
-// How a node learns of the jumps of its testnet's time (ADR 154). Its supervisor, which also runs while the node is down, stores them
+// How a node learns of the jumps of its testnet's time (ADR 19). Its supervisor, which also runs while the node is down, stores them
 // in a file. The node reads that before it starts anything, and again twice a second.
 
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'

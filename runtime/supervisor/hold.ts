@@ -1,4 +1,4 @@
-// Holds a node down or frozen until a time. This is the one state machine behind every kill, pause and restart (ADR 134).
+// Holds a node down or frozen until a time. This is the one state machine behind every kill, pause and restart (ADR 3).
 // A site supplies only the four moves: signals, calls to a container engine, the user's commands, or simulated events.
 
 import { type ActionOptions, type NodeAction, noProcess, type ProcessAct } from '../../api/control/node-action.ts'

@@ -1,5 +1,5 @@
 // Starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has ended. This is the
-// same for built-in nodes, clients, services and their commands, on one machine and in a pod (ADR 101).
+// same for built-in nodes, clients, services and their commands, on one machine and in a pod (ADR 23).
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

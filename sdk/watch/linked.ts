@@ -1,4 +1,4 @@
-// What the screens show of each of several testnets that belong together (ADR 125). Pure.
+// What the screens show of each of several testnets that belong together (ADR 26). Pure.
 import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import { faultsOn, type LinkedTestnetRow, type TestnetPicture, type WatchedExperiment } from './picture.ts'
 

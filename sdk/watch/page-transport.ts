@@ -1,4 +1,4 @@
-// How the light node of the page reaches full nodes: as their peer where it can, else through the command (ADR 28).
+// How the light node of the page reaches full nodes: as their peer where it can, else through the command (ADR 34).
 import type { BrowserTransport } from '../../api/testnet/browser-transports.ts'
 import { UsageError } from '../errors.ts'
 

@@ -1,5 +1,5 @@
 // Derives the files and commands of clients from small inputs. On one machine, the testnet supervisor does that for all nodes. In a
-// cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once (ADR 88). Pure.
+// cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once (ADR 29). Pure.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'

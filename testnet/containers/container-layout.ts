@@ -1,4 +1,4 @@
-// Where the scripts and the processes of a node are in its pod, or in its containers on one machine (ADR 86). Pure.
+// Where the scripts and the processes of a node are in its pod, or in its containers on one machine (ADR 30). Pure.
 import { pathWordsOf } from '../../api/check/clients/scripts.ts'
 import { LAYOUT_VARIABLE, type PodLayout, SCRIPTS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { startingClient } from '../../api/testnet/releases.ts'

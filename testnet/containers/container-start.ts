@@ -1,4 +1,4 @@
-// How a container of any image starts the supervisor and the sidecar as its first process (ADR 116). Pure.
+// How a container of any image starts the supervisor and the sidecar as its first process (ADR 27). Pure.
 import { IMAGE_ENV_VARIABLE, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 
 const LOADER = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`]

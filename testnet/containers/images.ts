@@ -1,4 +1,4 @@
-// The images of a testnet, and whether they make it run in containers on one machine (ADR 115). Pure.
+// The images of a testnet, and whether they make it run in containers on one machine (ADR 27). Pure.
 
 import { hasTwoBuilds } from '../../api/check/clients/releases.ts'
 import { hasListedNodes } from '../../api/testnet/attached.ts'

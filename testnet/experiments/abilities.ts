@@ -116,7 +116,7 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
   return cluster ? 'cluster' : 'local'
 }
 
-/** Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end (ADR 120). */
+/** Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end (ADR 28). */
 export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"
   const shorten = `give the fault a \`duration\` of at most ${maxSeconds}s`

@@ -1,4 +1,4 @@
-// Gives the nodes of a testnet settings that differ, and that must not matter to the chain (ADR 167). Pure.
+// Gives the nodes of a testnet settings that differ, and that must not matter to the chain (ADR 22). Pure.
 
 import { overrideClient } from '../../api/client/preset.ts'
 import { isHonest } from '../../api/control/attack.ts'

@@ -1,4 +1,4 @@
-// Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 69).
+// Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 33).
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import { blockKeepers, hasStateSync, prunesBlocks } from '../../api/client/state-sync.ts'
@@ -28,7 +28,7 @@ import type { ExpandedTestnet } from '../spec.ts'
 import { lacksOf } from './abilities.ts'
 import { plannedFacts, testnetFacts } from './facts.ts'
 
-/** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 53), and no other client says so. */
+/** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 4), and no other client says so. */
 export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
   if (runsClients(spec))
     return {

@@ -1,6 +1,6 @@
 // Clients that discover their peers tell each other addresses. Where pods connect through relays, such an address must lead every
 // node to its own relay for that peer, also after the testnet was scaled. So each node gets a loopback address that is derived from
-// its name, and every pod has its relay for that node there (ADR 25). Pure.
+// its name, and every pod has its relay for that node there (ADR 17). Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ExpandedTestnet } from '../spec.ts'

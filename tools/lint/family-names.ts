@@ -1,4 +1,4 @@
-// A lint rule: code outside clients/ names no family of clients (ADR 97). Comments, sentences for users and the paths of
+// A lint rule: code outside clients/ names no family of clients (ADR 1). Comments, sentences for users and the paths of
 // examples may. Its arguments are the folders to check.
 
 import { globSync, readFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// A lint rule: only the code of the sites asks at which site nodes run (ADR 132). All other code asks for an ability.
+// A lint rule: only the code of the sites asks at which site nodes run (ADR 3). All other code asks for an ability.
 
 import { globSync, readFileSync } from 'node:fs'
 import { parseSync } from '@swc/core'

@@ -1,5 +1,5 @@
 // The rules of a Testnet for the API server: what cannot change, which nodes of others it may select, and what only a cluster
-// needs. The operator checks all other rules with the functions of this folder, and reports them in a condition (ADR 139).
+// needs. The operator checks all other rules with the functions of this folder, and reports them in a condition (ADR 29).
 
 import { familyRules } from '../../../clients/families/specs.ts'
 import { ONLY_PODS } from '../../cluster/pod-members.ts'

@@ -1,4 +1,4 @@
-// The corpus of a search: the drawn runs that have reached new code of the client, with the stages that did (ADR 171).
+// The corpus of a search: the drawn runs that have reached new code of the client, with the stages that did (ADR 32).
 
 import type { VariedValue } from '../../../api/experiment/variations.ts'
 import {

@@ -1,4 +1,4 @@
-// The experiments with shorter lists of transactions that shrinking tries (ADR 168). Each try takes a new testnet, so the guesses
+// The experiments with shorter lists of transactions that shrinking tries (ADR 32). Each try takes a new testnet, so the guesses
 // that the failed run suggests come first, and a bisection follows.
 
 import { isProducer } from '../../../api/testnet/roles.ts'

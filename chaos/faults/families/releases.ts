@@ -1,5 +1,5 @@
 // Works out which release each node runs from fault to fault, and refuses the changes of release that the Testnet does
-// not promise to survive (ADR 157). Pure.
+// not promise to survive (ADR 21). Pure.
 
 import type { OtherBuild } from '../../../api/control/node-action.ts'
 import type { ReleaseName } from '../../../api/testnet/releases.ts'

@@ -1,4 +1,4 @@
-// `hold` keeps one thread of a client at the start of a function, while its other threads go on (ADR 170).
+// `hold` keeps one thread of a client at the start of a function, while its other threads go on (ADR 20).
 
 import { z } from 'zod'
 import { span } from '../../../foundation/text/format.ts'

@@ -1,4 +1,4 @@
-// `timeJump` moves the clocks of the whole testnet ahead, and leaves them there (ADR 154).
+// `timeJump` moves the clocks of the whole testnet ahead, and leaves them there (ADR 19).
 
 import { z } from 'zod'
 import { aheadMsAt, MAX_AHEAD_MS, MAX_TIME_JUMPS } from '../../../api/control/time-jumps.ts'

@@ -1,5 +1,5 @@
-// `transactions` sends transactions of all types that the chain has, either generated or from a written list (ADR 161).
-// It can also give the load a shape (ADR 165).
+// `transactions` sends transactions of all types that the chain has, either generated or from a written list (ADR 22).
+// It can also give the load a shape (ADR 22).
 
 import { labelsNeededBy, misspelledPlaceholders } from '../../../api/workload/draft-placeholders.ts'
 import { span } from '../../../foundation/text/format.ts'

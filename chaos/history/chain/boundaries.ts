@@ -1,5 +1,5 @@
 // The boundaries of the chain's calendar that a run has crossed, and those that it must still cross after its last
-// fault (ADR 153).
+// fault (ADR 21).
 
 import {
   BOUNDARY_BLOCKS,

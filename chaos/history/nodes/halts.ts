@@ -1,4 +1,4 @@
-// Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 79).
+// Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 21).
 
 import { PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,5 +1,5 @@
 // Replays the blocks: computes the value of each key after each block of each branch, from the effects of the
-// transactions (ADR 113). The judge compares the nodes' reads with these values.
+// transactions (ADR 13). The judge compares the nodes' reads with these values.
 
 import type { StateChange } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'

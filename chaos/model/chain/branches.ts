@@ -1,4 +1,4 @@
-// Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 46). A branch has the name
+// Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 34). A branch has the name
 // of its first block after the fork, so observers agree without talking to each other. Pure.
 
 import type { Branch } from '../../../api/observing/branch.ts'

@@ -1,4 +1,4 @@
-// How the nodes' executions of one block differ (ADR 166).
+// How the nodes' executions of one block differ (ADR 13).
 
 import { z } from 'zod'
 import {

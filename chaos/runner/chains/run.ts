@@ -1,6 +1,6 @@
 // The entry point of the runner, which runs an experiment on one or several chains. Each chain has its own `Session`,
 // and goes through the phases with all faults. The chains wait for each other, and share the journal of the first (ADR
-// 125). The caller stores the journal's entries as they come, and judges the record.
+// 26). The caller stores the journal's entries as they come, and judges the record.
 
 import { isDeepStrictEqual } from 'node:util'
 import { pause } from '../../../foundation/async/pause.ts'

@@ -1,6 +1,6 @@
 // A failpoint holds a client at a call to the disk, a log line or a function, so that a fault can hit at exactly that
 // moment. The runner arms it at the nodes where the fault's event counts, and releases it once the fault is injected
-// (ADR 121).
+// (ADR 20).
 
 import { type FailpointTerms, failpointFields, MAX_HOLD_MS } from '../../../api/experiment/failpoints.ts'
 import { required } from '../../../foundation/required.ts'

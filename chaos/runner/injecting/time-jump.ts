@@ -1,4 +1,4 @@
-// Announces a jump of the time to every node and service of all testnets of a run (ADR 154).
+// Announces a jump of the time to every node and service of all testnets of a run (ADR 19).
 
 import { mergeJumps, type TimeJump } from '../../../api/control/time-jumps.ts'
 import type { FaultWindow } from '../../journal/record.ts'

@@ -100,7 +100,7 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
 }
 
 /**
- * Records when this process has stood still, as it does while it judges another run of its suite (ADR 172).
+ * Records when this process has stood still, as it does while it judges another run of its suite (ADR 33).
  * In the simulator the runner's timers are never late, so it records nothing there.
  */
 export async function recordStalls(

@@ -1,4 +1,4 @@
-// Asks the nodes what their threads are doing, once a run has failed because something stood still (ADR 152).
+// Asks the nodes what their threads are doing, once a run has failed because something stood still (ADR 15).
 
 import { can } from '../../../api/abilities.ts'
 import { dumpNote, type ThreadDump, type ThreadDumpOrder } from '../../../api/observing/thread-dump.ts'

@@ -1,5 +1,5 @@
 // The injection phase of a scripted experiment: injects and lifts faults when a program asks for it. The experiment in the record
-// is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 37).
+// is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 2).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'

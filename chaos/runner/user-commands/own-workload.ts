@@ -1,5 +1,5 @@
 // Runs the user's own workload, from before the steady state until sending winds down after the heal, and passes its
-// operations on to the record (ADR 111).
+// operations on to the record (ADR 12).
 
 import { MAX_OUTPUT_CHARS } from '../../../api/experiment/commands.ts'
 import type { Operation } from '../../../api/workload/operations.ts'

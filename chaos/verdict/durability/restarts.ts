@@ -1,4 +1,4 @@
-// Finds the restarts in which a node kept its data, and decides what each shows about durability (ADR 106).
+// Finds the restarts in which a node kept its data, and decides what each shows about durability (ADR 11).
 
 import { can } from '../../../api/abilities.ts'
 import { type LostData, MAX_NAMED_FILES } from '../../../api/control/host-faults.ts'

@@ -1,4 +1,4 @@
-// Decides whether the chain's signing window explains that a validator has left the set or lost weight (ADR 159).
+// Decides whether the chain's signing window explains that a validator has left the set or lost weight (ADR 21).
 
 import { hasSignatureOf } from '../../../api/observing/signers.ts'
 import { plural } from '../../../foundation/text/format.ts'

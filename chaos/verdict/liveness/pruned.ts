@@ -1,4 +1,4 @@
-// A node cannot catch up when all its peers have deleted the blocks that it missed (ADR 159).
+// A node cannot catch up when all its peers have deleted the blocks that it missed (ADR 21).
 
 import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'

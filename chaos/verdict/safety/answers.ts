@@ -1,5 +1,5 @@
 // The finding `answers`: an answer about a block is the same on every node and at every time, and a node keeps giving
-// it (ADR 142).
+// it (ADR 13).
 
 import { can } from '../../../api/abilities.ts'
 import {

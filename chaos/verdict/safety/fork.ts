@@ -53,7 +53,7 @@ function withoutFinalBlock(testnet: TestnetFacts): Gap {
   return { reason: 'no block became final', fix }
 }
 
-/** Returns the gap of a chain that has shown no final block in its steady state, and promises no later one (ADR 147). */
+/** Returns the gap of a chain that has shown no final block in its steady state, and promises no later one (ADR 11). */
 export const foreseeForkGaps = ({ record: { testnet }, rounds }: RunHistory): Gap[] =>
   describesFinality(testnet) || highestFinalized(rounds) > 0 ? [] : [withoutFinalBlock(testnet)]
 

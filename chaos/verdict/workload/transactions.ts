@@ -1,5 +1,5 @@
 // The finding `transactions`: the final chain executes each transaction that a node accepted, and none that it must not
-// (ADR 112).
+// (ADR 12).
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'

@@ -1,5 +1,5 @@
 // The survey of answers asks every node about the same blocks, collects all that the node has said about blocks, and
-// records how its answers compare with the earlier ones. It needs no transactions, and decides no verdict (ADR 142).
+// records how its answers compare with the earlier ones. It needs no transactions, and decides no verdict (ADR 13).
 
 import { MAX_ANSWER_CHECKS } from '../../../api/observing/answers.ts'
 import type { Wallet } from '../../../api/workload/wallet.ts'

@@ -1,5 +1,5 @@
 // Asks the nodes how they executed a block as soon as they seem to disagree, because a later fault may restart or wipe
-// them. It records the lowest block on which they disagree, and decides no verdict (ADR 166).
+// them. It records the lowest block on which they disagree, and decides no verdict (ADR 13).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'

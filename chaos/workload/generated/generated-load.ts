@@ -1,4 +1,4 @@
-// Sends the drafts of the fault `transactions`, and records them with their results (ADR 161). A draft is one
+// Sends the drafts of the fault `transactions`, and records them with their results (ADR 22). A draft is one
 // transaction or query that a generator has proposed, or that the experiment lists.
 //
 // A run stays with the generator of one node, because only that generator knows what its drafts have shown and which

@@ -1,4 +1,4 @@
-// The filler of a Cosmos SDK chain: the reserve of the generator pays itself. A heavy payment is padded (ADR 165).
+// The filler of a Cosmos SDK chain: the reserve of the generator pays itself. A heavy payment is padded (ADR 22).
 import { randomUUID } from 'node:crypto'
 import { BinaryWriter } from 'cosmjs-types/binary'
 import { MsgSend } from 'cosmjs-types/cosmos/bank/v1beta1/tx'
@@ -11,7 +11,7 @@ import { textAt } from './codec.ts'
 
 /** Its request stays well below the default of `rpc.max_body_bytes`. */
 const MAX_PADDING_BYTES = 128 * 1_024
-/** The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 20). The last three bits say that bytes follow. */
+/** The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 7). The last three bits say that bytes follow. */
 const PADDING_TAG = (1_100 << 3) | 2
 /** The default of the module auth. */
 const USUAL_GAS_PER_BYTE = 10

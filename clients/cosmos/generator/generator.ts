@@ -1,4 +1,4 @@
-// The generator of transactions of a Cosmos SDK chain (ADR 162). This file prepares it; session.ts does the work.
+// The generator of transactions of a Cosmos SDK chain (ADR 22). This file prepares it; session.ts does the work.
 import type {
   Draft,
   FillerRequest,

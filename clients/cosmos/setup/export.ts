@@ -1,4 +1,4 @@
-// Gives the validators of a testnet all voting power in the exported state of a Cosmos SDK chain (ADR 82). Pure.
+// Gives the validators of a testnet all voting power in the exported state of a Cosmos SDK chain (ADR 25). Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'

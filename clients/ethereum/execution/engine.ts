@@ -125,10 +125,10 @@ export class ExecutionEngine implements ExecutionPort {
     this.#started = this.chosen = undefined
   }
 
-  /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
+  /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 25). */
   async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
-    // The time of a fork at a height is in the past, so the blocks below it count seconds from the genesis (ADR 159).
+    // The time of a fork at a height is in the past, so the blocks below it count seconds from the genesis (ADR 21).
     const isBeforeFork = Number(below.blockNumber) + 1 < this.#lastForkHeight
     const attributes = {
       timestamp: quantity(Math.max(Number(below.timestamp) + 1, isBeforeFork ? 0 : Math.floor(timestamp / 1_000))),
@@ -221,7 +221,7 @@ export class ExecutionEngine implements ExecutionPort {
     const newest = await this.#newestStored()
     if (!newest) return
     // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync, and executes
-    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 77). It executes all
+    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 25). It executes all
     // its blocks first, so that it keeps them.
     await this.#moveHead(newest)
     await this.#restart()

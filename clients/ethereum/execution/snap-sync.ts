@@ -1,5 +1,5 @@
 // Leads a geth without a state through its snap sync. The node names a block that another geth shows as finalized, as a consensus
-// client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 77).
+// client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 25).
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'

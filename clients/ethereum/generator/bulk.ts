@@ -1,4 +1,4 @@
-// The filler of an EVM chain. The treasury of the generator sends it, because no draft uses that account (ADR 165).
+// The filler of an EVM chain. The treasury of the generator sends it, because no draft uses that account (ADR 22).
 
 import { Transaction } from 'micro-eth-signer'
 import { type Filler, HEAVY_PER_BLOCK } from '../../generator/filling.ts'

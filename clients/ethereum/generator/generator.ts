@@ -1,4 +1,4 @@
-// The generator of transactions for any client with the API of Ethereum (ADR 163). It funds its accounts and finds out what
+// The generator of transactions for any client with the API of Ethereum (ADR 22). It funds its accounts and finds out what
 // the chain has. From then on an `EthereumSession` does the work.
 
 import type {

@@ -83,7 +83,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         `${node.home}/config.toml`,
         '--datadir',
         `${node.home}/data`,
-        // In snap sync it executes no block after the first, so a new chain could not begin (ADR 77).
+        // In snap sync it executes no block after the first, so a new chain could not begin (ADR 25).
         ...(node.startsFromSnapshot ? [] : ['--syncmode', 'full']),
         '--networkid',
         `${CHAIN_ID}`,

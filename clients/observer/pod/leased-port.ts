@@ -1,4 +1,4 @@
-// The only way from an observer to its pod: a port on loopback that is open while the pod's address is leased (ADR 119).
+// The only way from an observer to its pod: a port on loopback that is open while the pod's address is leased (ADR 28).
 import { connect, createServer, type Socket } from 'node:net'
 
 const MAX_CONNECTIONS = 64

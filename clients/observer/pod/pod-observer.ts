@@ -1,4 +1,4 @@
-// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod (ADR 119).
+// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod (ADR 28).
 import { json, Router } from 'express'
 import pLimit from 'p-limit'
 import { z } from 'zod'

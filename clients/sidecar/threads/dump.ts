@@ -1,4 +1,4 @@
-// Finds out what the threads of a client are doing (ADR 152). A node that shall keep running gets only what cannot end it:
+// Finds out what the threads of a client are doing (ADR 15). A node that shall keep running gets only what cannot end it:
 //
 //            always                       only if it may end
 //   Go       its pprof port, if open      SIGABRT, at which the runtime prints all goroutines and exits

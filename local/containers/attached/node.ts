@@ -1,4 +1,4 @@
-// A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 118).
+// A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 28).
 
 import { constants } from 'node:os'
 import { ASSERTION_ALARM } from '../../../api/client/alarm.ts'

@@ -1,4 +1,4 @@
-// Derives from the user's project the one that a run starts: with names, networks and data of its own (ADR 117). Pure.
+// Derives from the user's project the one that a run starts: with names, networks and data of its own (ADR 27). Pure.
 import { posix } from 'node:path'
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
 import type { ComposeMember, ComposeModel, ComposeMount, ComposeService } from './model.ts'

@@ -1,4 +1,4 @@
-// Divides the containers of one Compose project among the Testnets that name it (ADR 125). Pure.
+// Divides the containers of one Compose project among the Testnets that name it (ADR 26). Pure.
 import { didYouMean } from '../../../api/parsing/explain.ts'
 import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../../api/testnet/testnet.ts'

@@ -1,4 +1,4 @@
-// Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 116). Pure.
+// Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 27). Pure.
 import { timeoutsOf } from '../../../api/client/exec.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../../../api/configs/sidecar-config.ts'
 import { describeApi } from '../../../clients/families/specs.ts'

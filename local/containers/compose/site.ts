@@ -1,5 +1,5 @@
-// The site of a testnet whose containers Compose starts (ADR 117). Of several testnets in one project, the first starts and
-// removes all containers, and each supervises its own (ADR 125).
+// The site of a testnet whose containers Compose starts (ADR 27). Of several testnets in one project, the first starts and
+// removes all containers, and each supervises its own (ADR 26).
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// The site of a testnet that names images. Each node gets what it would have in a pod (ADR 115).
+// The site of a testnet that names images. Each node gets what it would have in a pod (ADR 27).
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'

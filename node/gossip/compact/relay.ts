@@ -1,5 +1,5 @@
 // Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the routing of
-// a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 30 has the differences.
+// a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 5 has the differences.
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/testnet/stacks.ts'
 import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
 import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'

@@ -1,4 +1,4 @@
-// The rule for signatures of blocks, votes and transactions, checked for many at once by ed25519-zebra (ADR 20).
+// The rule for signatures of blocks, votes and transactions, checked for many at once by ed25519-zebra (ADR 7).
 import type { SignatureJob } from '../../chain/types.ts'
 import { isStrictPoint, POINT_BYTES } from './points.ts'
 import built from './wasm.json' with { type: 'json' }

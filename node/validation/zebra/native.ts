@@ -1,4 +1,4 @@
-// The same crate as machine code, which needs 0.4 x the time of WebAssembly and no warm-up (ADR 127).
+// The same crate as machine code, which needs 0.4 x the time of WebAssembly and no warm-up (ADR 7).
 import { join } from 'node:path'
 import type { Zebra } from './index.ts'
 

@@ -1,4 +1,4 @@
-// Starts and deletes the pods in which the steps and checks of a run are executed (ADR 136).
+// Starts and deletes the pods in which the steps and checks of a run are executed (ADR 14).
 import { randomBytes } from 'node:crypto'
 import { COMMAND_START_MS } from '../../../chaos/model/run-length.ts'
 import { remoteExec } from '../../../chaos/target/remote-exec.ts'

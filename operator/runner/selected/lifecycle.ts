@@ -1,4 +1,4 @@
-// Kills, pauses and restarts the nodes in pods that others have made, through the net agents (ADR 120). A kubelet restarts a
+// Kills, pauses and restarts the nodes in pods that others have made, through the net agents (ADR 28). A kubelet restarts a
 // container when it likes. So a killed node is frozen for the duration of its fault, and gets SIGKILL at the end.
 
 import type { ProcessAct } from '../../../api/control/node-action.ts'

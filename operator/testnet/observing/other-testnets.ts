@@ -1,5 +1,5 @@
 // Finds what a Testnet needs of the others that it names. It has no objects until those that it uses are ready. What it has read of
-// them stays in its Secret, so that it can restart while they are down (ADR 126).
+// them stays in its Secret, so that it can restart while they are down (ADR 26).
 
 import { isDeepStrictEqual } from 'node:util'
 import { usableNodeNames } from '../../../api/check/clients/services.ts'

@@ -1,4 +1,4 @@
-// Keeps the jumps of a testnet's time in its ConfigMap, from which every new pod gets them (ADR 154). The runner gives them only to the
+// Keeps the jumps of a testnet's time in its ConfigMap, from which every new pod gets them (ADR 19). The runner gives them only to the
 // pods that exist, so the operator learns of them from the statuses of the nodes. Pure.
 
 import { PORTABLE_HOST_FILES } from '../../../api/configs/host-folder.ts'

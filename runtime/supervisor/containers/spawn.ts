@@ -1,4 +1,4 @@
-// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 86). keeper.ts is the
+// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 30). keeper.ts is the
 // other end there.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

@@ -38,7 +38,7 @@ export const search = {
   provider: 'local',
   options: {
     detailedView: true,
-    // Single decision records describe the past, and the files of the repository are for those who change it.
+    // The ADRs and the files of the repository are for those who change Trellis, so the search leaves them out.
     _render: (text, env, md) =>
       /^(adr\/\d|repository\/)/.test(env.relativePath)
         ? ''

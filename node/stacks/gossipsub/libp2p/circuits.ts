@@ -1,5 +1,5 @@
 // Hole punching with libp2p's circuit relay v2 and DCUtR. Every full node is a relay for its peers. A relayed connection only
-// arranges a direct one: it is never a peer, so no gossip and no request passes a link row through it (ADR 29).
+// arranges a direct one: it is never a peer, so no gossip and no request passes a link row through it (ADR 5).
 import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
 import type { Connection, Libp2p, PeerId as Libp2pPeerId, Transport } from '@libp2p/interface'
 import { MAX_ROSTER } from '../../../../api/configs/node-config.ts'

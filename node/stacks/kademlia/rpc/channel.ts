@@ -1,6 +1,6 @@
 // A gRPC client over an existing connection. grpc-js opens its connections itself, with net.connect, and reconnects when one
 // ends. This node's connections must obey its link rows, and the node decides which peers to dial, so it needs its own client
-// (docs/adr/0013-grpc-over-given-connections.md). A call is one HTTP/2 stream.
+// (docs/adr/0005-network-stacks.md). A call is one HTTP/2 stream.
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
