@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { unlike } from '../history/wording.ts'
+import { withoutSimilar } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { parseRunRecord } from '../journal/record-file.ts'
 import { judge } from '../verdict/judge.ts'
@@ -51,7 +51,7 @@ test('the reason names a check of the user, and one of the failures that are ali
   expect(judge(healthyRun(), [failed]).reason).toBe('balances: does not hold')
   const crashes = ['m-0 crashed 5 ms after the last fault', 'm-1 crashed 1.2 s after the first fault began']
   const texts = [...crashes.map(text => `${text} (12:00:41 UTC)`), 'm-1 hung']
-  expect(unlike(texts)).toEqual([texts[0], texts[2]])
+  expect(withoutSimilar(texts)).toEqual([texts[0], texts[2]])
 })
 
 test('colour adds escape codes and nothing else, and lines keep to the width', () => {
