@@ -32,13 +32,21 @@ import { progressText } from './progress-text.ts'
 import type { CommonSettings } from './settings.ts'
 import { cancelledRun, realTrials, simulatedTrials, type TrialState } from './trials.ts'
 
-/** A runner in a cluster does not know when the search ends, so its run is planned for this share of the time that is left. */
+/**
+ * A runner in a cluster does not know when the search ends, so its run is planned for only this share of the remaining
+ * time.
+ */
 const CLUSTER_SHARE = 0.5
-/** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
+/**
+ * The search gives up after this many runs in a row without a steady state. `later` applies once some run has had one.
+ */
 const MAX_UNSTEADY = { first: 3, later: 20 }
-/** About the time of a real run with one stage. */
+/** A real run with one stage takes about this long. */
 const SHORTEST_RUN_MS = 45_000
-/** How long the search waits for drawn runs after its time limit. A chain that does not heal is observed for minutes. */
+/**
+ * After its time limit, the search waits this long for drawn runs, because a chain that does not heal is observed for
+ * minutes.
+ */
 const OVERTIME_MS = 180_000
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
@@ -49,17 +57,21 @@ export interface SearchRequest {
   readonly testnet: Testnet
   readonly origins: Origins
   readonly subject: SearchSubject
-  /** The seed for a new search. */
+  /** A new search gets this seed. */
   readonly seed: string
   readonly check: CandidateCheck
   readonly goals: SearchGoals
-  /** `leftMs`: returns the time until the search ends. */
+  /** Returns the plan that draws the runs. `leftMs` returns the time until the search ends. */
   planOf(state: SearchState, leftMs: () => number): SearchPlan
-  /** Called with the reason of each run that has no record. */
+  /** This is called for each run that has no record, with the reason. */
   onRefusal?(state: SearchState, reason: string): void
 }
 
-/** Returns the report, also when the signal aborts. No process or testnet of the search is left by then. @throws UsageError */
+/**
+ * Runs the search and returns its report, even if the signal aborts. By then, no process or testnet of the search is
+ * left.
+ * @throws UsageError
+ */
 export async function runSearch(
   request: SearchRequest,
   progress: StepListener,
@@ -90,10 +102,14 @@ async function searchInFolder(
   const state = folder.open(request.seed)
   const isExclusive = whyOnlyOneCopy(request.testnet, Boolean(settings.cluster)) !== undefined
   const fixedJobs = isExclusive ? 1 : (settings.jobs ?? (settings.simulated ? availableParallelism() : undefined))
-  /** Drawn runs in progress. The testnet of the next run starts while one that has healed is observed, and is then ready. */
+  /**
+   * Holds the drawn runs in progress. While a healed run is still being observed, the next run's testnet already
+   * starts.
+   */
   const drawn = new Map<object, TrialState>()
   const mayPrepare = !settings.jobs && !isExclusive && !settings.cluster
-  // The first run shows the crash points only at its end, and the run that takes its place is for them.
+  // No run starts early before the crash points are known. The first run reports them only at its end, and the next run
+  // is meant to try them.
   const prepared = (): number =>
     Number(mayPrepare && drawn.values().some(({ isHealed }) => isHealed) && state.crashPoints !== undefined)
   const jobs = (): number => scheduler.jobs
@@ -109,7 +125,13 @@ async function searchInFolder(
   const signal = AbortSignal.any([stop, ended.signal])
   const driver = settings.cluster ? await openDriver(settings, request.testnet) : undefined
   const readCluster = driver?.roomReader?.(request.testnet.metadata.name)
-  const scheduler = new Scheduler({ jobs: fixedJobs, testnet: request.testnet, readCluster, moreJobs: prepared })
+  const scheduler = new Scheduler({
+    jobs: fixedJobs,
+    testnet: request.testnet,
+    readCluster,
+    moreJobs: prepared,
+    onWarning: line => progress.line(line),
+  })
   const running = new Set<Promise<unknown>>()
   let lastFailureMs = 0
   let unsteady = 0
@@ -130,7 +152,7 @@ async function searchInFolder(
     const runNow = async (): Promise<TrialRun> => {
       signal.throwIfAborted()
       if (cancel?.aborted) return cancelledRun(candidate)
-      // The failure that has made room for this run must get to cancel it first.
+      // This is deferred, so that the failure that has freed the slot can cancel this run first.
       if (onStart) setImmediate(onStart)
       const startedAt = performance.now()
       const terms = {
@@ -150,7 +172,7 @@ async function searchInFolder(
       noteRun(result)
       return result
     }
-    // A testnet that does not start in a cluster may have found no machine with room.
+    // In a cluster, a testnet that did not start may have found no machine with room.
     const lackedRoom = ({ verdict, record }: TrialRun): boolean =>
       wasOverloaded(verdict) || (Boolean(settings.cluster) && !record && !cancel?.aborted)
     const trial = scheduler.run(planned.documents.testnet, runNow, lackedRoom)
@@ -235,17 +257,21 @@ async function searchInFolder(
   })
 }
 
-/** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
+/**
+ * Returns the request's check of candidates. With `--from`, the check also refuses a smaller testnet that the saved
+ * chain does not fit.
+ * @throws UsageError if the saved chain does not fit the testnet itself
+ */
 async function withSavedChain(
   { settings, testnet, check }: SearchRequest,
   progress: StepListener,
 ): Promise<CandidateCheck> {
   const saved = await openSavedIfNamed(settings.from)
   if (!saved) return check
-  const whyUnlikeSaved = (given: Testnet): string | undefined => {
-    const all = testnetsIn(given)
+  const whyUnlikeSaved = (candidate: Testnet): string | undefined => {
+    const all = testnetsIn(candidate)
     return all
-      .map(own => whyOtherChain(own, savedPart(saved, joinTestnets(all, own.metadata.name)).manifest))
+      .map(each => whyOtherChain(each, savedPart(saved, joinTestnets(all, each.metadata.name)).manifest))
       .find(Boolean)
   }
   const why = whyUnlikeSaved(testnet)

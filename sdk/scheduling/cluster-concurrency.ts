@@ -1,12 +1,15 @@
-// How many runs go on at a time in a cluster. Pure. Admission may add containers and requests to a pod, so what a run takes from a
-// quota is measured with the first one, and not computed.
+// Decides how many runs execute at a time in a cluster. Admission controllers may add containers and requests to a pod.
+// So what a run takes from a quota is measured on the first run, and not computed.
 import { OverloadLimit } from './overload-limit.ts'
 
-/** The number of runs where neither a quota nor the machines can be read, and the fewest without a quota. */
+/**
+ * This many runs execute at a time if neither a quota nor the machines can be read. It is also the minimum without a
+ * quota.
+ */
 const USUAL_JOBS = 2
-/** The command follows each run, and a search has a process for each. */
+/** The number is limited, because the command follows each run, and a search has a process for each. */
 const MAX_JOBS = 16
-/** Without a quota, the runs get so many pods for each core of the cluster. */
+/** Without a quota, the runs get this many pods for each core of the cluster. */
 const PODS_PER_CORE = 2
 /** The runner has a pod of its own. */
 const RUNNER_PODS = 1
@@ -14,49 +17,57 @@ const RUNNER_PODS = 1
 /** One line of a ResourceQuota, in the same unit for `hard` and `used`. */
 export interface QuotaLine {
   readonly quota: string
-  /** Such as `pods` or `requests.cpu`. */
+  /** This is a name such as `pods` or `requests.cpu`. */
   readonly resource: string
   readonly hard: number
   readonly used: number
-  /** The part of `used` that the pods of the testnets under way certainly have. */
+  /** At least this part of `used` belongs to the pods of the runs that are under way. */
   readonly ofPods: number
 }
 
 export interface ClusterReading {
   readonly quotas: readonly QuotaLine[]
-  /** Those of all machines that accept pods; undefined if this user may not list them or the quotas. */
+  /**
+   * These are the cores of all machines that accept pods. It is undefined if this user may not list the machines or the
+   * quotas.
+   */
   readonly cores: number | undefined
   /** Whether the faults of one of these runs have begun. Such a run has all its pods. */
   readonly isUnderWay: boolean
+  /** This is true if this user may not list the quotas, so that `quotas` is empty although the namespace may have some. */
+  readonly areQuotasForbidden?: boolean
 }
 
 const lineKey = ({ quota, resource }: QuotaLine): string => `${quota}/${resource}`
 
-/** A quota of other things, such as Secrets, does not say how much the machines can carry. */
+/**
+ * Tells whether a quota limits the work of the machines. A quota on other things, such as Secrets, says nothing about
+ * their capacity.
+ */
 const limitsWork = ({ resource }: QuotaLine): boolean => /(^|[./])(pods|cpu|memory)$/.test(resource)
 
 export class ClusterConcurrency {
   readonly #nodes: number
   readonly #overloads = new OverloadLimit()
   #before: ClusterReading | undefined
-  /** What a run of the testnet as it is written takes from each line of the quotas. */
+  /** Holds what a run of the testnet as written takes from each line of the quotas. */
   #demands: ReadonlyMap<string, number> | undefined
   #fitting = 1
   #runs = 0
-  /** The pods of these runs together. */
+  /** The current runs have this many pods together. */
   #pods = 0
 
-  /** `nodes`: of one testnet. */
+  /** `nodes` is the number of nodes in one testnet. */
   constructor(nodes: number) {
     this.#nodes = nodes
   }
 
-  /** The number of runs that may go on now. Under a quota it is 1 until the first run has shown what it takes. */
+  /** Returns how many runs may execute now. Under a quota it is 1 until the first run has shown what it takes. */
   get jobs(): number {
     return Math.max(1, Math.min(this.#overloads.jobs, MAX_JOBS, this.#runs + Math.floor(this.#fitting - this.#size)))
   }
 
-  /** The size of the runs together, where the testnet as it is written counts as 1. */
+  /** Returns the total size of the current runs, where the testnet as written counts as 1. */
   get #size(): number {
     return this.#pods / (this.#nodes + RUNNER_PODS)
   }
@@ -85,7 +96,8 @@ export class ClusterConcurrency {
     if (quotas.length > 0 && !this.#demands) return
     const taken = reading.quotas.flatMap(line => {
       const demand = this.#demands?.get(lineKey(line)) ?? 0
-      // A run that is starting has not taken its part yet, so others count with no less than they had at first.
+      // A run that is starting has not taken its part yet. So the pods of others count with at least what they had at
+      // first.
       const ofOthers = Math.max(usedBefore.get(lineKey(line)) ?? 0, line.used - this.#size * demand)
       return demand > 0 ? { line, fitting: (line.hard - ofOthers) / demand } : []
     })

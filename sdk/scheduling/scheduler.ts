@@ -1,4 +1,4 @@
-// Lets as many runs go on at a time as the machine or the cluster has room for. Suites and searches share it (ADR 172).
+// Lets as many runs go on at a time as the machine or the cluster has room for. Suites and searches share it (ADR 33).
 
 import pLimit from 'p-limit'
 import { isTwin } from '../../api/testnet/roles.ts'
@@ -13,15 +13,20 @@ import { Concurrency, readMachine } from './concurrency.ts'
 
 const ADJUST_EVERY_MS = { machine: 1_000, cluster: 3_000 }
 
+const QUOTAS_FORBIDDEN =
+  'you may not list the ResourceQuotas of the namespace, so Trellis cannot tell how many runs fit; ask for that permission, or set --jobs'
+
 export interface SchedulerOptions {
-  /** The number of runs at a time. Default: as many as the CPU time and the memory of this machine allow. */
+  /** This many runs execute at a time. By default, the CPU time and the memory of this machine decide. */
   readonly jobs?: number | undefined
-  /** The testnet as it is written, against which the size of each run counts. */
+  /** The size of each run is measured against this testnet, as it is written. */
   readonly testnet: Testnet
-  /** Reads the room in the cluster, if the runs take place there. That then takes the place of this machine. */
+  /** If the runs take place in a cluster, this reads its room, which then counts in place of this machine's. */
   readonly readCluster?: ((signal: AbortSignal) => Promise<ClusterReading>) | undefined
   /** Returns how many runs may begin beyond that number now. */
   readonly moreJobs?: () => number
+  /** Receives a line for the user, at most once, if the room in the cluster cannot be read. */
+  readonly onWarning?: ((line: string) => void) | undefined
 }
 
 const runningNodes = (testnet: Testnet): number =>
@@ -48,7 +53,8 @@ export class Scheduler {
   readonly #concurrency: Concurrency | ClusterConcurrency
   readonly #limit
   readonly #closed = new AbortController()
-  /** Resolves once the room is known as it was before the first run. */
+  #hasWarned = false
+  /** This resolves once the room has been read, which must happen before the first run. */
   readonly #firstReading: Promise<void>
 
   constructor(options: SchedulerOptions) {
@@ -60,13 +66,16 @@ export class Scheduler {
     void this.#keepAdjusting()
   }
 
-  /** The number of runs that may go on now. */
+  /** Returns how many runs may execute now. */
   get jobs(): number {
     const { jobs = this.#concurrency.jobs, moreJobs } = this.#options
     return jobs + (moreJobs?.() ?? 0)
   }
 
-  /** Does the work of a run on this testnet when its turn has come. Fewer runs go on at a time after one that `wasOverloaded`. */
+  /**
+   * Calls `work` when there is room for a run on this testnet. After a result that `wasOverloaded`, fewer runs execute
+   * at a time.
+   */
   run<Result>(
     testnet: Testnet,
     work: () => Promise<Result>,
@@ -107,6 +116,10 @@ export class Scheduler {
       // The runs themselves report a cluster that does not answer.
       const reading = await readCluster?.(this.#closed.signal).catch(() => undefined)
       if (reading) this.#concurrency.adjust(reading)
+      if (reading?.areQuotasForbidden && !this.#hasWarned) {
+        this.#hasWarned = true
+        this.#options.onWarning?.(QUOTAS_FORBIDDEN)
+      }
     }
     this.#limit.concurrency = this.jobs
   }

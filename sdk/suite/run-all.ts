@@ -1,4 +1,4 @@
-// The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 172).
+// The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 33).
 
 import type { ComparedRun } from '../../api/results/verdict.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -18,18 +18,24 @@ import { longestFirst, type SuiteRun } from './selection.ts'
 type SuiteRequest = RunRequest & Pick<SuiteRun, 'expectedMs'>
 
 export interface RunAllOptions<Request> {
-  /** When it is given, the testnets of the runs are started for them, and deleted afterwards. */
+  /** If this is set, a testnet is started for the runs, and deleted afterwards. */
   readonly start?: Omit<UpRequest, 'testnet' | 'lifetime'> | undefined
-  /** When it is given, the first such testnet that fails is left running and passed to this, and no further run begins. */
+  /**
+   * If this is set, the first started testnet on which a run fails keeps running and is passed to it. No further run
+   * begins.
+   */
   readonly onKept?: ((testnet: Testnet) => void) | undefined
   /**
-   * How many runs go on at a time. Default: as many as this machine or the cluster has room for. With 1 the runs keep their order, and those of one
-   * experiment share their testnet. Otherwise the longest come first, and each has its own.
+   * This many runs execute at a time. By default, it is as many as this machine or the cluster has room for. With 1,
+   * the runs keep their order, and those of one experiment share a testnet. Otherwise the longest come first, and each
+   * has its own testnet.
    */
   readonly jobs: number | undefined
   /** Whether the first failure ends all runs. */
   readonly failsFast?: boolean | undefined
-  /** Returns the listener for a run, from the start of its testnet until that is gone. */
+  /** Receives a line for the user that is about no single run. */
+  readonly onWarning?: ((line: string) => void) | undefined
+  /** Returns the listener for a run, which is used from the start of its testnet until the testnet is gone. */
   readonly progressOf: (request: Request) => StepListener & { end?(): void }
   readonly onResult: (request: Request, result: RunResult & Pick<ComparedRun, 'repeatedAfter'>) => void
 }
@@ -39,8 +45,8 @@ export const goSideBySide = (runs: readonly unknown[], jobs: number | undefined)
   jobs !== 1 && runs.length > 1
 
 /**
- * Carries out the runs until the signal aborts. One that cannot be carried out is inconclusive, and the others go on.
- * @throws the first error when no run could be carried out
+ * Carries out the runs until the signal aborts. A run that cannot be carried out is inconclusive, and the others go on.
+ * @throws the first error, if no run could be carried out
  */
 export async function runAll<Request extends SuiteRequest>(
   driver: RunDriver,
@@ -50,10 +56,13 @@ export async function runAll<Request extends SuiteRequest>(
 ): Promise<void> {
   const { start, jobs, onResult } = options
   const suite = new Suite(driver, options, stop, requests)
-  // Not after each run, because the result of the suite links them all.
+  // Old folders are pruned once here and not after each run, because the result of the suite links to all its runs.
   if (requests.length > 1) tryToPrune(driver.runsFolder)
   const isSideBySide = goSideBySide(requests, jobs)
-  /** The results that wait for the end of the other runs, which may have spoilt them. */
+  /**
+   * These results are held back, because the load of the other runs may have spoilt them. Such runs are repeated with
+   * fewer at a time.
+   */
   const doubtful = new Map<Request, RunResult>()
   const batches = isSideBySide
     ? longestFirst(requests).map(request => [request])
@@ -62,7 +71,7 @@ export async function runAll<Request extends SuiteRequest>(
     if (isSideBySide && start && mayLackRoom) doubtful.set(request, result)
     else onResult(request, result)
   })
-  // If no testnet has become steady, the cause is in its file.
+  // If no testnet has become steady, the cause is in the file, so only overloaded runs are repeated.
   const repeated = [...doubtful].filter(([, { verdict }]) => suite.hasBeenSteady || isOnlyOverloaded(verdict))
   await suite.runBatches(
     mostAtOnce > 1 ? repeated.map(([request]) => [request]) : [],
@@ -85,7 +94,10 @@ function tryToPrune(runsFolder: string): void {
   }
 }
 
-/** `mayLackRoom`: it is inconclusive only because its machine was late, or its testnet was too slow to start or to become steady. */
+/**
+ * `mayLackRoom` says that the run is inconclusive only because its machine was late, or its testnet was too slow to
+ * start or to become steady.
+ */
 type OnResult<Request> = (request: Request, result: RunResult, mayLackRoom: boolean) => void
 
 const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
@@ -93,11 +105,14 @@ const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
   !record?.aborted &&
   (isOnlyOverloaded(verdict) || (!record?.steady && wasOverloaded(verdict)))
 
-/** A busy machine also makes blocks come later than the file says, which the first phase of a run refuses. */
+/**
+ * Tells whether a busy machine may have caused the error. It can also make blocks later than the file says, which the
+ * first phase of a run refuses.
+ */
 const mayBeOfSlowness = (error: unknown): boolean =>
   describeFailure(error).code === 'not-ready' || error instanceof PreflightFailed
 
-/** What the runs of one command share. */
+/** Holds the state that the runs of one command share. */
 class Suite<Request extends SuiteRequest> {
   hasBeenSteady = false
   readonly #driver: RunDriver
@@ -105,7 +120,7 @@ class Suite<Request extends SuiteRequest> {
   readonly #size: number
   /** In a cluster, testnets that exist at the same time need different names. */
   readonly #renames: boolean
-  /** Aborts when a failure ends the other runs. */
+  /** This aborts when a failure ends the other runs. */
   readonly #failed = new AbortController()
   readonly #signal: AbortSignal
   readonly #errors: unknown[] = []
@@ -120,7 +135,10 @@ class Suite<Request extends SuiteRequest> {
     this.#signal = AbortSignal.any([stop, this.#failed.signal])
   }
 
-  /** Gives each batch a testnet, on which its runs follow each other. Returns the most batches that went on at a time. */
+  /**
+   * Gives each batch a testnet, on which its runs follow each other. Returns the largest number of batches that ran at
+   * a time.
+   */
   async runBatches(
     batches: readonly Request[][],
     jobs: number | undefined,
@@ -129,7 +147,7 @@ class Suite<Request extends SuiteRequest> {
     const [first] = batches.flat()
     if (!first) return 0
     const readCluster = this.#driver.roomReader?.(first.testnet.metadata.name)
-    const scheduler = new Scheduler({ jobs, testnet: first.testnet, readCluster })
+    const scheduler = new Scheduler({ jobs, testnet: first.testnet, readCluster, onWarning: this.#options.onWarning })
     let running = 0
     let most = 0
     const runCounted = async (batch: readonly Request[]): Promise<boolean> => {
@@ -142,7 +160,7 @@ class Suite<Request extends SuiteRequest> {
       return isOverloaded
     }
     const all = batches.map(batch => scheduler.run((batch[0] ?? first).testnet, () => runCounted(batch), Boolean))
-    // No testnet may outlive an error of another run.
+    // All batches must end before an error is thrown, so that no testnet is left behind.
     await Promise.allSettled(all)
     scheduler.close()
     await Promise.all(all)
@@ -159,12 +177,12 @@ class Suite<Request extends SuiteRequest> {
     if (!first || this.#signal.aborted || this.#isKept) return
     const progress = progressOf(first)
     const experiments = batch.map(({ experiment }) => experiment)
-    const own = this.#renames ? asCopy(first.testnet, experiments) : first.testnet
+    const batchTestnet = this.#renames ? asCopy(first.testnet, experiments) : first.testnet
     let started: StartedTestnet | undefined
     try {
-      // The commands of the user do not see a private testnet.
+      // A private testnet is hidden from the user's commands, so one that may be kept is only temporary.
       const lifetime = onKept ? 'temporary' : 'private'
-      const testnet = testnetFor(own, experiments)
+      const testnet = testnetFor(batchTestnet, experiments)
       started = start && (await this.#driver.up({ ...start, testnet, lifetime }, progress, this.#signal))
       await started?.ready()
       await started?.converged?.(experiments.every(({ spec }) => spec.steadyState.finalizing !== false))
@@ -174,7 +192,7 @@ class Suite<Request extends SuiteRequest> {
           on: started,
           endsTestnet,
           keepsOlderRuns: this.#size > 1,
-          ...(this.#renames && { testnet: own }),
+          ...(this.#renames && { testnet: batchTestnet }),
         }
         await this.#runOne(request, place, progress, onResult)
       }
@@ -185,7 +203,7 @@ class Suite<Request extends SuiteRequest> {
       started.detach?.()
       onKept?.(first.testnet)
     } else if (started) {
-      progress.update(endLine(own))
+      progress.update(endLine(batchTestnet))
       await started.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
     }
     progress.end?.()
@@ -196,14 +214,14 @@ class Suite<Request extends SuiteRequest> {
     const { onKept, failsFast } = this.#options
     try {
       const ended = await run(this.#driver, { ...request, ...place }, progress, this.#signal)
-      // A CI system follows a test from one job to the next by its name.
+      // The verdict gets the original names back, because a CI system follows a test from job to job by its name.
       const names = { testnet: request.testnet.metadata.name, experiment: request.experiment.metadata.name }
       const result = this.#renames ? { ...ended, verdict: { ...ended.verdict, ...names } } : ended
       const hasFailed = result.verdict.result === 'failed'
       this.#hasResult = true
       this.hasBeenSteady ||= Boolean(result.record?.steady)
       this.#isKept ||= onKept !== undefined && hasFailed
-      // One that the failure of another has cut short counts as not run.
+      // A run that another's failure has cut short counts as not run.
       if (!this.#failed.signal.aborted || result.verdict.result !== 'inconclusive')
         onResult(request, result, mayLackRoom(result))
       if (hasFailed && failsFast)
@@ -214,7 +232,8 @@ class Suite<Request extends SuiteRequest> {
   }
 
   #fail(request: Request, error: unknown, onResult: OnResult<Request>): void {
-    // Among several runs, one that an interrupt has ended counts as not run. An error of the judge names its record.
+    // Among several runs, one that an interrupt has ended counts as not run. An error of the judge is still reported,
+    // because it names the record.
     if (this.#signal.aborted && this.#size > 1 && !(error instanceof UsageError && error.code === 'internal')) return
     this.#errors.push(error)
     const { problems, detail } = describeFailure(error)

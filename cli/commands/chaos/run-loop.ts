@@ -1,4 +1,5 @@
-// The third step of `trellis chaos run`: it gives the runs to the loop of sdk/suite/run-all.ts, shows their progress, and collects their results.
+// The third step of `trellis chaos run`. It passes the runs to the loop in sdk/suite/run-all.ts, shows their progress
+// and collects their results.
 
 import { join } from 'node:path'
 import type { Coverage } from '../../../api/observing/coverage.ts'
@@ -19,16 +20,16 @@ import { keepResult } from './suite.ts'
 type EndedRun = RunResult & Pick<ComparedRun, 'repeatedAfter'>
 type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
 
-/** What the runs of one command have brought so far. It keeps no records of a suite, because they are large. */
+/** Collects the results of a command's runs. It does not keep the records of a suite, because they are large. */
 export class RunsOutcome {
-  /** The whole result of the only run, if runs are not compared. */
+  /** If the command has a single run and no table, this is the whole result of that run. */
   only: RunResult | undefined
   coverage: Coverage | undefined
   /** The name of the testnet that `--keep-running` has left running. */
   keptTestnet: string | undefined
-  /** The line that names the page of the suite. */
+  /** This line of output tells the user where the suite's HTML report is. */
   pageLine: string | undefined
-  /** Both lists have a hole for each run without an entry, so that they keep the order of the plan. */
+  /** Both lists are indexed by a run's place in the plan. A run that has not ended leaves a hole. */
   readonly #runs: ComparedRun[] = []
   readonly #folders: RunInFolder[] = []
 
@@ -55,7 +56,10 @@ export class RunsOutcome {
   }
 }
 
-/** Carries out the runs, and leaves the folder of the suite. @throws the first error when no run could be carried out */
+/**
+ * Carries out the runs, and writes the folder of the suite.
+ * @throws the first error, if no run could be carried out
+ */
 export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Promise<RunsOutcome> {
   const { options, driver, start, progress, stop, force } = command
   const outcome = new RunsOutcome()
@@ -68,6 +72,7 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
     onKept: options.keepRunning ? onKept : undefined,
     jobs: plan.jobs,
     failsFast: options.failFast,
+    onWarning: line => progress.line(line),
     progressOf: request => suiteDisplay?.begin(request) ?? progress,
     onResult: (request, result) => {
       outcome.add(request, result)
@@ -78,7 +83,7 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
   try {
     await runAll(driver, requests, terms, stop)
   } finally {
-    // Also a suite of which no run could begin takes the place of the last one.
+    // The folder is written even if no run could begin, so that this suite replaces the previous one.
     if (plan.isCompared && !simulatesSeeds(options))
       outcome.pageLine = keepResult(driver.runsFolder, plan.suite, outcome.runs)
     suiteDisplay?.close()
@@ -87,7 +92,10 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
   return outcome
 }
 
-/** Connects each run with the display that shows it. Real runs that go on side by side share one, which the caller must close. */
+/**
+ * Connects each run to the display of its progress. Real runs that execute side by side share a `SuiteDisplay`, which
+ * the caller must close.
+ */
 function withDisplay({ options, progress, display, terminal }: RunCommand, { runs, jobs, isCompared }: CommandPlan) {
   const requests = runs.map(run => {
     const onProgress = (now: RunProgress): void =>
@@ -100,7 +108,7 @@ function withDisplay({ options, progress, display, terminal }: RunCommand, { run
   return { requests, suiteDisplay }
 }
 
-/** Erases the progress of a run that has ended. In a suite it also says how many have. */
+/** Erases the progress of a run that has ended. In a suite, it also prints how many runs have ended. */
 function showEnd(
   { options, progress, display }: RunCommand,
   plan: CommandPlan,

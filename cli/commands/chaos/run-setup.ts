@@ -1,4 +1,5 @@
-// The first step of `trellis chaos run`: it reads the files, chooses the world, and refuses options that do not fit them.
+// The first step of `trellis chaos run`. It reads the files, chooses the world (this machine, a cluster or the
+// simulator), and refuses options that do not fit them.
 
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { type ChaosExperiment, isSeries } from '../../../chaos/experiment/schema.ts'
@@ -29,7 +30,7 @@ import type { ReportOptions } from './reports.ts'
 import type { SuiteOptions } from './suite.ts'
 
 export interface RunOptions extends PlaceOptions, ReportOptions, SuiteOptions {
-  /** A file, or the name of a testnet; the one that the experiment names when absent. */
+  /** This is a file or the name of a testnet. By default, the run uses the testnet that the experiment names. */
   readonly on?: string
   readonly from?: string
   readonly for?: string
@@ -42,26 +43,29 @@ export interface RunOptions extends PlaceOptions, ReportOptions, SuiteOptions {
 
 type Source = ExperimentFile & { readonly file: string }
 
-/** What the arguments and the files say. */
+/** Holds what the command has read from its arguments and files. */
 interface RunSetup {
-  /** The argument as the user wrote it, which may be a name from the library. */
-  readonly given: string
-  /** The path of the file or the folder. */
+  /** This is the argument as the user wrote it, which may be a name from the library. */
+  readonly argument: string
+  /** This is the path of the file or the folder. */
   readonly file: string
   readonly isFolder: boolean
   readonly sources: readonly Source[]
-  /** The only experiment, or the first one of a folder. */
+  /** This is the only experiment, or the first one of a folder. */
   readonly experiment: ChaosExperiment
-  /** The Testnet from the file of `--on`, or the name of one that runs. */
+  /** This is the Testnet from the file of `--on`, or the name of one that runs. */
   readonly on: Testnet | string | undefined
-  /** How the testnet is started for the runs; undefined when it runs already, or is simulated. */
+  /** Says how to start the testnet for the runs. It is undefined if the testnet is already running or is simulated. */
   readonly start: Pick<UpRequest, 'file' | 'from'> | undefined
   readonly cluster: Cluster | undefined
-  /** The same cluster, if its operator gets the experiment as it is written. Otherwise this command starts each run. */
+  /**
+   * This is the same cluster, if its operator gets the experiment as written. It is undefined if this command starts
+   * each run itself.
+   */
   readonly operatorCluster: Cluster | undefined
 }
 
-/** What all later steps of one command share. */
+/** Holds the state that all later steps of one command share. */
 export interface RunCommand extends RunSetup, Pick<Interrupts, 'stop' | 'force'> {
   readonly options: RunOptions
   readonly terminal: Terminal
@@ -72,11 +76,11 @@ export interface RunCommand extends RunSetup, Pick<Interrupts, 'stop' | 'force'>
 }
 
 /** Reads the experiments and the testnet. It prints nothing and starts nothing. @throws UsageError */
-export async function readRunSetup(given: string, options: RunOptions, terminal: Terminal): Promise<RunSetup> {
+export async function readRunSetup(argument: string, options: RunOptions, terminal: Terminal): Promise<RunSetup> {
   const { simulated = false } = options
   const chosen = await clusterOf(options, terminal)
   checkWorld(options, chosen !== undefined)
-  const file = experimentPath(given)
+  const file = experimentPath(argument)
   const inFolder = filesInFolder(file)
   const isFolder = inFolder !== undefined
   const sources = await readSources(file, inFolder, options)
@@ -89,13 +93,14 @@ export async function readRunSetup(given: string, options: RunOptions, terminal:
   if (operatorCluster) {
     assertFollowable(document, options)
     assertNoSelection(options)
+    assertNoFailFast(document, options)
   } else if (cluster) await mapOrRefuseAll(sources, source => assertSingle(source, options))
   if (options.from && typeof on === 'object') assertAble('save', on, chosenWorld({ cluster, simulated }))
   const start = await startOf(options, typeof on === 'object')
-  return { given, file, isFolder, sources, experiment: document.parsed.value, on, start, cluster, operatorCluster }
+  return { argument, file, isFolder, sources, experiment: document.parsed.value, on, start, cluster, operatorCluster }
 }
 
-/** Returns a command for a message, in backticks and with the options that name the cluster. */
+/** Formats a command for a message: in backticks, and with the options that select the cluster. */
 export const suggestedCommand = (cluster: Cluster | undefined, words: string): string =>
   cluster?.command(words) ?? `\`trellis ${words}\``
 
@@ -106,7 +111,7 @@ export function whatNeedsOperator({ spec }: ChaosExperiment, { detach }: RunOpti
   return spec.repeat ? '`repeat`' : undefined
 }
 
-/** Returns the experiment of a file or those of a folder, with the length that `--for` gives a soak test. */
+/** Reads the experiment of a file, or those of a folder. A soak test gets the length that `--for` sets. */
 async function readSources(
   file: string,
   inFolder: readonly string[] | undefined,
@@ -116,7 +121,7 @@ async function readSources(
   return found.map(source => ({ ...source, ...(options.for !== undefined && withSoakLength(source, options.for)) }))
 }
 
-/** Returns the experiments among the files of a folder. Testnets may lie beside them. */
+/** Reads the experiments among the files of a folder, and skips other files, such as Testnets. */
 async function readFolder(files: readonly string[]): Promise<Source[]> {
   const found = await mapOrRefuseAll(files, file => {
     const documents = readDocuments(file)
@@ -158,7 +163,7 @@ function assertSingle({ parsed: { value } }: ExperimentFile, options: RunOptions
   )
 }
 
-/** A schedule without a number of runs has no end to wait for. */
+/** Refuses to wait for a schedule that never ends, and to write one report or record for several runs. */
 function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, report, record }: RunOptions): void {
   const { name } = value.metadata
   if (!isSeries(value) || detach) return
@@ -172,7 +177,7 @@ function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, repor
     )
 }
 
-/** The operator makes all runs of an experiment, so none can be left out. */
+/** Refuses `--shard` and `--rerun`, because the operator always starts all runs of an experiment. */
 function assertNoSelection({ shard, rerun }: RunOptions): void {
   if (!shard && !rerun) return
   throw new UsageError(
@@ -181,8 +186,17 @@ function assertNoSelection({ shard, rerun }: RunOptions): void {
   )
 }
 
+/** Refuses `--fail-fast` for a series, because the operator starts all its runs whatever their results are. */
+function assertNoFailFast({ parsed: { value } }: ExperimentFile, { failFast }: RunOptions): void {
+  if (!failFast || !isSeries(value)) return
+  throw new UsageError(
+    `--fail-fast is for runs that this command starts, and the operator makes those of ${value.metadata.name}`,
+    'leave it out; for variations, you can name the file of the testnet with --on',
+  )
+}
+
 async function startOf({ on, from, keepRunning, simulated }: RunOptions, isFile: boolean) {
-  if (isFile && !simulated) return { file: on!, from: await openSavedIfNamed(from) }
+  if (on !== undefined && isFile && !simulated) return { file: on, from: await openSavedIfNamed(from) }
   const flag = from ? '--from' : keepRunning && '--keep-running'
   if (flag) throw new UsageError(`${flag} needs a testnet that is started for the run`, 'name its file with --on')
   return undefined

@@ -15,7 +15,11 @@ const kubeconfig = {
   contexts: [{ name: 'absent', context: { cluster: 'absent', user: 'absent' } }],
 }
 
-test.each(['--shard=1/2', '--rerun'])('%s is refused for the operator before anything is planned', async option => {
+test.each([
+  ['--shard=1/2', '--shard and --rerun are for runs that this command starts'],
+  ['--rerun', '--shard and --rerun are for runs that this command starts'],
+  ['--fail-fast', '--fail-fast is for runs that this command starts'],
+])('%s is refused for the operator before anything is planned', async (option, refusal) => {
   const { root, remove } = temporaryRoot()
   onTestFinished(remove)
   const experiment = experimentYaml('net', '{ name: cut, duration: 2s, partition: { shape: halves } }')
@@ -24,7 +28,5 @@ test.each(['--shard=1/2', '--rerun'])('%s is refused for the operator before any
   const place = { folder: root, home: join(root, 'home') }
   const { stdout, stderr } = await callCommand(place, 'chaos', 'run', 'cut.yaml', '--kubeconfig', 'kubeconfig', option)
   expect(stdout).toBe('')
-  expect(stderr.trimEnd().split('\n')).toEqual([
-    expect.stringContaining('--shard and --rerun are for runs that this command starts'),
-  ])
+  expect(stderr.trimEnd().split('\n')).toEqual([expect.stringContaining(refusal)])
 })

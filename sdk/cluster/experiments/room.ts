@@ -13,7 +13,10 @@ import { listExperiments } from './objects.ts'
 
 const amountOf = (quantity = '0'): number => Number(quantityToScalar(quantity))
 
-/** Returns what the pod takes of a resource such as `pods`, `cpu` or `limits.memory`; 0 for other things. */
+/**
+ * Returns how much the pod takes of a quota's resource, such as `pods`, `cpu` or `limits.memory`. It is 0 for other
+ * resources.
+ */
 function takenBy({ spec }: Pod, resource: string): number {
   if (resource === 'pods' || resource === 'count/pods') return 1
   const kind = resource.startsWith('limits.') ? 'limits' : 'requests'
@@ -45,22 +48,31 @@ async function readCores(cluster: Cluster, signal: AbortSignal): Promise<number 
   return machines?.filter(acceptsPods).reduce((sum, { status }) => sum + amountOf(status?.allocatable?.cpu), 0)
 }
 
-/** The name of a node's pod begins with that of its testnet, and that of a runner with that of its experiment. */
+/**
+ * Returns the pods of these runs. The name of a node's pod begins with its testnet's name, and a runner's with its
+ * experiment's.
+ */
 async function readPodsOf(cluster: Cluster, runs: readonly StoredExperiment[], signal: AbortSignal): Promise<Pod[]> {
   const owners = runs.flatMap(run => [run.metadata.name, ...testnetsOfRun(run)])
   const pods = await listAll(cluster, resources.pods, { namespace: cluster.namespace }, signal).catch(unlessForbidden)
   return (pods ?? []).filter(({ metadata }) => owners.some(owner => metadata.name.startsWith(`${owner}-`)))
 }
 
-/** Returns the function that reads the room for copies of this testnet. That rejects with ApiError or ConnectionError. */
+/**
+ * Returns a function that reads the cluster's room for copies of this testnet. That function rejects with ApiError or
+ * ConnectionError.
+ */
 export function roomReader(cluster: Cluster, testnet: string): (signal: AbortSignal) => Promise<ClusterReading> {
   const { namespace } = cluster
-  /** A large cluster has megabytes of machines, so they are listed only once. The copies of that time belong to other commands. */
+  /**
+   * This is read only once, because a large cluster's list of machines takes megabytes. The testnets that exist at that
+   * time belong to other commands.
+   */
   let first: { readonly cores: number | undefined; readonly testnets: readonly string[] } | undefined
-  /** Only the first run is measured. */
+  /** These are the pods of the first run. Later runs are not measured. */
   let ownPods: readonly Pod[] | undefined
   return async signal => {
-    // Before the quotas, so that those count the runner of each.
+    // The experiments are read before the quotas, so that the quotas include the runner of each.
     const experiments = await listExperiments(cluster, namespace, signal)
     first ??= { cores: await readCores(cluster, signal), testnets: experiments.flatMap(testnetsOfRun) }
     const { cores, testnets } = first
@@ -74,6 +86,7 @@ export function roomReader(cluster: Cluster, testnet: string): (signal: AbortSig
       cores: quotas && cores,
       quotas: (quotas ?? []).flatMap(quota => quotaLinesOf(quota, ownPods ?? [])),
       isUnderWay: underWay.length > 0,
+      areQuotasForbidden: quotas === undefined,
     }
   }
 }
