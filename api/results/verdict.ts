@@ -147,6 +147,18 @@ export interface KnownFind {
   readonly evidence: readonly string[]
 }
 
+/** A known limit through which this run can have passed although the client has a bug. It decides nothing. */
+export interface BlindSpot {
+  /** The anchor of its section in docs/reference/known-limits.md, such as `kill-of-all-nodes`. */
+  readonly id: string
+  /** The heading of that section. */
+  readonly title: string
+  /** One sentence on how the limit applies to this run. */
+  readonly text: string
+  /** The path of that section, from the root of Trellis' repository. */
+  readonly link: string
+}
+
 export const MAX_EVIDENCE = 16
 export const MAX_SHOWN_OPERATIONS = 8
 /** The most lines in `Verdict.processes`. The record has the others. */
@@ -291,6 +303,8 @@ export interface Verdict {
   readonly payers?: readonly string[] | undefined
   /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
   readonly known?: readonly KnownFind[] | undefined
+  /** The known limits that weaken a tick of this run. The field is absent without any. */
+  readonly blindSpots?: readonly BlindSpot[] | undefined
   readonly remarks: readonly Remark[]
   /** Present for a soak test, whose findings are those of all its rounds. */
   readonly soak?: SoakSummary | undefined

@@ -17,7 +17,7 @@ const lossCauses = ['restart', 'full-mempool', 'reorg', 'expiry'] as const
 export type LossCause = (typeof lossCauses)[number]
 
 const MAX_PATTERN_CHARS = 200
-const GAP_NAME = new RegExp(`^(${findingIds.join('|')}|(service|check)-.+)$`)
+const GAP_NAME = new RegExp(`^(${findingIds.join('|')}|(service|check|bridge)-.+)$`)
 
 function isPattern(text: string): boolean {
   try {

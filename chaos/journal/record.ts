@@ -1,4 +1,5 @@
-// The record of a run: everything that the verdict needs. It is the fold of the run's journal (fold.ts).
+// The record of a run has everything that the verdict needs. It is built by applying the entries of the run's journal
+// in order (fold.ts). This file has its schema and its bounds.
 
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/control/attack.ts'
@@ -50,19 +51,24 @@ import { MAX_RUN_NODES, testnetFactsSchema } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 import { MAX_RUN_FAULTS } from '../model/values.ts'
 
-/** Raise it when the judge could misread the records that exist, and convert those in test/ (ADR 130). */
+/**
+ * The version of the record's format. Raise it when the judge could misread existing records, and convert those in
+ * test/ (ADR 9).
+ */
 export const RUN_VERSION = 2
 export const MAX_EVENTS = 500_000
 export const MAX_USAGE_SAMPLES = 50_000
 export const MAX_RUNNER_STALLS = 50_000
-/** The history is read from so many nodes, in so many pages of so many blocks. */
+/** Old blocks are read from at most this many nodes, in `HISTORY_PAGES` pages of `HISTORY_PAGE_BLOCKS` blocks each. */
 export const MAX_HISTORY_NODES = 16
 const HISTORY_PAGES = 4
 export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, in `interruptions` and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
-/** A node that fails again and again must leave room for the others. */
+/**
+ * One node has at most this many errors in the record, so that a node which keeps failing leaves room for the others.
+ */
 export const MAX_ERRORS_OF_NODE = 32
 /** The most readings of one service during the faults, and the most at other times. */
 export const MAX_READINGS = 400
@@ -70,25 +76,32 @@ export const MAX_READINGS = 400
 export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 export const MAX_LINKS = 20_000
-/** Length of NodeStatus.recent. */
+/** The length of `NodeStatus.recent`. */
 export const MAX_RECENT = 64
 
 const height = z.int().min(0)
-/** A text for people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
+/**
+ * A message for the user. It may quote any error, so a message that is too long is cut and does not invalidate the
+ * whole record.
+ */
 const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
 const hash = z.string().max(MAX_HASH_CHARS)
 const ref = z.object({ hash, height })
 
+/** The parts of a node's status that a record keeps. */
 export const digestSchema = z.object({
   pid: z.int(),
   startedAt: millis,
   head: ref,
   finalized: ref,
-  /** Hashes of the main chain, head first; absent when the head is unchanged since the node's previous sample. */
+  /**
+   * The hashes of the main chain, head first. They are absent if the head is unchanged since the node's previous
+   * sample.
+   */
   recent: z.array(hash).max(MAX_RECENT).optional(),
   /** The heights of `recent`, where they have gaps. */
   heights: z.array(height).max(MAX_RECENT).optional(),
-  /** Absent when they are unknown. */
+  /** The number of peers. It is absent if that is unknown. */
   peers: z.int().min(0).optional(),
   mesh: z.record(z.string().max(253), z.int().min(0)),
   pool: z.int().min(0),
@@ -97,26 +110,28 @@ export const digestSchema = z.object({
   clock: millis.optional(),
   /** The timestamps of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
   timestamps: timestampCountsSchema.optional(),
-  /** Absent until the time of the testnet has jumped. */
+  /** The node's evidence of the jumps of the time. It is absent until the time of the testnet has jumped. */
   jumped: jumpEvidenceSchema.optional(),
-  /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
+  /** The largest delay of the event loop in the last seconds. It is absent if the node reports none. */
   lagMs: millis.optional(),
-  /** Why its client does not work although it answers. */
+  /** Why the node's client does not work, although the node answers. */
   problem: message.optional(),
-  /** Absent when the node reports none, and when it is as in the node's previous sample. */
+  /** This field is absent if the node does not report it, or if it is unchanged since the node's previous sample. */
   state: stateSchema.optional(),
-  /** The same. */
+  /** Like `state`, the validator set is recorded only when it has changed. */
   validators: validatorSetSchema.optional(),
   /**
    * When the runner received `validators`; absent when that is the time of the sample. A sample is dated by its node's last complete
    * poll, and the set may come from a later one.
    */
   validatorsAt: millis.optional(),
-  /** The same. It is out of date once the head has reached its height. */
+  /**
+   * The consensus round is recorded only when it has changed. It is out of date once the head has reached its height.
+   */
   consensus: consensusRoundSchema.optional(),
-  /** The same. */
+  /** The client's version is recorded only when it has changed. */
   version: message.optional(),
-  /** The same. */
+  /** The blocks that the process had when it started. They are recorded only when they have changed. */
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
 })
 
@@ -129,15 +144,18 @@ const sampleSchema = z.object({
    */
   at: millis,
   node,
-  /** null: no answer. */
+  /** The status is null if the node did not answer. */
   status: digestSchema.nullable(),
 })
 
+/** The window of a fault: when it was in force, and the evidence of what it did. */
 const windowSchema = z.object({
   fault: text,
   plannedStart: millis,
   /** For a fault that lasts until the end of the run, this is the end of its lease, which each renewal moves. */
   plannedEnd: millis,
+  /** How long the fault outlasts its last renewal. The field is absent if that is the usual LEASE_MS. */
+  leaseMs: millis.optional(),
   /** When the last target was injected, or the first one of a staggered fault with a duration; null when an injection failed. */
   injectedAt: millis.nullable(),
   /** When lifting began; until then the fault was in force at all targets. null when it was never injected. */
@@ -185,7 +203,10 @@ const windowSchema = z.object({
 /** How a fault with `when` or `select.pick` began, as far as it has. */
 const startSchema = z.object({
   fault: text,
-  /** What set it off: when that happened, and for an event the node and its height. `heldAt`: the place of a failpoint. `boundary`: for people. */
+  /**
+   * What set the fault off, and when. For an event it has the node and its height. `heldAt` is the place of a
+   * failpoint, and `boundary` is a text for the user.
+   */
   cause: z
     .object({
       at: millis,
@@ -195,23 +216,23 @@ const startSchema = z.object({
       boundary: message.optional(),
     })
     .optional(),
-  /** `height`: of the block that a next proposer was to propose. */
+  /** The nodes that `select.pick` has picked. `height` is that of the block which a next proposer was to propose. */
   picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),
   /** For an upgrade: the height of its halt, its plan, and the transaction that proposed it. */
   upgrade: z.object({ height, plan: text.optional(), transaction: text.optional() }).optional(),
-  /** Why it could not begin. */
+  /** Why the fault could not begin. */
   failure: message.optional(),
 })
 
 const count = z.int().min(0)
 
-/** What the operations of Trellis' own workload do not show. The counts are brought up to date now and then. */
+/** The facts about Trellis' own workload that its operations do not show. The counts are updated from time to time. */
 const workloadSchema = z.object({
   /** The planned transactions per second at all nodes together; 0 when it is off. */
   rate: z.number().min(0),
   /** Why nothing is sent, with the fix. */
   whyNoSending: message.optional(),
-  /** The user's accounts from which it has spent. */
+  /** The user's accounts from which the workload has spent. */
   payers: z.array(message).max(MAX_PAYERS).optional(),
   /** The kinds of query that any wallet can make. */
   queries: z.array(z.enum(['lookup', 'read', 'events'])).max(3),
@@ -223,9 +244,12 @@ const workloadSchema = z.object({
   whyUnsent: message.optional(),
   /** The accounts that stopped sending, because their last cursor showed no funds or fitted none of their transactions. */
   strandedAccounts: count.optional(),
-  /** The nodes whose wallets have kept failing a call that is no operation, and without which they get no transactions. */
+  /**
+   * The nodes whose wallets have kept failing a call that is not an operation. Without that call, these nodes get no
+   * transactions.
+   */
   failingWallets: z.array(z.object({ node, from: millis, to: millis, reason: message })).optional(),
-  /** When it began to send, and when it ended so that the mempools drain. */
+  /** When the workload began to send, and when it stopped so that the mempools can drain. */
   sending: z.object({ from: millis, to: millis.optional() }).optional(),
   /** When and why a limit ended the sending before the run did. */
   stopped: z.object({ at: millis, reason: message }).optional(),
@@ -239,13 +263,13 @@ const workloadSchema = z.object({
 const generatorSchema = z.object({
   node,
   types: transactionTypesSchema,
-  /** When it had funded its accounts and found out what the chain has. */
+  /** When the generator had funded its accounts and found out what the chain supports. */
   readyAt: millis.optional(),
   /** The last thing that kept drafts from being sent. */
   obstacle: message.optional(),
 })
 
-/** `at`: when it became due. */
+/** A draft is a transaction that a generator has proposed. `at` is the time when it became due. */
 const recordedDraftSchema = z.object({ fault: text, at: millis, draft: draftSchema })
 
 const phaseNames = ['preflight', 'steady-state', 'inject', 'heal', 'observe', 'done'] as const
@@ -257,7 +281,7 @@ export const MAX_INTERRUPTION_REASONS = 8
 
 /** A time in which the platform, such as Kubernetes, kept a node from running, or in which a person changed it. */
 export const interruptionSchema = z.object({
-  /** The testnet's name for a change of all of it. */
+  /** The node's name, or the testnet's name if the change concerns the whole testnet. */
   node,
   from: millis,
   /** When the node could run again; null when it never could. */
@@ -266,9 +290,12 @@ export const interruptionSchema = z.object({
   change: changeSchema.optional(),
   /** What the node lost. */
   takes: z.enum(['process', 'pod']).optional(),
-  /** Its data is lost in a wipe, and with a pod that has no volume. */
+  /** Whether the node kept its data. The data is lost in a wipe, and with a pod that has no volume. */
   data: z.enum(['kept', 'lost']).optional(),
-  /** The node was to start, and the platform only took this long to provide its container or the addresses of pods. */
+  /**
+   * Trellis had asked for the node to start, and this is only the time that the platform took to provide its container
+   * or the addresses of pods.
+   */
   isRequested: z.literal(true).optional(),
   /** The platform, if it is not Kubernetes. */
   by: z.enum(['Docker', 'Podman']).optional(),
@@ -301,31 +328,37 @@ const historySchema = z.object({
   upTo: height.optional(),
   /** The first error of a request. The other pages were still read, and a page that only lacks blocks is no error. */
   problem: message.optional(),
-  /** In how many readings in a row the node has answered with an error; absent when it only gave no answer in time. */
+  /**
+   * The number of consecutive readings that the node answered with an error. It is absent if the node only failed to
+   * answer in time.
+   */
   refusals: z.int().min(1).optional(),
 })
 
-/** Returns the first heights of pages that do not overlap: all of a short chain, else from its start to its top in even steps. */
+/**
+ * Returns the first height of each page of old blocks. The pages do not overlap. They cover all of a short chain, and
+ * are spread evenly from the start to the top of a long one.
+ */
 export function pageStarts(top: number): number[] {
   const pages = Math.min(HISTORY_PAGES, Math.ceil(top / HISTORY_PAGE_BLOCKS))
   const step = Math.max(HISTORY_PAGE_BLOCKS, (top - HISTORY_PAGE_BLOCKS) / Math.max(1, pages - 1))
   return Array.from({ length: pages }, (_, page) => 1 + Math.round(page * step))
 }
 
-/** How the round before has ended, in a soak. The interval is that of the first round. */
+/** How the previous round of a soak test ended. The block interval is that of the first round. */
 const previousRoundSchema = z.object({
   endedAt: millis,
   blockIntervalMs: z.number().positive(),
   blockIntervalError: z.number().min(0).optional(),
   /** Whether a node has accepted a transaction in any round so far. */
   hadLoad: z.boolean(),
-  /** Its network has healed, so the nodes owe their work between the rounds too. */
+  /** The network of that round had healed, so the nodes must also do their work between the rounds. */
   hadHealed: z.literal(true).optional(),
   /** The round ended before its network had healed from its fault, and a doubt excused that. */
   wasHealing: z.literal(true).optional(),
   /** The validators that must stay in the set, because the soak's faults spare them. */
   validators: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** The last answer of each node whose process ran on. `finalized`: a final block of its chain. */
+  /** The last answer of each node whose process kept running. `finalized` is a final block of its chain. */
   nodes: z.array(z.object({ node, startedAt: millis, finalized: ref.optional() })).max(MAX_RUN_NODES),
 })
 
@@ -341,19 +374,22 @@ const nodeRecordSchema = z.object({
   previous: previousRoundSchema.optional(),
   /** All images and programs that ran. */
   images: ranImagesSchema.optional(),
-  /** Those that ran before the faults, on a testnet with `releases`. */
+  /** The images and programs that ran before the faults, on a testnet with `releases`. */
   imagesBefore: ranImagesSchema.optional(),
   /** What one client of each group did to its disk while its writes were watched. */
   diskCalls: z
     .array(z.object({ node, calls: countedCallsSchema }))
     .max(MAX_RUN_NODES)
     .optional(),
-  /** What has run of the clients' own code, on all nodes together. */
+  /** The code of the clients that has run, on all nodes together. */
   coverage: coverageSchema.optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
-  /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */
+  /**
+   * The intended time between rounds of samples before the faults. It is present if it does not follow from the
+   * experiment, as with a script.
+   */
   sampleMs: millis.optional(),
-  /** False when the steady state was not reached in time: nothing was injected. */
+  /** It is false if the steady state was not reached in time, in which case nothing was injected. */
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
@@ -373,7 +409,7 @@ const nodeRecordSchema = z.object({
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** All ends of processes, requested or not; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
-  /** Absent without any. It also has those of services. */
+  /** The interruptions of nodes and services. The field is absent if there were none. */
   interruptions: z.array(interruptionSchema).max(MAX_NODE_ERRORS).optional(),
   /** What nodes answered instead of a status, each time that it changed; absent without any. */
   statusErrors: z
@@ -389,7 +425,7 @@ const nodeRecordSchema = z.object({
   generator: generatorSchema.optional(),
   /** What the fault `transactions` was to send. Each is recorded before any node sees it. */
   drafts: z.array(recordedDraftSchema).max(MAX_RECORDED_DRAFTS).optional(),
-  /** A transaction has one when it is sent, one if it has met a full mempool, and one with its outcome. */
+  /** A draft has one result when it is sent, one if it has met a full mempool, and one with its outcome. */
   draftResults: z
     .array(draftResultSchema)
     .max(3 * MAX_RECORDED_DRAFTS)
@@ -407,8 +443,9 @@ const nodeRecordSchema = z.object({
   answerChecks: z.array(answerCheckSchema).max(MAX_ANSWER_CHECKS).optional(),
   /** The lowest block that nodes were seen to execute differently. */
   disagreement: disagreementSchema.optional(),
+  /** The old blocks that the nodes served at the end of the run. */
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
-  /** The same from one node, before the faults. */
+  /** The old blocks that one node served before the faults. */
   historyBefore: historySchema.optional(),
   /** The share of its time for which the runner waited for a CPU when it had work, since the entry before. Absent where the kernel does not count that. */
   contention: z
@@ -435,14 +472,20 @@ const observedSchema = nodeRecordSchema.pick({
 })
 
 const chainRecordSchema = nodeRecordSchema.extend({
-  /** When this chain may have waited for those on which it depends, and after which time the oldest block was made that one of them reverted (verdict/chains/upstream.ts). */
+  /**
+   * `waits` are the times in which this chain may have waited for the chains that it depends on. The oldest block that
+   * one of those chains reverted was made after `revertedSince` (verdict/chains/upstream.ts).
+   */
   upstream: z
     .object({ waits: z.array(z.object({ from: millis, to: millis })).max(MAX_NOTES), revertedSince: millis.optional() })
     .optional(),
   /** What was seen of the services. It is apart from the rest, so that no check of the nodes can meet a service. */
   services: observedSchema
     .extend({
-      /** `at`: when it was requested. `node`: the one with which the service was compared. `silence`: why there is none. */
+      /**
+       * `at` is when a reading was requested, and `node` is the node with which the service was compared. `silence`
+       * says why the service gave no reading.
+       */
       readings: z
         .array(readingSchema.extend({ at: millis, service: node, node, silence: message.optional() }))
         .max(2 * MAX_SERVICES * MAX_READINGS),
@@ -457,11 +500,14 @@ export const routeRecordSchema = z.object({
   to: node,
   withinMs: millis,
   hasTotals: z.boolean(),
-  /** `at`: when it began. `payer`: the user's account that it has spent from. */
+  /** `at` is when a send began, and `payer` is the user's account that it spent from. */
   sends: z
     .array(z.object({ at: millis, amount: z.int().optional(), payer: message.optional(), failure: message.optional() }))
     .max(MAX_TRANSFERS),
-  /** `at`: when it was requested. `source` and `destination`: the nodes that were read. `transfers` has only those that have changed. */
+  /**
+   * `at` is when a reading was requested. `source` and `destination` are the nodes that were read. `transfers` has only
+   * the transfers that have changed.
+   */
   readings: z
     .array(
       bridgeStateSchema.extend({
@@ -476,7 +522,7 @@ export const routeRecordSchema = z.object({
 export type RouteRecord = z.infer<typeof routeRecordSchema>
 
 export const runRecordSchema = chainRecordSchema.extend({
-  /** The records of the other testnets of its file, on the same clock. */
+  /** The records of the other testnets in the same file, on the same clock. */
   others: z.array(chainRecordSchema).max(MAX_TESTNETS).optional(),
   routes: z
     .array(routeRecordSchema)

@@ -1,4 +1,5 @@
-// What an experiment knows of its testnet. The record of a run stores it.
+// What an experiment knows about its testnet: the nodes, the promises of the chain and the abilities of the site. The
+// record of a run stores these facts, so the judge needs no Testnet file.
 
 import { z } from 'zod'
 import { lacksSchema } from '../../api/abilities.ts'
@@ -11,7 +12,7 @@ import { MAX_COMPOSE_SERVICES } from '../../api/testnet/selection.ts'
 import { loadFactsSchema } from './load.ts'
 import { millis, recordedName as node, text } from './record-fields.ts'
 
-/** A thousand validators, with their seeds and other nodes. */
+/** A run has room for a thousand validators, with their seed nodes and other nodes. */
 export const MAX_RUN_NODES = 1_200
 
 const runServiceSchema = z.object({
@@ -19,11 +20,14 @@ const runServiceSchema = z.object({
   peerId: text,
   host: text,
   uses: z.array(node).min(1).max(MAX_RUN_NODES),
-  /** Present when the Testnet does not describe it, so that any node may need it: those of which that is known. */
+  /**
+   * The nodes that are known to need the service. It is present when the Testnet does not describe the service, so that
+   * any node may need it.
+   */
   neededBy: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** It may be a one-off task, which only its end shows. */
+  /** The service may be a one-off task, which shows only when it ends. */
   mayFinish: z.boolean().optional(),
-  /** None of its ends is a failure. */
+  /** No exit of the service counts as a failure. */
   allowsExits: z.boolean().optional(),
   hasProgress: z.boolean(),
   hasCompare: z.boolean(),
@@ -34,19 +38,23 @@ const runNodeSchema = z.object({
   group: text,
   role: text,
   region: text,
-  /** Weight in the lottery and in votes; 0 for nodes that are not validators. */
+  /** The node's weight in the lottery and in votes. It is 0 for a node that is not a validator. */
   weight: z.number().min(0),
   peerId: text,
   host: text,
-  /** Public key of the validator, hex: what blocks name as their producer. A node that can join the set has one too. */
+  /**
+   * The validator's public key in hex, by which blocks name their producer. A node that can join the set has one too.
+   */
   validator: text.optional(),
   /** The changes of the validator set that it can make. With `join` and no weight, it can become a validator. */
   changes: changeSendersSchema.optional(),
   /** Its position in the genesis, where events have a bit for each validator (api/observing/signers.ts). */
   validatorIndex: z.int().min(0).optional(),
-  /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
+  /**
+   * The names of the nodes that it can be connected to in a static topology. It is absent when nodes find each other.
+   */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** What this node lacks besides what the whole testnet does. */
+  /** The abilities that Trellis lacks for this node, besides those that it lacks for the whole testnet. */
   lacks: lacksSchema.optional(),
   /** The processes of its client, with the ports between them. */
   processes: z
@@ -57,7 +65,10 @@ const runNodeSchema = z.object({
   joins: joinTimeSchema.optional(),
   /** The release that it has when the run begins; `previous` when absent. */
   release: releaseName.optional(),
-  /** Its settings that must not matter to the chain, for people, such as `{ 'time zone': 'Asia/Kathmandu' }`. */
+  /**
+   * The node's settings that must not matter to the chain, as text for the user, such as `{ 'time zone':
+   * 'Asia/Kathmandu' }`.
+   */
   differences: z.record(text, text).optional(),
   /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
   twin: z
@@ -71,12 +82,18 @@ export const testnetFactsSchema = z.object({
   name: node,
   seed: text,
   blockIntervalMs: z.number().positive(),
-  /** Absent where the interval is taken on trust, as when Trellis sets the pace. Until a `measurement` is made, `blockIntervalMs` is the default. */
+  /**
+   * Where `blockIntervalMs` comes from. It is absent if the interval is trusted, as when Trellis sets the pace. Until a
+   * `measurement` has been made, `blockIntervalMs` holds the default.
+   */
   blockIntervalFrom: z.enum(['file', 'measurement']).optional(),
-  /** The standard error of the measurement, as a share of it. */
+  /** The standard error of the measured interval, as a share of that interval. */
   blockIntervalError: z.number().min(0).optional(),
   checkpointInterval: z.int().min(1),
-  /** `isMajority`: it takes more than this half of the weight, whatever the kind of finality. */
+  /**
+   * The share of the weight that can finalize a block. With `isMajority`, more than half is needed, whatever the kind
+   * of finality.
+   */
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1), isMajority: z.literal(true).optional() }),
   ...promiseFields,
   /** The periods and forks of the chain; absent without any. */
@@ -88,6 +105,8 @@ export const testnetFactsSchema = z.object({
   triggersBlocks: z.boolean().optional(),
   /** Present when the clients may run an application that accepts the workload's transactions, but has no use for them. */
   guessesTransactions: z.literal(true).optional(),
+  /** This is present when the state root of a node is the one in the header of its block, and not one that the node has computed. */
+  readsRootFromHeader: z.literal(true).optional(),
   /** The optional fields that the mappings of all clients leave out. */
   unreported: z
     .array(z.enum(['finalized', 'producer', 'doubleSigners', 'validators']))
@@ -101,9 +120,12 @@ export const testnetFactsSchema = z.object({
   releases: releaseFactsSchema.optional(),
   /** The changes of the validator set that any node can make. */
   validatorChanges: z.array(validatorChange).max(4).optional(),
-  /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
+  /** The longest one-way delay between two regions, including jitter. It counts as 0 when absent. */
   latencyMs: millis.optional(),
-  /** The nodes and services of other testnets that it uses. `by`: the service that does; absent where the chain depends on it. */
+  /**
+   * The nodes and services of other testnets that this testnet uses. `by` names the service that uses them, and is
+   * absent if the chain itself depends on them.
+   */
   uses: z
     .array(z.object({ testnet: node, name: node, by: node.optional() }))
     .max(MAX_RUN_NODES)
@@ -121,7 +143,7 @@ export type RunService = z.infer<typeof runServiceSchema>
 
 export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 
-/** The properties of a testnet that the length of a run depends on. */
+/** The properties of a testnet that say how fast its chain moves, and so how long a run takes. */
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality' | 'calendar' | 'releases'>>
 

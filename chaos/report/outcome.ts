@@ -111,7 +111,7 @@ export function untestedParts({
   return [{ id: 'healed', of: 'nodes', text }, ...rules]
 }
 
-/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node, the calendar, the releases and each payer. */
+/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node, each blind spot, the calendar, the releases and each payer. */
 export const remarkTexts = ({
   known = [],
   remarks,

@@ -1,8 +1,10 @@
-// The verdict: a pure function of the recorded run. docs/how-it-works/verdicts.md defines what it means.
+// The judge runs all checks on the history of a run, and combines their findings into the verdict. It is a pure
+// function of the record. docs/how-it-works/verdicts.md defines what a verdict means.
 
 import { can } from '../../api/abilities.ts'
 import { summarizeCoverage } from '../../api/observing/coverage.ts'
 import {
+  type BlindSpot,
   type Finding,
   type FindingGroup,
   type FindingId,
@@ -11,6 +13,7 @@ import {
   MAX_SHOWN_OPERATIONS,
   type Verdict,
 } from '../../api/results/verdict.ts'
+import { required } from '../../foundation/required.ts'
 import { serviceHistoryOf } from '../faults/history-of.ts'
 import { powerLossClause } from '../faults/host/missing-syncs.ts'
 import { testnetLinkOf } from '../faults/network/link.ts'
@@ -18,19 +21,20 @@ import { recordedPayers } from '../faults/payers.ts'
 import { isBeforeBoundary } from '../history/chain/boundaries.ts'
 import type { RunHistory } from '../history/history.ts'
 import { processLines } from '../history/nodes/process-lines.ts'
-import { clockText, firstLines, sentenceOf, unlike } from '../history/wording.ts'
+import { clockText, firstLines, sentenceOf, withoutSimilar } from '../history/wording.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { coverageOfAll } from '../model/run-coverage.ts'
 import { servicesOf } from '../model/select.ts'
 import { consensusPromises } from '../model/traits.ts'
 import type { NamedResult } from './answer.ts'
 import { type Answer, type CheckResult, doubts, fails, unlessExcused } from './answer.ts'
+import { findBlindSpots } from './blind-spots/table.ts'
 import { boundaryClause, calendarReports } from './calendar.ts'
 import { caveatsOf } from './caveats.ts'
 import { checkBridges } from './chains/bridge.ts'
 import { combineVerdicts } from './chains/combine.ts'
 import { chainHistories } from './chains/upstream.ts'
-import { disagreementClause, explained } from './disagreement/findings.ts'
+import { disagreementClause, withExplanation } from './disagreement/findings.ts'
 import { checkDurability } from './durability/durability.ts'
 import { checkOldBlocks } from './durability/old-blocks.ts'
 import { crashPremises, type Premise } from './excuses.ts'
@@ -109,7 +113,10 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   effect: { group: 'validity', title: 'The faults took effect', check: checkEffect },
 }
 
-/** What the proofs of each check take for granted. Nothing excuses the others. */
+/**
+ * What the proofs of each check take for granted. A proof is a failure that the record shows as a contradiction.
+ * Nothing excuses the proofs of a check that is not listed here.
+ */
 const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>> = {
   fork: ['chain'],
   signing: ['disk'],
@@ -124,7 +131,7 @@ const proofPremises: Readonly<Partial<Record<Finding['id'], readonly Premise[]>>
   healed: ['disk'],
 }
 
-/** Runs a check. One that throws is unknown, and so is a failure that has an excuse. */
+/** Runs a check. If the check throws, its result is unknown. A failure that has an excuse is unknown too. */
 function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as FindingId].check): CheckResult {
   try {
     const result = check(history)
@@ -138,12 +145,26 @@ function resultOf(history: RunHistory, id: Finding['id'], check = checks[id as F
 const defectText = (part: string, error: unknown): string =>
   `${part} threw ${error}; please report that with the record of this run`
 
-/** Returns the figures for the reports. A defect in them must not take the verdict with it. */
+/**
+ * Returns the figures for the reports. An error in computing them becomes a remark, so that the run still gets its
+ * verdict.
+ */
 function measurePhases(history: RunHistory): Pick<Verdict, 'phases' | 'remarks'> {
   try {
     return { phases: phasesOf(history), remarks: [] }
   } catch (error) {
     return { phases: [], remarks: [{ id: 'limits', text: defectText('the computation of the figures', error) }] }
+  }
+}
+
+/** Returns the blind spots of the run. They decide nothing, so a defect in their code only leaves a remark. */
+function nameBlindSpots(
+  ...run: Parameters<typeof findBlindSpots>
+): { readonly blindSpots: BlindSpot[] } & Pick<Verdict, 'remarks'> {
+  try {
+    return { blindSpots: findBlindSpots(...run), remarks: [] }
+  } catch (error) {
+    return { blindSpots: [], remarks: [{ id: 'conditions', text: defectText('the search for blind spots', error) }] }
   }
 }
 
@@ -157,7 +178,8 @@ const checkServices = (history: RunHistory): NamedResult[] =>
 /** Returns the findings whose failure ends the wait for a heal. */
 function judgedBeforeHeal({ record }: RunHistory): readonly FindingId[] {
   const always = ['crash', 'alarms', 'fork'] as const
-  // Generated transactions are sent to make nodes disagree, so there these findings are worth their cost at every look.
+  // Generated transactions are sent to make nodes disagree, so in such a run these findings are worth computing every
+  // time.
   return record.generator ? [...always, 'state', 'results', 'answers'] : always
 }
 
@@ -167,12 +189,18 @@ const isFinalFailure = ({ holds, isOpen }: Answer): boolean => holds === false &
 export const hasFailedBeforeHeal = (history: RunHistory): boolean =>
   judgedBeforeHeal(history).some(id => resultOf(history, id).answers.some(isFinalFailure))
 
-/** The user's limits and the validity of the test are about the whole run. `history` is judged when its blocks have been read. */
+/**
+ * The findings that are judged after each stage. The user's limits and the validity of the test concern the whole run,
+ * and `history` is judged only when the old blocks have been read.
+ */
 const judgedAfterStage = findingIds.filter(id => id !== 'history' && !['limits', 'validity'].includes(checks[id].group))
 
 export interface StageResult {
   readonly hasFailed: boolean
-  /** What a later fault could hide: sentences about nodes that look unwell, or that have yet to show their work. */
+  /**
+   * Sentences about the nodes that look unhealthy, or have yet to show their work. A later fault could hide these
+   * problems.
+   */
   readonly open: readonly string[]
 }
 
@@ -189,8 +217,9 @@ export function judgeStage(history: RunHistory, ids: readonly FindingId[] = judg
 export type OpenQuestion = Finding['id'] | 'calendar'
 
 /**
- * Returns the findings that a longer observation can change. With none, the evidence suffices and the run can end. A failure
- * that cannot change ends it too: a crash, an alarm or a fork immediately, and any other once the network has healed or its time is over.
+ * Returns the findings that a longer observation can change. If there are none, the evidence suffices and the run can
+ * end. A final failure ends the run too. A crash, an alarm or a fork does so immediately, and any other failure once
+ * the network has healed or its time to heal is over.
  */
 export function openFindings(history: RunHistory): OpenQuestion[] {
   const isHealing = resultOf(history, 'healed').answers.some(({ isOpen }) => isOpen)
@@ -205,14 +234,22 @@ export function openFindings(history: RunHistory): OpenQuestion[] {
   return isBeforeBoundary(history) ? [...open, 'calendar'] : open
 }
 
-/** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
+/** Returns the verdict on a run. `own` has the findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {
   const { name } = record.testnet
   const chains = chainHistories(record)
   const verdicts = [...chains].map(([testnet, history]) =>
     judgeChain(history, testnet === name ? own : [], record.routes),
   )
-  const bridges = checkBridges(record.routes ?? [], chains).flatMap(result => findingOf(result) ?? [])
+  // Every run tests the bridges of its testnets, whatever its faults are. Any of the testnets may accept a gap in one.
+  const acceptGaps = [...new Set(chains.values().flatMap(history => history.record.testnet.acceptGaps ?? []))]
+  const judgedBridges = checkBridges(record.routes ?? [], chains).map(result =>
+    withGapsJudged(result, { ...record.testnet, acceptGaps }, []),
+  )
+  const bridges = {
+    findings: judgedBridges.flatMap(result => findingOf(result) ?? []),
+    gaps: judgedBridges.flatMap(({ gaps }) => gaps),
+  }
   const coverage = coverageOfAll([record])
   return { ...combineVerdicts(name, verdicts, bridges), ...(coverage && { coverage: summarizeCoverage(coverage) }) }
 }
@@ -234,7 +271,7 @@ export function judgeChain(
       answers: result.answers.map(answer => unlessExcused(history, answer)),
     })),
   ]
-  // What still had time when the run ended for another reason has not failed.
+  // A promise that still had time when the run ended for another reason has not been broken.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
@@ -254,20 +291,23 @@ export function judgeChain(
   const exercised = exercisedTypes(history)
   const payers = recordedPayers(record, routes)
   const findings = [
-    ...judged.flatMap(result => findingOf(result) ?? []).map(finding => explained(history, finding)),
+    ...judged.flatMap(result => findingOf(result) ?? []).map(finding => withExplanation(history, finding)),
     ...own.map((finding): Finding => {
       if (finding.passed !== false) return finding
       const { holds, text, cause } = unlessExcused(history, fails('promise', finding.value))
-      return holds === false ? finding : { ...finding, passed: null, value: text, cause: cause! }
+      if (holds === false) return finding
+      return { ...finding, passed: null, value: text, cause: required(cause, 'the doubt of finding', finding.id) }
     }),
   ]
   const remarks = results.flatMap(({ id, remarks = [] }) => remarks.map(text => ({ id, text })))
+  const healed = results.find(({ id }) => id === 'healed')
   const measured = measurePhases(history)
+  const { blindSpots, remarks: defects } = nameBlindSpots(history, findings, routes)
   const processes = processLines(history, ...(record.services ? [serviceHistoryOf(history)] : []))
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
-    ...conclude(history, findings, caveats, results.find(({ id }) => id === 'healed')!.answers[0]),
+    ...conclude(history, findings, caveats, required(healed, 'the result of the check `healed`').answers[0]),
     // The link to another testnet is a relay, except within a Compose project.
     fidelity:
       history.compiled.values().some(testnetLinkOf) && !can(record.testnet, 'testnetPackets')
@@ -291,10 +331,14 @@ export function judgeChain(
     ...(exercised.length > 0 && { exercised }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
-    remarks: [...remarks, ...measured.remarks],
+    ...(blindSpots.length > 0 && { blindSpots }),
+    remarks: [...remarks, ...measured.remarks, ...defects],
   }
 }
 
+/**
+ * Turns the result of a check into its finding, which its worst answer decides. Returns undefined if it has no answers.
+ */
 function findingOf(result: NamedResult) {
   const { id, group, title, passTitle, answers, checked, limit = '', figures = {}, evidence = [], output } = result
   const [worst] = [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? [])
@@ -306,7 +350,7 @@ function findingOf(result: NamedResult) {
   const others = [...deciding, ...answers].filter(({ text }) => !shown.includes(text)).map(lineOf)
   const nodes = [...new Set(deciding.flatMap(({ nodes = [] }) => nodes))]
   const operations = [...new Set(deciding.flatMap(({ operations = [] }) => operations))].slice(0, MAX_SHOWN_OPERATIONS)
-  const different = unlike(deciding.map(lineOf)).filter(line => others.includes(line))
+  const different = withoutSimilar(deciding.map(lineOf)).filter(line => others.includes(line))
   return {
     id,
     group,
@@ -327,8 +371,9 @@ function findingOf(result: NamedResult) {
 }
 
 /**
- * Returns the findings that failed, the likely cause first: the proofs, earliest first, and then the others in the order of the
- * checks. Liveness goes ahead among those, because a chain that stands still or is split also includes no transactions.
+ * Returns the findings that failed, the likely cause first. The proofs come first, ordered by time. Then come the
+ * failures of liveness, because a chain that stands still or is split also includes no transactions. The others follow
+ * in the order of the checks.
  */
 export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
   const failed = findings.filter(({ passed }) => passed === false)
@@ -337,7 +382,10 @@ export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding
   return [...new Set([...proofs, ...failed.filter(({ group }) => group === 'liveness'), ...failed])]
 }
 
-/** The worst finding decides. An invalid test or a lost quorum explains the other doubts, and any doubt may explain a gap. */
+/**
+ * Returns the result and its reason, which the worst finding decides. Among doubts, an invalid test or a lost quorum
+ * comes first, because it explains the others. A gap comes last, because any doubt may explain it.
+ */
 function conclude(
   history: RunHistory,
   findings: readonly Finding[],
@@ -356,7 +404,7 @@ function conclude(
   ]
   const healed = history.record.experiment.faults.length > 0 ? heal?.text : undefined
   if (!first) return { result: 'passed', reason: (healed ?? 'the testnet ran well with no faults') + caveats }
-  const cause = { finding: first.id, kind: first.cause! }
+  const cause = first.cause && { finding: first.id, kind: first.cause }
   if (first.passed === null) return { result: 'inconclusive', reason: sentenceOf(first), cause }
   const clauses = [powerLossClause, boundaryClause, disagreementClause].map(clause => clause(history, first))
   return { result: 'failed', reason: sentenceOf(first) + clauses.join(''), cause }

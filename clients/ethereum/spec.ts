@@ -1,16 +1,19 @@
-// What a Testnet can say of Ethereum's clients, and what follows from it.
+// Declares what a Testnet can say about Ethereum's clients, and what their chains promise.
 
 import { fieldAt, type PeriodSpec } from '../spec/periods.ts'
 import type { ApiSpec, ExecutionSpec, WithPromises } from '../spec/types.ts'
-/** In a snap sync, geth downloads the state so many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
+/** In a snap sync, geth downloads the state this many blocks below its target (eth/downloader, `fsMinFullBlocks`). */
 export const GETH_PIVOT_BLOCKS = 64
 
-/** The forks of mainnet since Cancun, which is the first whose blocks Trellis' node can exchange with geth. */
+/**
+ * These are the forks of mainnet after Cancun, which is the first fork whose blocks Trellis' node can exchange with
+ * geth.
+ */
 export const LATER_FORKS = ['prague', 'osaka', 'bpo1', 'bpo2'] as const
 
 /**
  * Returns a fork that a calendar can put off, and the later ones with it. geth knows forks only by time. So one at a height gets
- * the time of the genesis plus a second for each block, and the node gives the blocks below it these times (ADR 159).
+ * the time of the genesis plus a second for each block, and the node gives the blocks below it these times (ADR 21).
  */
 const fork = (name: (typeof LATER_FORKS)[number], short?: number): PeriodSpec => ({
   field: 'at',
@@ -37,7 +40,8 @@ export const gethExecution: ExecutionSpec = {
   oldest: { version: 'v1.17.1', why: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks' },
   // At about this height, a block above `GETH_PIVOT_BLOCKS` is final.
   firstSnapshotHeight: 80,
-  // A final block is up to three intervals old, and geth asks for an older state still. Its peers keep 128.
+  // A final block is up to three intervals old, and geth asks for a state that is older still. Its peers keep only 128
+  // states.
   maxCheckpointInterval: 16,
   // The faults of a run begin at about height 30.
   periods: { prague: fork('prague', 48), osaka: fork('osaka', 64), bpo1: fork('bpo1'), bpo2: fork('bpo2') },
@@ -54,6 +58,7 @@ export const ethereumApiSpec = {
   blockRequest: { rpc: 'eth_getBlockByHash', params: ['$hash', false] },
   statusRequest: { rpc: 'eth_syncing', params: [] },
   readsKeyFile: true,
+  readsRootFromHeader: true,
   validatorChanges: { join: 'all', leave: 'all' },
   paysFromAccounts: true,
   hasGenerator: true,

@@ -1,5 +1,5 @@
 // What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so these
-// files lie below api/ and import nothing of it (ADR 97).
+// files lie below api/ and import nothing of it (ADR 1).
 
 import type { PeriodSpecs } from './periods.ts'
 
@@ -10,11 +10,11 @@ interface GroupProblem {
   readonly fix: string
 }
 
-/** A value of `chain.protocol`. An absent property does not apply. */
+/** Describes a value of `chain.protocol`. An absent property does not apply. */
 export interface ProtocolSpec {
   /** Whether its clients can find each other through nodes of role `bootstrap`. */
   readonly hasSeeds?: true
-  /** Why it has no nodes of role `twin`. */
+  /** This says why the protocol has no nodes of role `twin`. */
   readonly whyNoTwins?: string
   /** Whether its makers publish an image. */
   readonly hasImage?: true
@@ -37,13 +37,13 @@ export interface ProtocolSpec {
   readonly periods?: PeriodSpecs
 }
 
-/** A value of `chain.execution`. */
+/** Describes a value of `chain.execution`. */
 export interface ExecutionSpec extends Pick<ApiSpec, 'hasGenerator'> {
   /** The oldest release that works, and what is wrong with older ones. */
   readonly oldest: { readonly version: string; readonly why: string }
   /** The lowest height at which a node can start from a snapshot. */
   readonly firstSnapshotHeight: number
-  /** The longest checkpoint interval with which it can. */
+  /** The longest checkpoint interval with which a node can start from a snapshot. */
   readonly maxCheckpointInterval: number
   /** The forks that a calendar can put off. */
   readonly periods: PeriodSpecs
@@ -51,7 +51,7 @@ export interface ExecutionSpec extends Pick<ApiSpec, 'hasGenerator'> {
 
 type StandardRequest = { readonly rpc: string; readonly params: object } | { readonly get: string }
 
-/** An API for which Trellis has a reader. An absent property does not apply. */
+/** Describes an API for which Trellis has a reader. An absent property does not apply. */
 export interface ApiSpec {
   /** Whether its chains assume that the clock of every node is at most a minute behind. */
   readonly boundsClockLag?: true
@@ -67,19 +67,24 @@ export interface ApiSpec {
   readonly hasEpochs?: true
   /** A regular expression for the panics that are part of its server's design. It is an exception of the alarm `panic`. */
   readonly intendedPanic?: string
-  /** What a wipe keeps of a client that makes its own files: its keys, and what prevents a second signature. */
+  /** A wipe keeps these paths of a client that makes its own files: its keys, and what prevents a second signature. */
   readonly keep?: readonly string[]
   /** Whether its reader can tell from `containers.keyFiles` which validator a node is. */
   readonly readsKeyFile?: true
   /** Whether `exec.accounts` pay for Trellis' transactions. */
   readonly paysFromAccounts?: true
-  /** Names the user's funds that pay for Trellis' transactions, as far as the file shows them. `addresses`: of `exec.accounts`. */
+  /**
+   * Names the user's funds that pay for Trellis' transactions, as far as the file shows them. `addresses` are those of
+   * `exec.accounts`.
+   */
   readonly payers?: (file: {
     readonly addresses: readonly string[]
     readonly startingBlocks: boolean
   }) => string | false
   /** Whether another build may accept Trellis' transactions although its application has no use for them. */
   readonly guessesTransactions?: true
+  /** Whether its reader takes the state root from the header of a block, because the API does not show the node's own. */
+  readonly readsRootFromHeader?: true
   /** Whether its reader has a generator of transactions, or has one only if the file has `exec.accounts`. */
   readonly hasGenerator?: true | 'with-accounts'
   /** Whether its reader can propose an upgrade, and vote on it. */
@@ -88,7 +93,10 @@ export interface ApiSpec {
   readonly validatorChanges?: { readonly join: 'all'; readonly leave: 'all' }
   /** Whether its reader always gives a node its starting blocks. */
   readonly seedsChain?: true
-  /** Returns what Trellis cannot assume of any client with this API. `isMarked`: its blocks name their producer. */
+  /**
+   * Returns the promises that Trellis cannot assume of any client with this API. `isMarked` says that its blocks name
+   * their producer.
+   */
   weakens?(isMarked: boolean): { readonly survivesCrash?: 'unknown'; readonly blockTimes?: 'other' }
 }
 

@@ -32,7 +32,9 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
   }
   add(phases, phase => [phase.at, { kind: 'phase', ...phase }])
   add(starts, ({ fault, ...start }) => [start.cause?.at ?? enteredAt('inject'), { kind: 'start', fault, start }])
-  dated.push(...windows.flatMap(datedWindow))
+  const waitsForHalt = (window: FaultWindow): boolean =>
+    record.experiment.faults.some(({ name, when }) => name === window.fault && when?.halt)
+  dated.push(...windows.flatMap(window => datedWindow(window, waitsForHalt(window))))
   const packer = new SamplePacker(list => dated.push([0, list]))
   add(
     Map.groupBy(samples, ({ round }) => round),
@@ -59,7 +61,7 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
   ]
 }
 
-function datedWindow(whole: FaultWindow): Dated[] {
+function datedWindow(whole: FaultWindow, waitsForHalt: boolean): Dated[] {
   const { fault, plannedStart, plannedEnd, targets, sides, injectedAt, liftedAt, hits = [], ...atTheEnd } = whole
   const open = { injectedAt: null, liftedAt: null, endedAt: null, failures: [], counters: [] }
   const evidence = (at: number | null, evidence: FaultEvidence): Dated => [
@@ -67,11 +69,12 @@ function datedWindow(whole: FaultWindow): Dated[] {
     { kind: 'evidence', fault, evidence },
   ]
   // A hit is announced before it is made, but the record has only the time at which it was confirmed.
-  const announced = hits.map(({ node, at }, turn) => ({
-    node,
-    at: at <= injectedAt! ? plannedStart : Math.max(hits[turn - 1]?.at ?? 0, at - 500),
-    until: null,
-  }))
+  // A fault that waits for a halt announces each node when that node halts, which may be long after the fault's start.
+  const announced = hits.map(({ node, at }, turn) => {
+    if (waitsForHalt) return { node, at: Math.max(plannedStart, at - 500), until: null }
+    const isInFirstTurn = injectedAt !== null && at <= injectedAt
+    return { node, at: isInFirstTurn ? plannedStart : Math.max(hits[turn - 1]?.at ?? 0, at - 500), until: null }
+  })
   return [
     [plannedStart, { kind: 'window', window: { fault, plannedStart, plannedEnd, targets, sides, ...open } }],
     ...announced.map(hit => evidence(hit.at, { hits: [hit] })),

@@ -21,11 +21,15 @@ import { namedProcesses } from './node-processes.ts'
 /** Tells whether a node has fixed peers, because it discovers none. */
 const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
 
+/** Describes the standard API that a node's `exec.api` names, or else the API of its built-in client. */
+function describeApiOf({ client }: NodeSpec) {
+  return describeApi(apiSettingsOf(client?.settings.exec?.api).standard ?? client?.client.api)
+}
+
 /** Tells whether Trellis only guesses the format of this node's transactions, because the user's build may contain another application. */
-function getsGuessedTransactions({ client }: NodeSpec): boolean {
-  const { command, image, exec } = client?.settings ?? {}
-  const api = apiSettingsOf(exec?.api).standard ?? client?.client.api
-  return Boolean(describeApi(api).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
+function getsGuessedTransactions(node: NodeSpec): boolean {
+  const { command, image, exec } = node.client?.settings ?? {}
+  return Boolean(describeApiOf(node).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
 
 /** Returns the fields of a status that no node's `exec.api` maps, and that are therefore never reported. What a script or a standard API reports shows only in a run. */
@@ -115,9 +119,7 @@ export function testnetFacts(
     ...(unreported.length > 0 && { unreported }),
     ...(nodes.some(getsGuessedTransactions) && { guessesTransactions: true }),
     ...(nodes.every(({ client }) => describeApi(client?.client.api).takesProposals) && { takesProposals: true }),
-    ...(nodes.some(({ client }) => describeApi(client?.client.api).readsRootFromHeader) && {
-      readsRootFromHeader: true,
-    }),
+    ...(nodes.some(node => describeApiOf(node).readsRootFromHeader) && { readsRootFromHeader: true }),
     ...(validatorChanges && { validatorChanges }),
     lacks,
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),

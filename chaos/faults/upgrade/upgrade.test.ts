@@ -228,6 +228,16 @@ describe('nodes restart by themselves', () => {
       away(20_000, 41_000),
       silent(32_000, 50_000, ['d']),
     ],
+    [
+      'a fault has paused that one meanwhile',
+      'passed',
+      '',
+      away(20_000, 41_000),
+      silent(32_000, 50_000, ['d']),
+      anotherFault({ kind: 'pause' }, ['d'], 35_000, 49_000),
+      run => void Object.assign(run.experiment.faults.at(-1) ?? {}, { name: 'nap' }),
+      lastWindow({ fault: 'nap', hits: [{ node: 'd', at: 35_000, until: 49_000 }] }),
+    ],
   ])
   testFinding('effect', [['they went on', 'passed', 'and went on without a swap within 11', away(20_000, 32_000)]])
 })

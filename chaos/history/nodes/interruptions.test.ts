@@ -24,7 +24,7 @@ import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { stranded } from '../../../test/fixtures/chaos/transaction-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import type { Interruption } from '../../journal/record.ts'
-import { runTimelineOf } from '../../report/timeline.ts'
+import { runTimelineOf } from '../../report/evidence/timeline.ts'
 import { judge } from '../../verdict/judge.ts'
 import { addressChangeAt } from './interruptions.ts'
 

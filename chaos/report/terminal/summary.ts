@@ -103,6 +103,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
   ]
   const crossed = crossedTexts(verdict)
   const unreached = (verdict.calendar ?? []).flatMap(report => report.unreached ?? [])
+  const blindSpots = linesOf([['Blind spots', blindSpotTexts(verdict, columns - LABEL_COLUMNS), 2]])
   const tail = [
     ...linesOf([
       ['Run', [`${experiment} on ${testnet}`], 1],
@@ -115,14 +116,17 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
       ['Not reached', verdict.result === 'passed' || soak ? unreached : [], 3],
       ['Spent from', verdict.payers ?? [], 2],
       ['Not tested', isAborted ? [] : untestedText(verdict), verdict.untestedNodes ? 3 : 2],
-      ['Blind spots', blindSpotTexts(verdict, columns - LABEL_COLUMNS), 2],
     ]),
+    ...blindSpots,
     ...linesOf([['Threads', threads[0] ? [threadsText(threads)] : [], 1]]),
     ...labelled('Data', restore ? [restore, ...fitted([RESTORE_NOTE], columns - LABEL_COLUMNS, 2)] : []),
     ...labelled('Round', soak?.decidingRound ? [`${folder ?? '.'}/${soak.decidingRound}`] : []),
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
+  // On a full screen, the link of the blind spots gives way to the effect and to the command that shows the details.
+  const [, blindSpotLink] = blindSpots
+  if (blindSpotLink && head.length + tail.length > MAX_LINES[result] - 2) tail.splice(tail.indexOf(blindSpotLink), 1)
   head.splice(MAX_LINES[result] - tail.length)
   const room = MAX_LINES[result] - head.length - tail.length
   const hint = labelled('Details', more && !isAborted && room > 0 ? [more] : [])

@@ -4,6 +4,7 @@ import { faultOn, grows, keepHead, paused, pausing } from '../../../test/fixture
 import {
   all,
   ends,
+  killedForGood,
   lastWindow,
   type RecordChange,
   reorgOf,
@@ -16,8 +17,8 @@ import {
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import type { RouteRecord, RunRecord } from '../../journal/record.ts'
 import { parseRunRecord } from '../../journal/record-file.ts'
+import { runJson } from '../../report/formats/json.ts'
 import { verdictHtml } from '../../report/html/page.ts'
-import { runJson } from '../../report/json.ts'
 import { lostStretches } from '../durability/lost-blocks.ts'
 import { judge } from '../judge.ts'
 import { chainHistories } from './upstream.ts'
@@ -276,6 +277,13 @@ describe('a light client that a halt let expire', () => {
     }))
   test('does not excuse a packet that was overdue before', () =>
     expect(judge(twoChains([route({ 2: { ...unpaid, id: '1' } }, expired)], halted)).findings[0]!.passed).toBeNull())
+  test('gives no tick to a bridge that has paid no transfer at all', () => {
+    const unused = route({}, second => ({ ...expired(), transfers: second === 25 ? [unpaid] : [] }))
+    expect(judge(twoChains([unused], halted)).findings[0]).toMatchObject({ id: 'bridge-way', cause: 'untested' })
+    const accepting = judge(twoChains([unused], all(halted, testnet({ acceptGaps: ['bridge-way'] }))))
+    expect(accepting.gaps).toContainEqual(expect.objectContaining({ id: 'bridge-way', status: 'accepted' }))
+    expect(accepting.findings.map(({ id }) => id)).not.toContain('bridge-way')
+  })
   test('does not excuse an escrow that lacks those packets', () => expect(findingWith('5').passed).toBe(false))
 })
 
@@ -344,6 +352,15 @@ test('the verdict has the weakest fidelity of the chains, and a program that all
 test('a pass without a bridge says that no transfer was checked', () =>
   expect(outcomeOf(twoChains([]))).toMatch(/^passed: .* no transfer between them was checked/))
 
+test('a pass names the blind spot of a transfer that has vanished unpaid, unless the bridge has totals', () => {
+  const vanishing = { 29: { ...unpaid, id: '9' }, 41: { ...dropped, id: '9', arrived: [] } }
+  const blindSpotsOf = (own: RouteRecord) => judge(twoChains([own])).blindSpots
+  expect(blindSpotsOf(route(vanishing))).toMatchObject([
+    { id: 'bridge-without-totals', text: expect.stringMatching(/^on hub, transfer 9 of the bridge way vanished/) },
+  ])
+  expect(blindSpotsOf(route(vanishing, totals('11', '11')))).toBeUndefined()
+})
+
 describe('a transfer that vanishes unpaid', () => {
   const gone = { ...dropped, arrived: [] }
   const other = transfer({ id: '9' })
@@ -394,6 +411,15 @@ test.each([
     expect(lostStretches(chainHistories(twoChains([], onHub, onZone)).get('zone')!)).toHaveLength(passed ? 0 : 1)
   },
 )
+
+test.each([
+  ['a', null],
+  ['d', false],
+])('the relayer uses node a, and a fault that keeps %s down leaves a skipped transfer at %s', (node, passed) => {
+  const relays = testnet({ uses: [{ testnet: 'hub', name: 'a', by: 'relayer' }] })
+  const record = twoChains([route({ 25: unpaid })], killedForGood([node]), relays)
+  expect(judge(record).findings[0]).toMatchObject({ id: 'bridge-way', passed })
+})
 
 describe('a pod that Kubernetes has evicted', () => {
   const evicted =

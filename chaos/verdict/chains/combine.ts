@@ -1,4 +1,4 @@
-// Makes one verdict of those on several chains and of the findings on their bridges.
+// Combines the verdicts on several chains and the findings on their bridges into one verdict.
 
 import { mergeRanImages } from '../../../api/results/ran-images.ts'
 import {
@@ -9,20 +9,31 @@ import {
   type Verdict,
   worst,
 } from '../../../api/results/verdict.ts'
+import { required } from '../../../foundation/required.ts'
+import { groupByKey } from '../../history/groups.ts'
 import { firstLines } from '../../history/wording.ts'
 import { caveatsOf } from '../caveats.ts'
 
 /**
- * Returns the verdict of the whole run. `chains`: each after those on which it depends, so that a cause comes before its consequence.
- * The nodes of all testnets but `first` are called `TESTNET/NODE`, as in the logs.
+ * Returns the verdict of the whole run. In `chains`, each chain must come after those on which it depends, so that a
+ * cause comes before its consequence. The nodes of all testnets except `first` are called `TESTNET/NODE`, as in the
+ * logs.
  */
-export function combineVerdicts(first: string, chains: readonly Verdict[], bridges: readonly Finding[]): Verdict {
+export function combineVerdicts(
+  first: string,
+  chains: readonly Verdict[],
+  {
+    findings: bridges,
+    gaps: bridgeGaps,
+  }: { readonly findings: readonly Finding[]; readonly gaps: readonly JudgedGap[] },
+): Verdict {
   const [only, second] = chains
   if (only && !second) return only
   const all = chains.map(verdict => withTestnetNamed(verdict, verdict.testnet !== first))
   const gather = <Item>(of: (verdict: Verdict) => readonly Item[] | undefined): Item[] =>
     all.flatMap(it => of(it) ?? [])
-  const gaps = mergeGaps(chains)
+  const gaps = [...mergeGaps(chains), ...bridgeGaps]
+  const blindSpots = gather(it => it.blindSpots)
   const untestedNodes = gather(it => it.untestedNodes)
   const calendar = gather(it => it.calendar)
   const releases = gather(it => it.releases)
@@ -36,14 +47,16 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
   const outcomes = [...byCause, ...bridges.map(outcomeOf)]
   const result = worst(...outcomes.map(outcome => outcome.result))
   // Any other doubt may explain a gap.
-  const [lead] = outcomes
+  const deciding = outcomes
     .filter(outcome => outcome.result === result)
     .sort((a, b) => Number(a.cause?.kind === 'untested') - Number(b.cause?.kind === 'untested'))
+  const lead = required(deciding[0], 'the outcome that is', result)
   const names = chains.map(({ testnet }) => testnet)
-  const transfers =
-    bridges.map(({ value }) => value).join('; ') || 'no transfer between them was checked, because none has `bridges`'
+  const unchecked = `no transfer between them was checked${bridgeGaps.length > 0 ? '' : ', because none has `bridges`'}`
+  const transfers = bridges.map(({ value }) => value).join('; ') || unchecked
   const caveats = caveatsOf({ known, gaps, untestedNodes, releases })
-  const { cause: _, ...own } = all.find(({ testnet }) => testnet === first)!
+  const ofFirst = all.find(({ testnet }) => testnet === first)
+  const { cause: _, ...own } = required(ofFirst, 'the verdict on testnet', first)
   return {
     ...own,
     testnet: names.join(', '),
@@ -52,8 +65,8 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     reason:
       result === 'passed'
         ? `${new Intl.ListFormat('en-GB').format(names)} are healthy${caveats}; ${transfers}`
-        : lead!.reason,
-    ...(lead!.cause && { cause: lead!.cause }),
+        : lead.reason,
+    ...(lead.cause && { cause: lead.cause }),
     targets: gather(it => it.targets),
     findings: [
       ...bridges,
@@ -72,13 +85,17 @@ export function combineVerdicts(first: string, chains: readonly Verdict[], bridg
     ...(exercised.length > 0 && { exercised }),
     ...(payers.length > 0 && { payers }),
     ...(known.length > 0 && { known }),
+    ...(blindSpots.length > 0 && { blindSpots }),
     ...(images.length > 0 && { images }),
     ...(assertions.length > 0 && { assertions }),
     ...(processes.length > 0 && { processes: firstLines(processes, MAX_PROCESS_LINES) }),
   }
 }
 
-/** Puts a chain first whose failure is proven before that of the first one that failed, because it cannot be its consequence. */
+/**
+ * Moves a chain to the front if its failure is proven to be earlier than that of the first failed chain, because it
+ * then cannot be a consequence of that failure.
+ */
 function withCauseFirst(chains: readonly Verdict[]): Verdict[] {
   const timeOf = ({ findings, cause }: Verdict): number | undefined => {
     const lead = findings.find(({ id }) => id === cause?.finding)
@@ -86,15 +103,18 @@ function withCauseFirst(chains: readonly Verdict[]): Verdict[] {
   }
   const first = chains.find(({ result }) => result === 'failed')
   const firstAt = (first && timeOf(first)) ?? -Infinity
-  const earlier = chains.filter(it => it.cause?.kind === 'proof' && (timeOf(it) ?? Infinity) < firstAt)
-  return [...new Set([...earlier.sort((a, b) => timeOf(a)! - timeOf(b)!), ...chains])]
+  const earlier = chains.flatMap(verdict => {
+    const at = verdict.cause?.kind === 'proof' ? timeOf(verdict) : undefined
+    return at !== undefined && at < firstAt ? { verdict, at } : []
+  })
+  return [...new Set([...earlier.sort((a, b) => a.at - b.at).map(({ verdict }) => verdict), ...chains])]
 }
 
 /** Returns each gap once. Its reason names the testnets, unless all have it. */
 function mergeGaps(chains: readonly Verdict[]): JudgedGap[] {
   const all = chains.flatMap(({ testnet, gaps = [] }) => gaps.map(gap => ({ testnet, gap })))
-  return [...Map.groupBy(all, ({ gap }) => JSON.stringify(gap)).values()].map(same => {
-    const { gap } = same[0]!
+  return [...groupByKey(all, ({ gap }) => JSON.stringify(gap)).values()].map(same => {
+    const { gap } = same[0]
     const where = same.length < chains.length ? `on ${same.map(({ testnet }) => testnet).join(' and ')}, ` : ''
     return { ...gap, reason: where + gap.reason }
   })
@@ -127,8 +147,12 @@ function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
       nodes: it.nodes[0] ? qualified(it.nodes) : [testnet],
       sides: it.sides.map(qualified),
     })),
+    blindSpots: verdict.blindSpots?.map(blindSpot => ({ ...blindSpot, text: on(blindSpot.text) })),
     remarks: remarks.map(it => ({ ...it, text: on(it.text) })),
-    untestedNodes: untestedNodes?.map(({ node, text }) => ({ node: asInLogs([node])[0]!, text: on(text) })),
+    untestedNodes: untestedNodes?.map(({ node, text }) => ({
+      node: isOther ? `${testnet}/${node}` : node,
+      text: on(text),
+    })),
     calendar: verdict.calendar?.map(({ last, unreached, ...report }) => ({
       ...report,
       ...(last && { last: `${last} on ${testnet}` }),
@@ -145,20 +169,23 @@ function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
 
 /** Returns one finding for the same check on several chains. The others become its evidence, or add to its pass. */
 function worstFinding(findings: readonly Finding[]): Finding {
-  const [lead, ...rest] = [false, null, true].flatMap(holds => findings.filter(({ passed }) => passed === holds))
-  const { passed, checked, evidence } = lead!
+  const [first, ...rest] = [false, null, true].flatMap(holds => findings.filter(({ passed }) => passed === holds))
+  const lead = required(first, 'the worst finding')
+  const { passed, checked, evidence } = lead
   if (!passed) {
-    const others = rest.flatMap(other => (other.passed || other.value === lead!.value ? [] : other.value))
-    return { ...lead!, evidence: firstLines([...others, ...evidence], MAX_EVIDENCE) }
+    const others = rest.flatMap(other => (other.passed || other.value === lead.value ? [] : other.value))
+    return { ...lead, evidence: firstLines([...others, ...evidence], MAX_EVIDENCE) }
   }
   const count = findings.reduce(
     (sum, it) => sum + (it.checked?.unit === checked?.unit ? (it.checked?.count ?? 0) : 0),
     0,
   )
   return {
-    ...lead!,
+    ...lead,
     // The longer title is the one with a reservation, such as "No halt while healthy".
-    title: findings.map(({ title }) => title).sort((a, b) => b.length - a.length)[0]!,
+    title: findings
+      .map(({ title }) => title)
+      .reduce((longest, title) => (title.length > longest.length ? title : longest)),
     value: findings.map(({ value }) => value).join('; '),
     ...(checked && { checked: { ...checked, count } }),
   }

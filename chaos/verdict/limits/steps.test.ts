@@ -13,9 +13,9 @@ import {
   runWith,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { testFinding, testResult } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { verdictJunit } from '../../report/formats/junit.ts'
 import { verdictHtml } from '../../report/html/page.ts'
-import { verdictJunit } from '../../report/junit.ts'
-import { verdictText } from '../../report/text.ts'
+import { verdictText } from '../../report/terminal/text.ts'
 import { judge } from '../judge.ts'
 
 const command = { command: ['mine'], timeoutMs: 5_000 }
@@ -73,5 +73,5 @@ test.each([0, 1, 125])('every report has the output of a check with exit code %i
   const verdict = judge(record)
   expect(verdictText(verdict, { color: false, verbose: true })).toContain('  | first\n  | <b>last</b>\n')
   expect(verdictJunit(verdict, 1)).toContain('first\n&lt;b&gt;last&lt;/b&gt;</system-out>')
-  expect(verdictHtml(record, verdict)).toContain('<pre>first\n&lt;b&gt;last&lt;/b&gt;</pre>')
+  expect(verdictHtml(record, verdict)).toContain('<pre>first\n&lt;b>last&lt;/b></pre>')
 })

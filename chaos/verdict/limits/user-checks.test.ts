@@ -55,6 +55,7 @@ testFinding('check-p', [
   ['it times out beside a short stall', 'promise', 'took longer', missed(miss(30_000)), runnerStalled(27_000, 27_500)],
   ['it breaks in a stall of the runner', 'promise', 'code 1', missed(miss(30_000, 1)), runnerStalled(27_000, 30_000)],
   ['it needs the CPU', 'late-machine', 'busy', check({ misses: [miss(30_000)], slowestMs: 1_000 }), busyRunner],
+  ['it needs too little CPU for that', 'promise', 'took longer', missed(miss(30_000)), busyRunner],
   ['it times out after the last sample', 'missing-data', 'past the last sample', missed(miss(63_500))],
   ['no try met the fault', 'too-short', 'did not run during cut', check(passesAt(19_000, 20_010, 41_000))],
   ['one long try spans the fault', 'passed', 'succeeded', check({ passes: [{ from: 19_000, to: 45_000 }] })],

@@ -187,6 +187,12 @@ test.each<[keyof typeof parts, string, boolean | null, Change[], Partial<AttackA
   ['delivery', 'a large testnet', true, [timely, crowd]],
   ['delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
   ['delivery', 'a victim that joined long before, and misses a block', false, [timely, joinedEarly, lost]],
+  [
+    'delivery',
+    'one that is later than the machine',
+    false,
+    [timely, lateAtB('l22', 3_000), lateBy(0.3, 22_000, 26_000)],
+  ],
   ['delivery', 'a block that takes 250 ms', true, [timely, lateAtB('l22', 250)]],
   ['delivery', 'a block that takes longer', false, [timely, lateAtB('l22', 251)]],
   ['delivery', 'a late block after the attack', true, [timely, lateAtB('m33', 3_000), lateAtB('m34', 3_000)]],

@@ -147,6 +147,12 @@ describe('the time between two rounds', () => {
     ['fails for a node that hangs', hang, false, /^b hung: it was behind and took no block for 7/],
     ['passes a short lag of a node', { ...hang, to: 12_000 }, true, /^no node lost/],
     ['passes a node that has lost a peer', { ...hang, events: [{ node: 'b', event: peerLost }] }, true, /^no node/],
+    [
+      'fails for a node that loses a peer only later',
+      { ...hang, events: [{ node: 'b', event: { ...peerLost, at: 13_500 } }] },
+      false,
+      /^b hung/,
+    ],
     ['passes a chain that waits for transactions', { ...halt, emptyBlocks: false }, true, /^no node lost/],
     ['passes a network that had not healed', { ...halt, previous: { hadHealed: undefined } }, true, /^no node lost/],
     ['doubts a halt on a late machine', { ...halt, lagMs: 500 }, null, /^the chain halted .*the machine was late/],

@@ -71,6 +71,16 @@ describe('the sound test chain beside a twin of miner-0, whose side alone made b
     ['a proof from before the twin', 'proof', 'miner-0 signed twice', tooEarly],
     ['the twinned validator leaves the set', 'passed', 'miner-0 left the validator set', without(twinned)],
   ])
+  const bans = (name: string) =>
+    all(twins, ({ events, testnet: { nodes }, windows: [window] }) => {
+      const peer = nodes.find(node => node.name === name)?.peerId ?? ''
+      const ban = { change: 'disconnected', direction: 'inbound', penalty: 'ban', reason: 'signed twice' } as const
+      events.push({ node: 'miner-2', event: { kind: 'peer', at: window?.plannedEnd ?? 0, peer, name, ...ban } })
+    })
+  testFinding('healed', [
+    ['a node may ban the twinned validator', 'passed', '', bans('miner-0')],
+    ['it may ban no other one', 'proof', 'banned the honest peer miner-1', bans('miner-1')],
+  ])
   testFinding('effect', [
     ['no proof, but signatures', 'passed', 'twin-0 signed', unnoticed],
     ['neither a proof nor a signature', 'no-effect', 'nothing shows that both copies signed', unsigned],

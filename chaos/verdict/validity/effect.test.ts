@@ -118,6 +118,8 @@ describe('a stall of the runner', () =>
   testFinding('effect', [
     ['that outlasts the lease', 'late-machine', 'cut may have ended early', runnerStalled(25_000, 33_000)],
     ['that the lease outlasts', 'passed', '', runnerStalled(25_000, 31_000)],
+    ['that a longer lease outlasts', 'passed', '', runnerStalled(25_000, 33_000), lastWindow({ leaseMs: 60_000 })],
+    ['that outlasts that too', 'late-machine', 'early', runnerStalled(22_000, 39_000), lastWindow({ leaseMs: 15_000 })],
     ['that is mostly before the fault', 'passed', '', runnerStalled(14_000, 22_000)],
   ]))
 

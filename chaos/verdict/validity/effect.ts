@@ -1,6 +1,8 @@
-// Finding: each fault took effect, shown by its own counters. One that did not takes away the pass, and leaves every failure standing.
+// The finding `effect`: each fault took effect, as its own counters show. A fault without effect keeps the run from
+// passing, but excuses no failure.
 
 import { can } from '../../../api/abilities.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { causeText, missingText, turnOf, turnsSummary } from '../../faults/starts.ts'
 import { commandEndText, failedStep } from '../../history/command-runs.ts'
@@ -17,8 +19,8 @@ export function checkEffect(history: RunHistory): CheckResult {
   const { record, windows } = history
   const limit = 'the record shows that every fault acted on its targets'
   // The record of another testnet shows the effect of its faults.
-  const own = [...history.compiled.values()].filter(hitsThisTestnet).map(({ fault }) => fault)
-  if (own.length === 0) return { answers: [] }
+  const localFaults = [...history.compiled.values()].filter(hitsThisTestnet).map(({ fault }) => fault)
+  if (localFaults.length === 0) return { answers: [] }
   const failures = record.windows.flatMap(({ fault, failures }) =>
     failures.map(({ node, message, isAtEnd }) =>
       isAtEnd
@@ -27,7 +29,7 @@ export function checkEffect(history: RunHistory): CheckResult {
     ),
   )
   const tried = [...record.windows.filter(({ failures }) => failures.length > 0), ...windows.map(it => it.record)]
-  const missing = own.filter(({ name }) => tried.every(({ fault }) => fault !== name))
+  const missing = localFaults.filter(({ name }) => tried.every(({ fault }) => fault !== name))
   const lapsed = windows.filter(window => hasLapsed(history, window))
   const problems = [
     ...(missing.length > 0 ? [missingText(history, missing)] : []),
@@ -48,7 +50,9 @@ export function checkEffect(history: RunHistory): CheckResult {
       ...failures,
       ...problems.map(text => doubts('no-effect', text)),
       ...windows.flatMap(window => missedRenewal(history, window)),
-      ...[...byFault(history)].flatMap(([name, own]) => (own.some(isExplained) ? [] : judgeFault(history, name, own))),
+      ...[...byFault(history)].flatMap(([name, repetitions]) =>
+        repetitions.some(isExplained) ? [] : judgeFault(history, name, repetitions),
+      ),
     ],
     limit,
     checked: { count: effects.filter(({ holds }) => holds).length, unit: 'fault' },
@@ -80,7 +84,7 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
   const windows = effective.map(({ window }) => window)
   const turns = turnsSummary(history, windows)
   if (turns?.isDoubted) return doubts('no-effect', `${name}: ${turns.text}`)
-  const { text, window } = effective[0]!
+  const { text, window } = required(effective[0], 'an effective repetition of', name)
   const first = [text, causeText(history, window)].filter(Boolean).join(', and it ')
   const times =
     effective.length < repetitions.length ? `${effective.length} of ${repetitions.length}` : repetitions.length
@@ -101,15 +105,19 @@ function latenessAtEnd(history: RunHistory, { holds, window }: WindowEffect): st
 }
 
 /**
- * Returns the repetitions of one fault that keep it from counting. Of many, some meet a quiet link or a node that is down, or lose
- * their counters with a process. That is accepted while most took effect; one that went wrong never is.
+ * Returns the repetitions of one fault that keep it from counting as effective. Among many repetitions, some meet a
+ * quiet link or a node that is down, or lose their counters with a process. That is accepted as long as most took
+ * effect. A repetition that went wrong is never accepted.
  */
 function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
   const open = repetitions.filter(({ holds }) => holds !== true)
   return open.length < repetitions.length / 2 ? open.filter(({ holds, isIdle }) => holds === false && !isIdle) : open
 }
 
-/** The supervisor ends even a lasting fault with its lease, in case the runner is gone. A stopped node then answers again. */
+/**
+ * Returns whether a fault that should last until the end of the run has ended early. The supervisor ends even such a
+ * fault when its lease expires, in case the runner is gone. A stopped node then answers again.
+ */
 function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + ALLOWANCE_MS
   const { process, ends, release } = compiled.traits
@@ -125,7 +133,7 @@ function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window):
 function missedRenewal(history: RunHistory, { compiled, record, to }: Window): Answer[] {
   if (record.hits || isLasting(compiled) || isMomentary(compiled.traits) || !hitsThisTestnet(compiled)) return []
   const stalls = runnerStallsIn(history.record, { from: record.plannedStart, to: Math.min(to, record.plannedEnd) })
-  const stall = stalls.find(each => each.to - each.from > LEASE_MS - RENEW_MS)
+  const stall = stalls.find(each => each.to - each.from > (record.leaseMs ?? LEASE_MS) - RENEW_MS)
   if (!stall) return []
   const text = `${record.fault} may have ended early, because the runner stood still for ${span(stall.to - stall.from)}`
   return [doubts('late-machine', { text, at: stall.from })]

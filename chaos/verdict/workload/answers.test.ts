@@ -1,5 +1,7 @@
 // The block mN comes at N seconds. It has the transaction tN, which pays 10 to `account` and sets `slot` to vN.
 
+import { h } from 'preact'
+import { renderToString } from 'preact-render-to-string'
 import { expect, test } from 'vitest'
 import type { BugSymptom } from '../../../api/testnet/known-bugs.ts'
 import type { BlockResults, Commitments, Operation, OperationOf } from '../../../api/workload/operations.ts'
@@ -22,9 +24,9 @@ import {
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { withWorkload } from '../../../test/fixtures/chaos/transaction-changes.ts'
-import { findingsSection } from '../../report/html/findings.ts'
-import { verdictJunit } from '../../report/junit.ts'
-import { summaryLines } from '../../report/summary.ts'
+import { verdictJunit } from '../../report/formats/junit.ts'
+import { FindingsSection } from '../../report/html/sections/findings.ts'
+import { summaryLines } from '../../report/terminal/summary.ts'
 import { judge } from '../judge.ts'
 import { checkLookups } from './lookups.ts'
 import { checkReads } from './reads.ts'
@@ -115,6 +117,11 @@ const healWithin =
     run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, withinMs } }
   }
 const eventErrors = each(late, second => did({ kind: 'events', ...error, ...at(second), fromHeight: 10, toHeight: 12 }))
+/** Node b is alone in its group, and a has made the reads before the faults. */
+const inOwnGroup: RecordChange = run => {
+  run.testnet.nodes = run.testnet.nodes.map(node => (node.name === 'b' ? { ...node, group: 'other' } : node))
+  for (const operation of run.operations ?? []) if (operation.outcome === 'ok') operation.node = 'a'
+}
 const untraced = (second: number) => sent(second, { outcome: 'unknown', changes: [{ key: 'slot', set: 'x' }] })
 
 testFindingAfter('reads', all(chain, opened), [
@@ -202,6 +209,7 @@ testFindingAfter('reads', all(chain, opened), [
   ['its errors are brief', 'passed', '', readErrors([45, 46, 47, 48])],
   ['they are about a past height', 'passed', '', readErrors(late, { height: 40 })],
   ['or about a key that never existed', 'passed', '', readErrors(late, { key: 'other' })],
+  ['or of a group that never served a read', 'passed', '', readErrors(late), inOwnGroup],
   ['or a limit on the rate', 'passed', '', readErrors(late, { reason: 'it answered HTTP 429' })],
   ['a fault acts on the failing node', 'passed', '', readErrors([22, 28, 34])],
   ['the machine was late for its errors', 'late-machine', 'b failed', errs, lateBy(0.8)],
@@ -341,12 +349,14 @@ testFindingAfter('lookups', found, [
   ['unless it says so', 'passed', '', missed, testnet({ indexWithin: '30s' })],
   ['or the machine was late', 'late-machine', '', lookup(36, 't30'), lateBy(0.8)],
   ['or the node was paused', 'passed', '', lookup(42, 't15'), faultOn({ kind: 'pause' }, ['b'])],
+  ['an earlier pause excuses nothing', 'promise', 'did not find', lookup(55, 't15'), faultOn({ kind: 'pause' }, ['b'])],
   ['or it has just restarted', 'passed', '', missed, killed(47)],
   ['beyond the depth of the index', 'passed', '', missed, testnet({ indexDepth: 20 })],
   ['within it', 'promise', '', missed, testnet({ indexDepth: 30 })],
   ['the block may be pruned', 'passed', '', missed, prunes, reading(55, 'b', 31)],
   ['the node served an older one later', 'promise', '', missed, prunes, reading(55, 'b', 29)],
   ['the node began with a snapshot', 'passed', '', missed, synced],
+  ['it still owes the blocks above that', 'promise', 'did not find', lookup(50, 't40'), synced],
   ['its index gives only errors', 'promise', 'b failed every lookup', errs],
   ['for one transaction', 'promise', 'b failed the lookup of t30', errs, lookup(52, 't31', { height: 31 })],
   ['for one beyond its depth', 'passed', '', errs, testnet({ indexDepth: 10 })],
@@ -673,7 +683,7 @@ test('every report names a known bug', () => {
     /Known bug +! b did not find.*\n +https/,
   )
   expect(verdictJunit(verdict, 1)).toContain('name="known-index-lost-at-crash" time="0"><skipped')
-  expect(findingsSection(verdict)).toContain(issue)
+  expect(renderToString(h(FindingsSection, { verdict }))).toContain(issue)
 })
 
 test('the run goes on while its last answers look wrong and prove nothing yet', () => {

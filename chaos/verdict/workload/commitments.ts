@@ -1,24 +1,26 @@
 // Compares what the headers of the final chain commit to with what the wallets have computed from the blocks.
 //
-// Many chains have the API of a standard and hash in their own way. So a field is demanded only if it was right in
-// some block of the same format. A chain with other rules cannot achieve that for a hash. It can for `gasUsed` and
-// `logsBloom`, so the wallet restricts these two further (ADR 145).
+// Many chains have the API of a standard, but hash in their own way. So a field is demanded only if it was right in
+// some block of the same format. A chain with other rules cannot get a hash right by accident. It can for `gasUsed` and
+// `logsBloom`, so the wallet restricts these two further (ADR 13).
 
 import type { BlockReading } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
+import { type FilledGroup, groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { workloadOf } from '../../history/workload/workload.ts'
 import type { ReadBlock } from '../../history/workload/workload-log.ts'
 import type { Violation } from '../answer.ts'
 
-/** One field of a header, beside what follows from one reading of its block. */
+/** One field of a header, and the value that was computed for it from one reading of its block. */
 interface Comparison {
   readonly field: string
   readonly claimed: string
   readonly computed: string
   readonly reading: BlockReading
-  /** The reading with the header. It is of the next block where that commits to the results. */
+  /** The reading that has the header. It is a reading of the next block if that block commits to the results. */
   readonly header: BlockReading
 }
 
@@ -27,6 +29,8 @@ interface JudgedCommitments {
   /** The number of blocks in which a field was right, and the names of those fields. */
   readonly blocks: number
   readonly fields: string[]
+  /** The names of the fields that were right in no block of some format, and so are not demanded there. */
+  readonly uncheckedFields: string[]
   readonly remarks: string[]
 }
 
@@ -38,13 +42,17 @@ export function judgeCommitments(history: RunHistory): JudgedCommitments {
   const { wrong = [], unchecked = [] } = Object.groupBy(other, it =>
     rightByRule.has(ruleOf(it)) ? 'wrong' : 'unchecked',
   )
-  const byReading = Map.groupBy(wrong, ({ reading }) => reading).values()
+  const violations = [...groupByKey(wrong, ({ reading }) => reading).values()].map(ofReading => {
+    const rule = ruleOf(ofReading[0])
+    return violationOf(ofReading, required(rightByRule.get(rule), 'a right comparison of', rule))
+  })
   const why = "no block of this format has the standard's value there"
   const remark = `${listed(fieldsOf(unchecked))} of ${plural(countBlocks(unchecked), 'block')} could not be checked: ${why}`
   return {
-    violations: byReading.map(own => violationOf(own, rightByRule.get(ruleOf(own[0]!))!)).toArray(),
+    violations,
     blocks: countBlocks(right),
     fields: fieldsOf(right),
+    uncheckedFields: fieldsOf(unchecked),
     remarks: unchecked.length > 0 ? [remark] : [],
   }
 }
@@ -68,8 +76,8 @@ const differenceOf = ({ field, claimed, computed, header }: Comparison): string 
   `\`${field}\` of block ${header.height} is ${claimed}, but the content gives ${computed}`
 
 /** Returns the violation of one reading. `right` are the comparisons for which its first field is demanded. */
-function violationOf(wrong: readonly Comparison[], right: readonly Comparison[]): Violation {
-  const first = wrong[0]!
+function violationOf(wrong: FilledGroup<Comparison>, right: readonly Comparison[]): Violation {
+  const [first] = wrong
   const { field, reading, header } = first
   return {
     text: `block ${reading.height} at ${reading.node} is not what its chain commits to: ${differenceOf(first)}`,

@@ -1,6 +1,8 @@
-// Finding: each read equals the replayed state at a block that its node can have had at that time (ADR 113).
+// The finding `reads`: each read equals the replayed state at a block that its node can have had at that time
+// (ADR 13). chaos/history/workload/replay.ts computes those states.
 
 import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { percentText, plural } from '../../../foundation/text/format.ts'
 import { blockTreeOf, sharedBlock, type TreeBlock } from '../../history/chain/block-tree.ts'
 import { indexRangeOf, mayHaveHad } from '../../history/chain/branches.ts'
@@ -19,19 +21,22 @@ import { countReadBack } from './read-back.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 import { type Read, readLagText, staleRead, type Value, wrongRead } from './wrong-reads.ts'
 
-/** `suspect`: it differs from some state, which proves nothing yet. */
+/** A `suspect` read differs from some state, which does not prove anything yet. */
 type Outcome = 'right' | 'wrong' | 'suspect' | 'cannotTell'
 
-/** What an unknown base can be. */
+/** The values that an unknown `BaseValue` can have, as far as reads have shown them. */
 interface LearnedBase {
   values: readonly Value[]
   /** The reads that have narrowed it down. */
   readonly reads: Read[]
-  /** Whether another read than the first has agreed with it. */
+  /** Whether a read other than the first has agreed with these values. */
   isConfirmed: boolean
 }
 
-export function checkReads(history: RunHistory): CheckResult {
+export const checkReads = oncePerHistory(judgeReads)
+
+/** `oddAroundRestarts` counts the reads that looked wrong while the head of their node was unknown. They prove nothing. */
+function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRestarts?: number } {
   const { read: all = [], events = [] } = operationsByKind(history)
   const { freshReads, receiptsShowFees = true } = history.record.testnet
   if (all.length + events.length === 0)
@@ -51,7 +56,7 @@ export function checkReads(history: RunHistory): CheckResult {
   judge.judgeAll(reads.filter(read => !isOwn(read)))
   const limit = readLagText(history)
   // Right events say nothing about the values of keys.
-  const gaps = all.length > 0 ? [...tally.result('read', limit, all).gaps!] : []
+  const gaps = all.length > 0 ? [...tally.result('read', limit, all).gaps] : []
   if (isOwnUntested && tally.counts.right > 0)
     gaps.push({
       reason: 'no read of your workload could be judged',
@@ -62,9 +67,10 @@ export function checkReads(history: RunHistory): CheckResult {
     gaps.push({ reason: 'no read followed an acknowledged write', fix: 'report the `height` of each executed write' })
   const remarks = receiptsShowFees ? [] : ['what senders paid was not checked (`promises.receiptsShowFees`)']
   const { unchecked } = history.record.workload ?? {}
-  if (unchecked && all.length > 0) {
+  const lastRead = all.at(-1)
+  if (unchecked && lastRead) {
     const why = `the journal had no room for ${plural(unchecked, 'transaction')}; lower \`spec.load.rate\``
-    remarks.push(`reads ended ${moment(history, all.at(-1)!.end)}: ${why}`)
+    remarks.push(`reads ended ${moment(history, lastRead.end)}: ${why}`)
   }
   const { written, read } = countReadBack(history, judge.shownUpTo)
   const share = read < written && `Right reads of ${percentText(Math.min(0.99, read / written))} of the written keys`
@@ -75,9 +81,10 @@ export function checkReads(history: RunHistory): CheckResult {
   return {
     ...result,
     answers: [...result.answers, ...errors],
-    remarks: [...result.remarks!, ...remarks],
+    remarks: [...result.remarks, ...remarks],
     passTitle,
-    gaps: hasEventGaps ? [...gaps, ...result.gaps!] : gaps,
+    oddAroundRestarts: tally.suspects.get('restart') ?? 0,
+    gaps: hasEventGaps ? [...gaps, ...result.gaps] : gaps,
   }
 }
 
@@ -85,16 +92,18 @@ const hasValue = (read: OperationOf<'read'>): read is Read => read.outcome === '
 
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
-/** Returns the lowest height with a transaction that the team's workload may have had no time to report. */
+/** Returns the lowest height with a transaction that the user's own workload may have had no time to report. */
 const unreportedFrom = oncePerHistory(history => {
   const { log } = workloadOf(history)
-  const own = operationsByKind(history).read!.filter(isOwn)
-  const since = Math.max(own[0]!.start, own.at(-1)!.end - NOTICED_WITHIN_MS)
+  const ownReads = required(operationsByKind(history).read, 'the list of reads').filter(isOwn)
+  const first = required(ownReads[0], 'the first read of the workload')
+  const last = required(ownReads.at(-1), 'the last read of the workload')
+  const since = Math.max(first.start, last.end - NOTICED_WITHIN_MS)
   return log.blocks
     .values()
     .filter(
       ({ readings, transactions }) =>
-        readings[0]!.end >= since && transactions.some(({ id }) => log.find(id)!.sends.length === 0),
+        readings[0].end >= since && transactions.some(({ id }) => log.get(id).sends.length === 0),
     )
     .reduce((lowest, { height }) => Math.min(lowest, height), Infinity)
 })
@@ -116,7 +125,10 @@ class ReadJudge {
     this.#writes = writesByKey(history, keys)
   }
 
-  /** Judges the reads. One that proves nothing at first is compared again, when the others have shown the first values. */
+  /**
+   * Judges the reads. A read that proves nothing at first is compared again, after the others have revealed the initial
+   * values.
+   */
   judgeAll(reads: readonly Read[]): void {
     const undecided: Read[] = []
     for (const read of reads) {
@@ -125,10 +137,14 @@ class ReadJudge {
       else if (this.#compare(read, range) === 'right') this.#count(read, 'right')
       else undecided.push(read)
     }
-    // A read that has shown a first value is right if another one agrees, so it comes last.
+    // A read that has revealed an initial value is right only if another read agrees, so it is judged last.
     const firsts = new Set(this.#learned.values().map(({ reads }) => reads[0]))
     for (const read of undecided.sort((a, b) => Number(firsts.has(a)) - Number(firsts.has(b))))
       this.#count(read, this.#compare(read, this.#rangeOf(read)))
+  }
+
+  #writesTo(key: string): KeyWrites {
+    return required(this.#writes.get(key), 'the writes to key', key)
   }
 
   #rangeOf({ node, start, end }: Read): HeadRange {
@@ -155,7 +171,7 @@ class ReadJudge {
   /** Tells whether the key pays fees that the chain does not promise to show. A remark says that those are not checked. */
   #hasHiddenFees({ key }: Read): boolean {
     const { receiptsShowFees = true } = this.#history.record.testnet
-    return !receiptsShowFees && this.#writes.get(key)!.movements.some(({ feeLimit }) => feeLimit !== 0n)
+    return !receiptsShowFees && this.#writesTo(key).movements.some(({ feeLimit }) => feeLimit !== 0n)
   }
 
   #statesOf(read: Read, { low, high, isCertain }: HeadRange): Iterable<KeyState> {
@@ -171,7 +187,7 @@ class ReadJudge {
     return this.#replay.amounts.has(key) ? (amountIn(value) ?? value) : value
   }
 
-  /** Returns what a base can be; undefined for anything. */
+  /** Returns the values that a base can have, or undefined if it can have any. */
   #valuesOf(key: string, base: BaseValue): readonly Value[] | undefined {
     return base.value === undefined ? this.#learned.get(base)?.values : [this.#parse(key, base.value)]
   }
@@ -190,12 +206,13 @@ class ReadJudge {
     }
     const [base] = fitting[0] ?? []
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
-    if (!base) return hasDiffered ? (isConclusive ? 'wrong' : 'suspect') : 'cannotTell'
+    if (!base && !hasDiffered) return 'cannotTell'
+    if (!base) return isConclusive ? 'wrong' : 'suspect'
     if (isConclusive) this.#learn(read, base, [...new Set(fitting.map(([, value]) => value))])
     if (fitting.some(([it]) => this.#agrees(read, it))) return 'right'
     // A transaction of unknown effect ends the replay, but the key may still have its last recorded value.
     const { key, value, height } = read
-    if (this.#writes.get(key)!.wasLastWritten(value, height ?? range.low, height ?? range.high)) return 'right'
+    if (this.#writesTo(key).wasLastWritten(value, height ?? range.low, height ?? range.high)) return 'right'
     return hasDiffered && !isConclusive ? 'suspect' : 'cannotTell'
   }
 
@@ -206,7 +223,7 @@ class ReadJudge {
     learned.reads.push(read)
   }
 
-  /** Notes that the read fits this base. Returns whether more than the read itself says what the base is. */
+  /** Notes that the read fits this base. Returns whether anything besides the read itself says what the base is. */
   #agrees(read: Read, base: BaseValue): boolean {
     const learned = this.#learned.get(base)
     if (!learned) return base.value !== undefined
@@ -217,11 +234,11 @@ class ReadJudge {
   /** Tells whether the value may come from a write without an id, or from a block that nobody saw. */
   #mayBeUnrecorded(read: Read, range: HeadRange): boolean {
     const { key, value, end, height = Infinity } = read
-    const writes = this.#writes.get(key)!
+    const writes = this.#writesTo(key)
     if (writes.mayBeUntraced(value, end)) return true
     if (!range.mayHaveUnseen || height <= range.low) return false
     const tree = blockTreeOf(this.#history)
-    const head = tree.find(workloadOf(this.#history).chain.at(-1)!.hash)
+    const head = tree.find(required(workloadOf(this.#history).chain.at(-1), 'the head of the final chain').hash)
     const settled = Math.min(range.low, sharedBlock(range.floor, head)?.height ?? 0)
     // Pending transfers and their fees can add up to many balances, so they count only where forks are likely.
     const isForking =
@@ -241,13 +258,13 @@ class ReadJudge {
     )
     const amounts = recorded.filter(each => typeof each === 'bigint')
     if (typeof seen !== 'bigint' || amounts.length === 0 || amounts.length < recorded.length) return true
-    const { up, down } = this.#writes.get(key)!.reachOf(end, settled)
+    const { up, down } = this.#writesTo(key).reachOf(end, settled)
     return amounts.some(amount => seen <= amount + up && (down === undefined || seen >= amount - down))
   }
 
   /** Tells whether no block at all can have had the value, so that it is wrong wherever a restart has left the node. */
   #wasNeverWritten({ node, key, value, end }: Read, { high }: HeadRange): boolean {
-    const { values, movements } = this.#writes.get(key)!
+    const { values, movements } = this.#writesTo(key)
     if (value === null || values.has(value) || values.has(null) || values.size === 0 || movements.length > 0)
       return false
     if (end > this.#history.lastRoundAt - RESPONDS_WITHIN_MS || !this.#history.full.includes(node)) return false
@@ -261,11 +278,11 @@ class ReadJudge {
   /** Returns the acknowledged write that a read has not seen although the chain promises that. */
   #findMissedWrite(read: Read, range: HeadRange): OperationOf<'send'> | undefined {
     if (!this.#history.record.testnet.freshReads || read.height !== undefined) return undefined
-    const writes = this.#writes.get(read.key)!
+    const writes = this.#writesTo(read.key)
     const write = writes.acknowledgedBefore(read.start)
     if (!write) return undefined
     this.hasTestedFreshness = true
-    const low = write.height!
+    const low = required(write.height, 'the height of a write')
     // The heights of the writes need no blocks, and also hold while the node's head is unknown.
     const writtenAt = writes.values.get(read.value)?.height ?? (read.value === null ? -1 : Infinity)
     if (writtenAt < low && writes.movements.length === 0) return write

@@ -3,6 +3,7 @@
 import { isRateLimit } from '../../../api/observing/observation.ts'
 import { MAX_EVIDENCE } from '../../../api/results/verdict.ts'
 import type { Operation, OperationOf } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { FEWEST_FOR_SHARE, RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -53,8 +54,12 @@ function subjectOf(query: OperationOf<'read' | 'lookup' | 'events'>): string {
   return query.kind === 'read' ? query.key : query.id
 }
 
+type TallyResult = CheckResult & Required<Pick<CheckResult, 'remarks' | 'gaps'>>
+
 export class AnswerTally {
   readonly counts = { right: 0, wrong: 0, cannotTell: 0 }
+  /** How many of the answers that prove nothing looked wrong, by cause. */
+  readonly suspects = new Map<UnjudgedCause, number>()
   readonly #history: RunHistory
   readonly #judged: ReadonlySet<string>
   readonly #failures = new Map<string, Answer[]>()
@@ -74,8 +79,8 @@ export class AnswerTally {
   }
 
   /**
-   * Counts the queries that got an error. If the node has answered a repetition, that answer is judged in its place,
-   * unless the process was at work and had served the same request before.
+   * Counts the queries that got an error. If the node has answered a repetition of the query, that answer is judged in
+   * its place. The error still counts if the process was healthy and had served the same request before.
    */
   countErrors<Query extends OperationOf<'read' | 'lookup' | 'events'>>(
     queries: readonly Query[],
@@ -83,17 +88,18 @@ export class AnswerTally {
   ): void {
     if (queries.every(isAnswer)) return
     const answered = queries.filter(isAnswer)
-    for (const [node, own] of Map.groupBy(queries, ({ node }) => node)) {
-      if (own.every(isAnswer)) continue
+    for (const [node, ofNode] of Map.groupBy(queries, ({ node }) => node)) {
+      if (ofNode.every(isAnswer)) continue
       const isFull = this.#history.full.includes(node)
       const serving = isFull ? servingTimes(this.#history, node, answered) : []
       const starts = isFull ? startsOf(this.#history, node) : []
-      for (const alike of Map.groupBy(own, subjectOf).values()) {
+      for (const alike of Map.groupBy(ofNode, subjectOf).values()) {
         const answers = alike.filter(isAnswer).sort((a, b) => a.start - b.start)
         for (const query of alike.filter(it => !isAnswer(it))) {
           const { start, end, reason = '' } = query
           const before = lastIndexUpTo(answers, it => it.start, start)
-          const hadServed = before >= 0 && !starts.some(at => answers[before]!.start < at && at <= end)
+          const servedAt = answers[before]?.start
+          const hadServed = servedAt !== undefined && !starts.some(at => servedAt < at && at <= end)
           const wasOwed = hadServed && !isRateLimit(reason) && serving.some(it => it.from <= start && end <= it.to)
           const isPastRead = query.kind === 'read' && query.height !== undefined
           if (wasOwed || isPastRead || before === answers.length - 1) this.cannotTell(query, 'error')
@@ -105,6 +111,7 @@ export class AnswerTally {
   /** Counts an answer that looks wrong but proves nothing yet. The run goes on for the samples that can decide it. */
   suspect(operation: Operation, cause: UnjudgedCause, moreMs = 0): void {
     this.cannotTell(operation, cause)
+    this.suspects.set(cause, (this.suspects.get(cause) ?? 0) + 1)
     this.#waitsUntil = Math.max(this.#waitsUntil, operation.end + RESPONDS_WITHIN_MS + moreMs)
   }
 
@@ -119,9 +126,10 @@ export class AnswerTally {
   }
 
   /** Returns the result. If none of the `queries` could be judged, that is a gap. */
-  result(unit: string, limit: string, queries: readonly Operation[], isPromised = true): CheckResult {
+  result(unit: string, limit: string, queries: readonly Operation[], isPromised = true): TallyResult {
     const { right, cannotTell } = this.counts
-    const failures = [...this.#failures.values()].flat().sort((a, b) => a.at! - b.at!)
+    const timeOf = ({ at }: Answer): number => required(at, 'the time of a wrong answer')
+    const failures = [...this.#failures.values()].flat().sort((a, b) => timeOf(a) - timeOf(b))
     const text = `${plural(right, unit)} agreed with the blocks${cannotTell > 0 ? `, cannot tell for ${cannotTell}` : ''}`
     const gap = queries.some(({ outcome }) => outcome === 'ok')
       ? {
@@ -129,7 +137,7 @@ export class AnswerTally {
           fix: 'report the `transactions` of each block, and the id and the effects of each transaction',
         }
       : { reason: `no ${unit} was answered (${queries.at(-1)?.reason ?? 'no reason'})`, fix: 'enable that query' }
-    // Restarts and forks leave a few percent open.
+    // Restarts and forks always leave a few percent unjudged, which is not worth a remark.
     const isNotable = cannotTell >= FEWEST_FOR_SHARE && cannotTell > (right + cannotTell) / 20
     const causes = [...this.#unjudged]
       .sort(([, a], [, b]) => b - a)

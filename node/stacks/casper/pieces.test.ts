@@ -73,15 +73,27 @@ test('the first message has a lower limit than later ones', () => {
   expect(joiner.push(Buffer.concat([...splitIntoPieces('consensus', new Uint8Array(50)), long])).length).toBe(2)
 })
 
-test('random bytes result in PieceError or messages within the limits', () => {
+test('random bytes cause no other error than PieceError', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array()), parts => {
       const joiner = new Joiner(limits)
       try {
-        for (const part of parts) for (const message of joiner.push(part)) expect(message.length).toBeLessThan(70_000)
+        for (const part of parts) joiner.push(part)
       } catch (error) {
         expect(error).toBeInstanceOf(PieceError)
       }
+    }),
+  )
+})
+
+test('a message arrives if it is within the limit of its lane, and is refused otherwise', () => {
+  const excessBytes = fc.oneof(fc.constantFrom(0, 1), fc.integer({ min: -100, max: PIECE_BYTES }))
+  fc.assert(
+    fc.property(fc.constantFrom(...lanes), excessBytes, (lane, excess) => {
+      const length = limits[lane] + excess
+      const join = () => new Joiner(limits).push(Buffer.concat(splitIntoPieces(lane, new Uint8Array(length))))
+      if (excess > 0) expect(join).toThrow(expect.objectContaining({ code: 'oversized' }))
+      else expect(join().map(message => message.length)).toEqual([length])
     }),
   )
 })
