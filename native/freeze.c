@@ -1,4 +1,4 @@
-// `trellis-native freeze` keeps processes stopped for as long as it lives. However it ends, the kernel continues them (ADR 138).
+// `trellis-native freeze` keeps processes stopped for as long as it lives. However it ends, the kernel continues them (ADR 28).
 //
 // It reads these lines, and answers each with "ok":
 //
@@ -6,7 +6,7 @@
 //   stop PID   Stops that process.
 //
 // It ends with its input.
-#include "native.h"
+#include "freeze.h"
 #include <sys/resource.h>
 #include <time.h>
 

@@ -1,8 +1,8 @@
-// Runs the process of a node, and takes requests for it: `trellis-native above|beside PROGRAM [ARGUMENT...]`.
+// Starts the process of a node, and serves its requests for faults: `trellis-native above|beside PROGRAM [ARGUMENT...]`.
 //
 //   above    This process stays the parent of the program, passes signals on, and ends as the program ends. Yama lets only an
 //            ancestor trace the processes of a client.
-//   beside   The program keeps the pid, and the tracer is its child. For a node that starts no client.
+//   beside   The program keeps the pid, and the tracer is its child. This mode is for a node that starts no client.
 //
 // The program finds a socket at the descriptor in TRELLIS_NATIVE_FD. It sends lines "VERB ARGUMENTS", and gets a line for each: "ok", or
 // the reason why not.
@@ -11,117 +11,33 @@
 // a client as its supervisor requests them (programs.c).
 //
 // `trellis-native freeze` runs no node and traces nothing (freeze.c).
-#include "native.h"
+#include "base/node.h"
+#include "base/paths.h"
+#include "base/tracees.h"
+#include "faults/breakpoints.h"
+#include "faults/clock.h"
+#include "faults/disk.h"
+#include "faults/failpoints.h"
+#include "faults/unsynced.h"
+#include "freeze.h"
+#include "programs.h"
+#include "trace.h"
 #include <poll.h>
-#include <stdarg.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <time.h>
 
-/** A request holds at most one path. */
-#define MAX_LINE 8192
-/** The exit code of a node that cannot run. */
-#define EXIT_UNUSABLE 3
-/** The longest sleep while something is due: the clock may be set. */
+/** While something is due, the tracer sleeps at most this long, because the clock of the machine may be set meanwhile. */
 #define MAX_SLEEP_MS 1000
-/** Announces a request. It is not passed on, and its low number puts it ahead of a flood of SIGCHLD. */
+/** This signal announces a request. It is not passed on, and its low number puts it ahead of a flood of SIGCHLD. */
 #define REQUEST_SIGNAL SIGPIPE
 
-pid_t node;
-bool is_node_target;
-char data_folder[PATH_MAX], own_folder[PATH_MAX];
-struct counters *counters;
-static bool is_above, is_parent;
+static bool is_parent;
 
-double now_ms(void) {
-  struct timespec now;
-  clock_gettime(CLOCK_REALTIME, &now);
-  return now.tv_sec * 1e3 + now.tv_nsec / 1e6;
-}
-
-const char *problem(const char *format, ...) {
-  static char text[MAX_LINE];
-  va_list values;
-  va_start(values, format);
-  vsnprintf(text, sizeof text, format, values);
-  va_end(values);
-  return text;
-}
-
-size_t read_text(char *text, size_t size, const char *path_format, ...) {
-  char path[PATH_MAX];
-  va_list values;
-  va_start(values, path_format);
-  vsnprintf(path, sizeof path, path_format, values);
-  va_end(values);
-  size_t length = 0;
-  int file = open(path, O_RDONLY);
-  for (ssize_t count; file >= 0 && (count = read(file, text + length, size - 1 - length)) > 0;) length += count;
-  if (file >= 0) close(file);
-  text[length] = '\0';
-  return length;
-}
-
-void *map_file(const char *path, size_t size) {
-  int file = open(path, O_RDWR | O_CREAT, 0600);
-  if (file < 0) return NULL;
-  errno = posix_fallocate(file, 0, size);
-  if (errno == EOPNOTSUPP && ftruncate(file, size) == 0) errno = 0;
-  void *mapped = errno ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-  close(file);
-  return mapped == MAP_FAILED ? NULL : mapped;
-}
-
-_Noreturn void fail(const char *what) {
-  fprintf(stderr, "trellis-native: %s: %s\n", what, strerror(errno));
-  _exit(EXIT_UNUSABLE);
-}
-
-void execute(char **command) {
-  execvp(command[0], command);
-  if (errno != ENOEXEC) return;
-  size_t count = 1;
-  while (command[count - 1]) count++;
-  char *shell[] = {"/bin/sh", "-c", "exec \"$0\" \"$@\""}, **words = malloc(sizeof shell + count * sizeof *words);
-  if (!words) return;
-  memcpy(mempcpy(words, shell, sizeof shell), command, count * sizeof *words);
-  execv(shell[0], words);
-}
-
+/** Has the kernel kill this process when its parent ends. */
 static void die_with(pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(EXIT_UNUSABLE);
-}
-
-static _Noreturn void end_as(int status) {
-  if (WIFEXITED(status)) _exit(WEXITSTATUS(status));
-  int number = WTERMSIG(status);
-  sigset_t only;
-  sigemptyset(&only);
-  sigaddset(&only, number);
-  setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
-  signal(number, SIG_DFL);
-  sigprocmask(SIG_UNBLOCK, &only, NULL);
-  kill(getpid(), number);
-  // The first process of a PID namespace cannot signal itself.
-  _exit(128 + number);
-}
-
-void on_ended(pid_t pid, int status) {
-  if (is_above && pid == node) end_as(status);
-  programs_on_ended(pid, status);
-}
-
-/** "open IS_NODE_TARGET FOLDER" is the first request. The folder is the tracer's own. */
-static const char *open_request(const char *arguments) {
-  is_node_target = arguments[0] == '1';
-  if (strlen(arguments) < 3 || !realpath(arguments + 2, data_folder)) return problem("%s: %s", arguments, strerror(errno));
-  if (snprintf(own_folder, PATH_MAX, "%s/", data_folder) >= PATH_MAX) return "the path of the data folder is too long";
-  strrchr(data_folder, '/')[1] = '\0';
-  counters = map_file(problem("%scounters", own_folder), sizeof *counters);
-  return counters ? NULL : problem("%scounters: %s", own_folder, strerror(errno));
 }
 
 /** "check" finds out whether the kernel lets the tracer trace. */
@@ -144,7 +60,10 @@ static const char *check_request(const char *arguments) {
   return NULL;
 }
 
-/** Each part of the tracer: its request, and what ends its fault in time. `step` returns when it is due again, or INFINITY. */
+/**
+ * The requests of the tracer. `request` serves a line with its verb, and returns NULL or the reason why it failed. `step` runs in
+ * every turn of the main loop, for example to end a fault on time. It returns when it is due again, or INFINITY.
+ */
 static const struct part {
   const char *verb;
   const char *(*request)(const char *arguments);
@@ -160,28 +79,17 @@ static const struct part {
     {"failpoint", failpoint_request, failpoint_step},
     {"hold", hold_request, NULL},
     {"phase", phase_request, NULL},
-    {"code", code_request, breakpoints_step},
+    {"code", code_request, code_step},
     {"program", program_request, NULL},
     {"function", function_request, NULL},
     {"continue", continue_request, NULL},
     {"unsynced", unsynced_request, unsynced_step},
     {"synced", synced_request, NULL},
     {"preparing", preparing_request, NULL},
-    // Last, because it continues the threads that the others have stopped.
+    // This step comes last, because it continues the threads that the others have stopped.
     {"", NULL, trace_step},
 };
 #define EACH_PART for (const struct part *part = parts; part < parts + sizeof parts / sizeof *parts; part++)
-
-static int notice_channel = -1;
-
-void send_notice(const char *format, ...) {
-  char text[512];
-  va_list values;
-  va_start(values, format);
-  vsnprintf(text, sizeof text, format, values);
-  va_end(values);
-  dprintf(notice_channel, "!%s\n", text);
-}
 
 static void answer(int channel, char *line) {
   const char *verb = strsep(&line, " "), *reason = "unknown request";
@@ -189,18 +97,20 @@ static void answer(int channel, char *line) {
   dprintf(channel, "%s\n", reason ? reason : "ok");
 }
 
-/** Returns the milliseconds until something is due, or -1. */
+/** Runs all steps. Returns the milliseconds until one is due again, or -1 if none will be. */
 static int step_all(void) {
   double next = INFINITY;
   EACH_PART {
     double due = part->step ? part->step() : INFINITY;
     if (due < next) next = due;
   }
+  if (next == INFINITY) return -1;
   double left = next - now_ms();
-  return next == INFINITY ? -1 : left > MAX_SLEEP_MS ? MAX_SLEEP_MS : left > 0 ? (int)left + 1 : 0;
+  if (left > MAX_SLEEP_MS) return MAX_SLEEP_MS;
+  return left > 0 ? (int)left + 1 : 0;
 }
 
-/** Returns false when the other end is closed, or has sent a line that is too long. */
+/** Reads from the channel, and answers each whole line. Returns false when the other end is closed, or has sent a line that is too long. */
 static bool read_requests(int channel) {
   static char buffer[MAX_LINE];
   static size_t length;
@@ -228,10 +138,11 @@ static bool serve_channels(struct pollfd channels[2]) {
   return true;
 }
 
-/** Waits only for signals, because a `poll` at each stop of a tracee would take a fifth of the tracer's time. */
+/** Runs the main loop. It waits only for signals, because a `poll` at each stop of a tracee would take a fifth of the tracer's time. */
 static _Noreturn void serve(int channel, const sigset_t *blocked) {
   struct pollfd channels[] = {{channel, POLLIN, 0}, {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
   notice_channel = channel;
+  handle_waiting_events = trace_take_events;
   for (int index = 0; index < 1 + is_parent; index++) {
     int end = channels[index].fd;
     if (fcntl(end, F_SETOWN, getpid()) < 0 || fcntl(end, F_SETSIG, REQUEST_SIGNAL) < 0 ||
@@ -250,13 +161,13 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
 }
 
 static void begin(pid_t process) {
-  // By this name a pause knows the process that it must not stop (foundation/process/freeze.ts).
+  // A pause stops all processes of a node except the one with this name (foundation/process/freeze.ts).
   prctl(PR_SET_NAME, "trellis-tracer");
   node = process;
 }
 
 static _Noreturn void serve_supervisor(const sigset_t *blocked) {
-  // It kills its process group at the end, so it must have its own.
+  // The tracer kills its process group at the end, so it must have its own.
   if (getpgrp() != getpid() && setpgid(0, 0) < 0) fail("setpgid");
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   begin(getpid());
@@ -299,7 +210,7 @@ int main(int count, char **words) {
     fail(words[2]);
   }
   close(ends[1]);
-  // Nodes are found by their arguments, and the tracer is none.
+  // Nodes are found by their arguments. The tracer erases its own, so that it is not taken for a node.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
   begin(is_above ? child : parent);
   serve(ends[0], &all);

@@ -1,12 +1,13 @@
 // Starts the programs of a node for its supervisor. They must be children of the tracer, because Yama lets only an
 // ancestor trace a process. README.md describes the messages.
-#include "native.h"
+#include "programs.h"
+#include "base/tracees.h"
 #include <dirent.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-/** The kernel's usual limit for the arguments and the environment of a program. */
+/** This is the kernel's usual limit for the arguments and the environment of a program. */
 #define MAX_REQUEST (2 << 20)
 /** "ID HAS_INPUT FOLDER COUNT" comes before the variables and the command. */
 #define HEAD_WORDS 4
@@ -38,7 +39,7 @@ static bool open_streams(bool has_input) {
   return descriptors;
 }
 
-/** Keeps this process and its children on the core where it runs, so that they count one core in any language. */
+/** Keeps this process and its children on the core where it runs, so that a program in any language sees only one core. */
 static void stay_on_one_core(void) {
   int core = sched_getcpu();
   if (core < 0 || core >= CPU_SETSIZE) return;

@@ -13,7 +13,7 @@ const SHIPPED = [...STRICT, '-static', '-s', '-fno-sanitize=undefined']
 export const tracerTargets = { x64: 'x86_64-linux-musl', arm64: 'aarch64-linux-musl' }
 
 function compile([program, ...options]: readonly string[], file: string): void {
-  execFileSync(program!, [...options, '-o', file, ...globSync('*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
+  execFileSync(program!, [...options, '-o', file, ...globSync('**/*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
 }
 
 /** Returns the command that compiles C for a target of Zig. pip installs Zig into the cache at the first call. */
@@ -38,7 +38,7 @@ export const compileSanitizedTracer = (file: string): void =>
 
 /** Returns the SHA-256 of the sources and the options from which the shipped program is compiled. */
 export function hashTracerSources(): string {
-  const texts = globSync('*.[ch]', { cwd })
+  const texts = globSync('**/*.[ch]', { cwd })
     .sort()
     .map(name => readFileSync(join(cwd, name), 'utf8'))
   return hash('sha256', [ZIG, ...SHIPPED, ...texts].join('\0'))

@@ -1,4 +1,4 @@
-// What is special about arm64. native.h says what each name stands for.
+// The definitions for arm64. processor.h says what each name stands for.
 #define ARCHITECTURE AUDIT_ARCH_AARCH64
 #define NEXT_INSTRUCTION pc
 #define RESULT regs[0]

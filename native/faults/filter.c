@@ -1,29 +1,40 @@
-// Makes a running process install a seccomp filter, after which only the calls that may change or sync a file (ADR 65), or that read
-// or wait for a wall clock (ADR 49), stop for the tracer. No filter can be removed, and without a tracer those calls would fail, so the tracer then
+// Makes a running process install a seccomp filter, after which only the calls that may change or sync a file (ADR 18), or that read
+// or wait for a wall clock (ADR 19), stop for the tracer. No filter can be removed, and without a tracer those calls would fail, so the tracer then
 // stays attached.
 //
 // The tracer replaces a call of one thread with one of the three that install the filter, and afterwards lets the thread repeat its own.
 //
 // Most writes go to sockets and event descriptors, which a filter can tell from files only by their numbers. So it
 // stops the writes to the numbers that files have had. When a file gets another number, the process goes back to
-// stopping at every call, until it has added a filter with that number (ADR 104).
-#include "native.h"
+// stopping at every call, until it has added a filter with that number (ADR 18).
+#include "filter.h"
+#include "../base/paths.h"
+#include "../base/registers.h"
+#include "clock.h"
+#include "deadlines.h"
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <time.h>
 
 /** Writes to descriptors from this one on always stop. That bounds the number of filters. */
 #define LOW_DESCRIPTORS 64
-/** Each filter slows every write, and files are opened in bursts. So a thread waits this many calls for more. */
+/** Each filter slows every write, and files are opened in bursts. So a thread makes this many calls before it adds a filter. */
 #define CALM_CALLS 32
 #define ALL_DESCRIPTORS UINT64_MAX
 #define OPENS_TO_CHANGE (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)
 
-bool is_filter_wanted;
-/** Whether a fault has needed the calls on files, and whether one has needed those on clocks. */
-static bool stops_files, stops_clocks;
+// The instructions of a seccomp filter. A jump names how many it skips if its condition holds, and how many otherwise.
+#define LOAD(offset) (struct sock_filter) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset)
+#define LOAD_ARGUMENT(index) LOAD(offsetof(struct seccomp_data, args) + sizeof(uint64_t) * (index))
+#define IF_EQUAL(value, skipped, otherwise) (struct sock_filter) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, skipped, otherwise)
+#define IF_ANY_BIT(bits, skipped, otherwise) (struct sock_filter) BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, bits, skipped, otherwise)
+#define RETURN(action) (struct sock_filter) BPF_STMT(BPF_RET | BPF_K, action)
 
-/** When a call stops. All but the first depend on its `argument`. */
+bool is_filter_wanted;
+
+/** The conditions under which a call stops. All but the first compare the call's `argument` with a `value` or with the open files. */
 enum condition { ALWAYS, IF_BITS, IF_VALUE, IF_FILE, IF_FUTEX_DEADLINE };
 static const struct stopped_call {
   int number;
@@ -150,7 +161,7 @@ static bool is_writable_file(const struct tracee *tracee, int descriptor) {
   char link[MAX_LINK];
   struct stat file;
   snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, descriptor);
-  // The link itself has the rights of the descriptor. The watch must learn of writes to one that we may not see.
+  // The link itself has the rights of the descriptor. A descriptor that the tracer may not inspect counts as a file, so that its writes stop.
   if (lstat(link, &file) < 0 || (file.st_mode & S_IWUSR && stat(link, &file) < 0)) return errno != ENOENT;
   return S_ISREG(file.st_mode);
 }
@@ -175,23 +186,13 @@ void filter_add_file(const struct tracee *tracee, int64_t descriptor) {
   trace_set_role(tracee->process, STALE_FILTER, tracee->files | 1ul << descriptor);
 }
 
-void filter_serve(enum trace_user user) {
-  bool *stops = user == FOR_CLOCK ? &stops_clocks : &stops_files;
-  if (*stops) return;
-  *stops = true;
-  for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
-    if (tracee->role == FILTERED || tracee->setup.step != NO_SETUP) trace_set_role(tracee->process, STALE_FILTER, tracee->files);
-}
-
-void filter_serve_none(void) { stops_files = stops_clocks = false; }
-
 void filter_notice_sandbox(const struct tracee *tracee) {
   bool installs = tracee->call == SYS_seccomp || (tracee->call == SYS_prctl && tracee->arguments[0] == PR_SET_SECCOMP);
   if (installs && is_target(tracee) && !tracee->setup.is_in_call)
     trace_set_role(tracee->process, UNFILTERED, ALL_DESCRIPTORS);
 }
 
-/** Such a process may have a sandbox of its own, which may kill it for a call of ours. */
+/** Returns whether the thread has other seccomp filters than the tracer. It may then have a sandbox of its own, which may kill it for a call of ours. */
 static bool has_more_filters(pid_t thread) {
   return status_field(thread, "\nSeccomp:", 10) != status_field(getpid(), "\nSeccomp:", 10) ||
          status_field(thread, "\nSeccomp_filters:", 10) != status_field(getpid(), "\nSeccomp_filters:", 10);
@@ -218,7 +219,7 @@ bool filter_on_entry(struct tracee *tracee) {
     return replace_call(tracee, SYS_prctl, (uint64_t[6]){PR_SET_NO_NEW_PRIVS, 1});
   case INSTALL:
     trace_for(FOR_FILTER, true);
-    // For all threads, and without the slow defences against Spectre that some kernels turn on with a filter.
+    // The filter is for all threads. It comes without the slow defences against Spectre that some kernels turn on with a filter.
     uint64_t flags = SECCOMP_FILTER_FLAG_TSYNC | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
     return replace_call(tracee, SYS_seccomp, (uint64_t[6]){SECCOMP_SET_MODE_FILTER, flags, tracee->setup.page});
   default:

@@ -2,33 +2,33 @@
 //
 // A change is noted before its call runs, and a sync at the latest before its call returns. So whenever the processes are killed, a power
 // loss drops nothing that they know to be synced. Where that cannot be seen, the watch goes blind: it keeps all writes, and says why.
-#include "native.h"
+#include "unsynced.h"
+#include "../base/node.h"
+#include "../base/paths.h"
+#include "disk.h"
+#include "filter.h"
+#include "folders.h"
+#include "shadow.h"
+#include "watch.h"
 #include <dirent.h>
 #include <linux/falloc.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-/** From the kernel's headers, which older systems lack. */
+/** The kernel's headers of older systems lack these values. */
 enum { SETUP_SQPOLL = 2, ENTER_SQ_WAKEUP = 2, WRITE_SYNCED = 2 | 4, WRITE_APPENDED = 16 };
 #define TO_THE_END UINT64_MAX
 #define MAX_OUTSIDE_NOTES 4096
-/** A shadow keeps its file open, and with it the space of a deleted one. */
+/** Unused shadows are deleted this often. A shadow keeps its file open, so the space of a deleted file is not freed before. */
 #define CLEAN_EVERY_MS 10000
 
 static double until, cleaned_at;
 static bool is_blind, is_preparing;
-pid_t writer;
 /** Until a file of the data folder is mapped for reading, `mprotect` cannot make one writable. */
 static bool has_read_only_mapping;
 /** The notes "written" and "outside-INODE" show whether the node keeps its data where the watch sees it. */
 static bool has_written;
 static int outside_notes;
-
-const char *unsynced_path(const char *name) {
-  static char path[PATH_MAX + 128];
-  snprintf(path, sizeof path, "%sunsynced/%s", own_folder, name);
-  return path;
-}
 
 static bool write_note(const char *name, const char *text) {
   int file = open(unsynced_path(name), O_WRONLY | O_CREAT | O_TRUNC, 0600);
@@ -55,7 +55,7 @@ static void end_watch(void) {
   is_blind = has_written = false;
 }
 
-/** The reason continues a sentence that begins with the name of the node. */
+/** Gives up the watch, and notes why. The reason continues a sentence that begins with the name of the node. */
 static void go_blind(const char *reason) {
   if (is_blind || until == 0) return;
   is_blind = true;
@@ -65,12 +65,12 @@ static void go_blind(const char *reason) {
 
 static bool is_watching(void) { return until != 0 && !is_blind; }
 
-/** Called after a file of the thread in /proc could not be read. That is no loss if the thread or its descriptor is gone. */
+/** Goes blind because a file of the thread in /proc could not be read, unless the thread or its descriptor is just gone. */
 static void on_unreadable(const struct tracee *tracee) {
   if (errno != ENOENT && is_still_stopped(tracee)) go_blind("has a process whose files the tracer may not see");
 }
 
-/** Whether the link leads to a regular file. If so, it sets `file`. */
+/** Returns whether the link leads to a regular file. It also fills `file`. */
 static bool is_file(const struct tracee *tracee, const char *link, struct stat *file) {
   if (stat(link, file) == 0) return S_ISREG(file->st_mode);
   on_unreadable(tracee);
@@ -91,7 +91,7 @@ static bool note_write(const struct tracee *tracee, const char *link, const stru
     has_written = has_written || write_note("written", "");
     return true;
   }
-  // Our own node writes only its log elsewhere.
+  // The built-in node writes only its log outside of the data.
   if (tracee->process == node || file->st_nlink == 0 || outside_notes == MAX_OUTSIDE_NOTES) return false;
   char path[PATH_MAX] = "";
   const char *note = outside_note(file->st_ino);
@@ -211,7 +211,7 @@ static void on_map(const struct tracee *tracee, const char *link, bool is_writab
   else if (note_write(tracee, link, &file)) shadow_before_mapping(link, &file);
 }
 
-/** Whether a sync of this descriptor is for another file system, or fails because it was opened with O_PATH. */
+/** Returns whether a sync of this descriptor is for another file system, or fails because it was opened with O_PATH. */
 static bool is_futile_sync(const char *link) {
   struct stat file;
   if (lstat(link, &file) == 0 && !(file.st_mode & (S_IRUSR | S_IWUSR))) return true;
@@ -265,7 +265,7 @@ static void sync_mapping(const struct tracee *tracee, struct mapping mapping) {
 
 static const char URING[] = "uses io_uring, whose syncs Trellis cannot see; turn that off in the client";
 
-/** From the interface of io_uring: where its requests are mapped, their size, and the operation that is their first byte. */
+/** The interface of io_uring defines where its requests are mapped, their size, and the operation in their first byte. */
 enum { REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, EPOLL_OPERATION = 29 };
 
 /** Returns the number after a label in the text of an fdinfo, or 0. */
@@ -294,7 +294,7 @@ static uint64_t requests_of_ring(const struct tracee *tracee, uint64_t ring) {
   return known[slot].address = address;
 }
 
-/** Whether the next requests in the memory of a ring are all for epoll. Memory that cannot be read gives zeros. */
+/** Returns whether the next requests in the memory of a ring are all for epoll. Memory that cannot be read gives zeros. */
 static bool holds_only_epoll(const struct tracee *tracee, const char *info, uint32_t count) {
   uint64_t head = info_number(info, "\nSqHead:"), mask = info_number(info, "\nSqMask:");
   uint64_t requests = mask > 0 ? requests_of_ring(tracee, info_number(info, "\nino:")) : 0;
@@ -324,7 +324,7 @@ static bool submits_only_epoll(const struct tracee *tracee) {
   return left == 0 && !(tracee->arguments[3] & ENTER_SQ_WAKEUP);
 }
 
-/** Each call here must be in the table of filter.c. */
+/** Handles the calls that `access_of` does not know. Each of them must also be in the table of filter.c. */
 static void on_other_call(struct tracee *tracee) {
   const uint64_t *arguments = tracee->arguments;
   char link[MAX_LINK];
@@ -423,7 +423,7 @@ void unsynced_before_call(struct tracee *tracee) {
   if (shadow_problem) go_blind(shadow_problem);
 }
 
-/** Finds what needs no further call to change a file. All tracees must be stopped. */
+/** Finds the mappings and the rings through which a process can change a file without a further call. All tracees must be stopped. */
 static void inspect_tracees(void) {
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count && is_watching(); tracee++) {
     if (!is_target(tracee)) continue;
@@ -437,7 +437,7 @@ static void inspect_tracees(void) {
   if (shadow_problem) go_blind(shadow_problem);
 }
 
-/** Keeps the time of a watch that the last process has begun. */
+/** Notes when the watch began. If the node's last process has begun it, that time stays. Returns false on failure. */
 static bool note_beginning(void) {
   char now[32];
   snprintf(now, sizeof now, "%.0f", now_ms());
@@ -454,7 +454,7 @@ static const char *begin_watch(void) {
   if (is_blind) return NULL;
   const char *reason = trace_for(FOR_UNSYNCED, true);
   if (reason) return reason;
-  // Otherwise a synchronous write could be under way, unseen.
+  // All threads have to stop once, because a synchronous write that is already under way would not be seen.
   if (!trace_stop_all()) return "a process of the node still waits for its disk";
   if (!folders_open() || !note_beginning()) return problem("%s: %s", unsynced_path(""), strerror(errno));
   is_filter_wanted = true;
@@ -463,7 +463,7 @@ static const char *begin_watch(void) {
   return NULL;
 }
 
-/** "unsynced UNTIL". The folder of the shadows exists while the watch lasts. An end in the past ends it. */
+/** "unsynced UNTIL" begins or extends the watch, and a time in the past ends it. The folder of the shadows exists while the watch lasts. */
 const char *unsynced_request(const char *arguments) {
   bool begins = until == 0;
   until = atof(arguments);
@@ -484,7 +484,7 @@ const char *synced_request(const char *arguments) {
 
 /**
  * "preparing 1" or "preparing 0". In between, an entrypoint prepares the start of its client. Scripts never sync, so what a process has
- * written then counts as synced when it ends well or starts another program. The client does neither (ADR 116).
+ * written then counts as synced when it ends well or starts another program. The client does neither (ADR 27).
  */
 const char *preparing_request(const char *arguments) {
   is_preparing = arguments[0] == '1';

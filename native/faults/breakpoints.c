@@ -1,32 +1,34 @@
-// Breakpoints in the code of a client, for its coverage and for failpoints at its functions (ADR 169). The tracer reads no program itself:
+// Breakpoints in the code of a client, for its coverage and for failpoints at its functions (ADR 20). The tracer reads no program itself:
 // it reports each process, and runtime/host/code-watch.ts answers with a table of points.
 //
 // A breakpoint is removed when a thread reaches it, so the tracer never has to step over one. A breakpoint that nobody needs any more
 // stays until then. Without a tracer it would end the process, so the tracer stays attached for good.
-#include "native.h"
+#include "breakpoints.h"
+#include "../base/node.h"
+#include "../base/registers.h"
 
-/** MAX_COVERED_PROGRAMS of api/observing/coverage.ts. */
+/** This equals MAX_COVERED_PROGRAMS of api/observing/coverage.ts. */
 #define MAX_PROGRAMS 16
 /** A new process starts without breakpoints if its program has not been read after this time. */
 #define TABLE_WITHIN_MS 60000
-/** A function is regular if it runs for so many of the first blocks of a process. runtime/code/points.ts has the same number. */
+/** A function is regular if it runs for this many of the first blocks of a process. runtime/code/points.ts has the same number. */
 #define REGULAR_BLOCKS 3
-/** In so many blocks, one of five validators has three turns. */
+/** These are the first blocks of a process. In this many blocks, one of five validators has three turns. */
 #define FIRST_BLOCKS 16
 
-/** A table is a shared mapping of a file, so a kill loses nothing. runtime/code/points.ts writes and reads it. */
+/** A point is a line or a function of a program. Their table is a shared mapping of a file, so a kill loses nothing. runtime/code/points.ts writes and reads it. */
 struct point {
-  /** The distance from the entry point of the program, which is the same wherever that is loaded. A table is sorted by it. */
+  /** This is the distance from the entry point of the program, which is the same wherever that is loaded. A table is sorted by it. */
   int32_t offset;
-  /** What the breakpoint replaces, as far as `is_read`. */
+  /** The breakpoint replaces this instruction. It is known only if `is_read` is set. */
   instruction_t instruction;
   uint8_t unused[4 - sizeof(instruction_t)];
-  /** When a thread first reached it, or 0. */
+  /** A thread first reached the point at this time. It is 0 until then. */
   double reached_at;
   uint8_t is_read, is_counted, is_function;
-  /** As bits, the phases in which a thread has reached it. */
+  /** This has a bit for each phase in which a thread has reached the point. */
   uint8_t phases;
-  /** For how many of the first blocks of one process a thread has reached it, and the number of the last of these. */
+  /** The point was reached for `blocks` of the first blocks of one process. `last_block` is the number of the last of them. */
   uint8_t blocks, last_block;
 };
 _Static_assert(sizeof(struct point) == 24, "runtime/code/points.ts has the same layout");
@@ -34,30 +36,30 @@ _Static_assert(sizeof(struct point) == 24, "runtime/code/points.ts has the same 
 static struct executable {
   struct point *points;
   size_t count;
-  /** For each point, as bits, the failpoints that wait at it. */
+  /** For each point, this has the bits of the failpoints that wait at it. */
   uint16_t *failpoints;
 } programs[MAX_PROGRAMS];
 static int program_count;
 
 /**
- * A process that may have breakpoints. All is found out at its start: its file may change later, and the kernel hides a process that
+ * A process that may have breakpoints. Its fields are read at its start, because its file may change later, and the kernel hides a process that
  * has changed its user or has forbidden core dumps.
  */
 static struct image {
   pid_t process;
   struct executable *program;
-  /** The address of the program's entry point. */
+  /** The program's entry point has this address. */
   uint64_t entry;
-  /** Its open /proc/PROCESS/mem. */
+  /** This is the descriptor of /proc/PROCESS/mem. */
   int memory;
-  /** It may lack breakpoints that are wanted. */
+  /** The process may lack breakpoints that are wanted. */
   bool needs_update;
 } images[MAX_TRACEES];
 static int image_count;
 #define EACH_IMAGE for (struct image *image = images; image < images + image_count; image++)
 
 static bool is_watching;
-/** The number of new blocks that the client has had since it started, as far as it can be one of the first. */
+/** This counts the client's new blocks since it started. It stops counting after FIRST_BLOCKS. */
 static uint8_t block;
 
 static struct image *find_image(pid_t process) {
@@ -67,9 +69,10 @@ static struct image *find_image(pid_t process) {
 
 static int open_memory(pid_t process) { return open(problem("/proc/%d/mem", process), O_RDWR | O_CLOEXEC); }
 
-void breakpoints_update(void) { EACH_IMAGE image->needs_update = true; }
+/** Makes the next step set the breakpoints that are wanted by then. */
+static void breakpoints_update(void) { EACH_IMAGE image->needs_update = true; }
 
-/** What each process calls only once is not regular, however many processes there are. */
+/** Resets the counts of the functions that are not regular yet. Otherwise one call in each of several processes would add up. */
 static void forget_blocks(const struct executable *program) {
   for (struct point *point = program->points; point < program->points + program->count; point++)
     if (point->blocks > 0 && point->blocks < REGULAR_BLOCKS) point->blocks = point->last_block = 0;
@@ -83,7 +86,7 @@ void breakpoints_on_phase(bool has_changed) {
   if (has_changed || block <= FIRST_BLOCKS) breakpoints_update();
 }
 
-/** "code" begins the watch. Before the answer comes a notice of each process that runs. */
+/** "code" begins to watch the client's code. Before the answer, the tracer sends a notice for each process that runs. */
 const char *code_request(const char *arguments) {
   (void)arguments;
   const char *reason = trace_for(FOR_CODE, true);
@@ -172,7 +175,7 @@ const char *continue_request(const char *arguments) {
   return NULL;
 }
 
-/** Whether a call would count for the present block. */
+/** Returns whether reaching the point now would count for the present block. */
 static bool counts_for_block(const struct point *point) {
   return block > 0 && block <= FIRST_BLOCKS && point->blocks < REGULAR_BLOCKS && point->last_block != block;
 }
@@ -184,7 +187,7 @@ static bool is_wanted(const struct executable *program, size_t index, unsigned d
   return (point->is_counted && is_new) || program->failpoints[index] & due_failpoints;
 }
 
-/** Sets a breakpoint in a copy of the code, and returns whether that has changed. One that the program has itself is never ours. */
+/** Sets a breakpoint in a copy of the code, and returns whether that has changed. It leaves the program's own breakpoints alone. */
 static bool set_breakpoint(struct point *point, instruction_t *code) {
   if (*code == BREAKPOINT || (point->is_read && *code != point->instruction)) return false;
   point->instruction = *code;
@@ -194,9 +197,8 @@ static bool set_breakpoint(struct point *point, instruction_t *code) {
 }
 
 /** Sets the wanted breakpoints, one page at a time. The threads may run meanwhile, because only single instructions change. */
-static void set_breakpoints(const struct image *image) {
+static void set_breakpoints(const struct image *image, unsigned due) {
   struct executable *program = image->program;
-  unsigned due = failpoints_due_at_functions();
   for (size_t index = 0; index < program->count;) {
     if (!is_wanted(program, index, due)) {
       index++;
@@ -212,12 +214,11 @@ static void set_breakpoints(const struct image *image) {
   }
 }
 
-double breakpoints_step(void) {
+void breakpoints_set_wanted(unsigned due_failpoints) {
   EACH_IMAGE {
-    if (image->needs_update) set_breakpoints(image);
+    if (image->needs_update) set_breakpoints(image, due_failpoints);
     image->needs_update = false;
   }
-  return INFINITY;
 }
 
 static int compare_offset(const void *offset, const void *point) {
@@ -225,7 +226,7 @@ static int compare_offset(const void *offset, const void *point) {
   return (distance > 0) - (distance < 0);
 }
 
-bool breakpoints_on_trap(const struct tracee *tracee) {
+bool breakpoints_on_trap(const struct tracee *tracee, unsigned *failpoints) {
   const struct image *image = find_image(tracee->process);
   siginfo_t signal;
   // A signal that a process has sent has no positive code.
@@ -235,7 +236,7 @@ bool breakpoints_on_trap(const struct tracee *tracee) {
   int64_t offset = address - image->entry;
   struct point *point = bsearch(&offset, program->points, program->count, sizeof *point, compare_offset);
   if (!point || !point->is_read) return false;
-  // The thread would stop here again and again.
+  // If the instruction cannot be written back, the thread would stop here again and again.
   if (pwrite(image->memory, &point->instruction, sizeof point->instruction, address) <= 0 && is_still_stopped(tracee))
     fail("a process of the client has closed its memory to the tracer; set `chaos.coverage: false`, and use no failpoint at a function");
   if (BREAKPOINT_ADVANCES) set_next_instruction(tracee->thread, address);
@@ -245,6 +246,6 @@ bool breakpoints_on_trap(const struct tracee *tracee) {
     point->blocks++;
     point->last_block = block;
   }
-  failpoint_on_function(tracee, program->failpoints[point - program->points]);
+  *failpoints = program->failpoints[point - program->points];
   return true;
 }

@@ -1,47 +1,51 @@
-// Skews the wall clock of a client's processes (ADR 49), or moves it ahead for good (ADR 154). Programs read the time through a few
+// Skews the wall clock of a client's processes (ADR 19), or moves it ahead for good. Programs read the time through a few
 // functions of the vDSO, a library that the kernel maps into every process, also into static ones. While the clock has an offset, each of
 // them begins with a jump to code of ours.
 // A program that makes the system call itself stops there (filter.c), and the tracer adds the offset to the result.
 #define WITH_CLOCK_STUB
-#include "native.h"
+#include "clock.h"
+#include "../base/node.h"
+#include "../base/paths.h"
+#include "../base/registers.h"
+#include "deadlines.h"
 #include <sys/auxv.h>
 #include <time.h>
 
 #define RETRY_MS 10
 
-/** The first words of the stub: what it adds to the time, in both units. */
+/** The stub begins with these words. They hold what it adds to the time, in nanoseconds and in microseconds. */
 struct offsets {
   int64_t ns, us;
 };
 
 #define DECLARED(prefix, name) stub_##name[],
 #define LISTED(prefix, name) {#prefix #name, stub_##name, 0},
-/** The code that is copied into each process. It asks the kernel for the time, and adds the offset. */
+/** The stub is the code that is copied into each process. It asks the kernel for the time, and adds the offset. */
 __attribute__((visibility("hidden"))) extern const char stub[], CLOCK_FUNCTIONS(DECLARED) stub_end[];
 
 static struct function {
   const char *name, *replacement;
-  /** Its offset in the vDSO. */
+  /** The function has this offset in the vDSO. */
   uint64_t at;
 } functions[] = {CLOCK_FUNCTIONS(LISTED)};
 #define EACH_FUNCTION for (struct function *function = functions; function < functions + sizeof functions / sizeof *functions; function++)
 
-/** The tracer's own vDSO, which is the same as that of every 64-bit process. */
+/** This is the tracer's own vDSO, which is the same as that of every 64-bit process. */
 static const char *original;
-/** The offset of the stub: at the end of the last page, behind all that is loaded. */
+/** The stub has this offset in the vDSO. It lies at the end of the last page, behind all that is loaded. */
 static uint64_t stub_at;
-/** How far the time of the chain is ahead, and the offset of the client, which also has the skew of a fault. */
+/** The time of the chain is `ahead_us` ahead of true time. The client's clock is off by `offset_us`, which adds the skew of a fault. */
 static int64_t ahead_us, offset_us;
-/** When the skew ends. */
+/** The skew ends at this time. */
 static double until;
 /** Not all processes have `offset_us` yet. */
 static bool is_pending;
-/** What has happened since `offset_us` last changed: a process got it, or one could not get it. */
+/** These say whether a process has got `offset_us` since it last changed, and whether a process could not get it. */
 static bool has_skewed_any, has_missed_any;
-/** The first write since then that the kernel refused; empty without one. */
+/** This describes the first write that the kernel has refused since then. It is empty if there was none. */
 static char failed_write[128];
 
-/** Returns false when the kernel has no vDSO with these functions. */
+/** Finds the clock functions and the place for the stub. Returns false when the kernel has no vDSO with these functions. */
 static bool find_functions(void) {
   original = (const char *)getauxval(AT_SYSINFO_EHDR);
   if (!original) return false;
@@ -76,7 +80,7 @@ static int64_t clock_offset_us(pid_t process) {
   return is_command(process) ? ahead_us : 0;
 }
 
-/** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. `is_new`: it has just called exec. */
+/** Returns the address of the vDSO of a stopped thread, or 0 if it must not be changed. `is_new` is true just after an exec. */
 static uint64_t find_vdso(pid_t thread, bool is_new) {
   uint64_t entries[128] = {0}, of_node[128] = {0};
   read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
@@ -100,7 +104,10 @@ static bool write_word(pid_t thread, uint64_t address, uint64_t word) {
   return false;
 }
 
-/** Gives the process of a stopped thread the offset. Without one it gets its own functions back; the stub stays for threads that are in it. */
+/**
+ * Gives the offset to the process of a stopped thread. If there is no offset, the process gets its original functions back. The stub
+ * stays even then, because a thread may be running it.
+ */
 static void patch(pid_t thread, uint64_t vdso) {
   int64_t own_offset_us = clock_offset_us(thread);
   struct offsets offsets = {own_offset_us * 1000, own_offset_us};
@@ -114,7 +121,7 @@ static void patch(pid_t thread, uint64_t vdso) {
   has_skewed_any |= own_offset_us != 0 && !is_exempt(thread);
 }
 
-/** Whether a thread of the process would continue in the middle of a jump. */
+/** Returns whether a thread of the process would continue in the middle of the bytes that a jump replaces. */
 static bool is_in_the_way(pid_t process, uint64_t vdso) {
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
     if (tracee->process != process) continue;
@@ -124,7 +131,7 @@ static bool is_in_the_way(pid_t process, uint64_t vdso) {
   return false;
 }
 
-/** Returns false when it must be tried again. */
+/** Gives the offset to all processes. Returns false when it must be tried again. */
 static bool patch_all(void) {
   if (!trace_stop_all()) return false;
   bool is_complete = true;
@@ -145,7 +152,7 @@ void clock_on_exec(pid_t process) {
 
 bool is_clock_call(long number) { return number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time; }
 
-/** Whether the tracee's call reads a wall clock, and does not come from our code in the vDSO. */
+/** Returns whether the tracee's call reads a wall clock, and does not come from our code in the vDSO. */
 static bool reads_clock_itself(const struct tracee *tracee) {
   if (!is_clock_call(tracee->call) || (uint32_t)tracee->arguments[2] == STUB_MARK) return false;
   uint32_t clock = tracee->call == SYS_clock_gettime ? tracee->arguments[0] : CLOCK_REALTIME;
@@ -222,7 +229,7 @@ const char *clock_request(const char *arguments) {
   double former_until = until;
   if (wanted != former_us) set_offset(wanted);
   until = ends_at;
-  // Before the answer, so that the fault is in force by then. Only a thread that is in the way makes its process wait for a retry.
+  // The step runs now, so that the fault is in force before the answer. Only a process with a thread in the way waits for a retry.
   clock_step();
   if (wanted == former_us || !failed_write[0]) return NULL;
   reason = problem("%s", failed_write);
@@ -245,5 +252,6 @@ double clock_step(void) {
     is_pending = !patch_all();
     if (!is_pending && !has_offset()) trace_for(FOR_CLOCK, false);
   }
-  return is_pending ? now_ms() + RETRY_MS : offset_us != ahead_us ? until : INFINITY;
+  if (is_pending) return now_ms() + RETRY_MS;
+  return offset_us != ahead_us ? until : INFINITY;
 }

@@ -2,24 +2,26 @@
 // runtime/host/shadows.ts writes the shadows back after a power loss.
 //
 // The tracer may be killed between any two of its own calls. So a page is written before its mark, and marks before the header.
-#include "native.h"
+#include "shadow.h"
+#include "../base/paths.h"
+#include "watch.h"
 #include <sys/sendfile.h>
 #include <sys/statvfs.h>
 
-/** Each takes up to three descriptors. Half of them may be those of the deleted files that folders.c keeps. */
+/** A shadow takes up to three descriptors. Half of the shadows may belong to the deleted files that folders.c keeps. */
 #define MAX_SHADOWS 8192
-/** Up to this number, a synced file keeps its shadow for its next write. To create one is costly. */
+/** Up to this number, a synced file keeps its shadow for its next write, because creating one is costly. */
 #define FEW_SHADOWS 64
-/** For the pages and marks of all shadows together. */
+/** This bounds the pages and marks of all shadows together. */
 #define MAX_BYTES (512 << 20)
-/** The size in the shadow of a file that has no unsynced change. */
+/** A shadow has this size while its file has no unsynced change. */
 #define CLEAN UINT64_MAX
 
 /** The index of a shadow is named "DEVICE-INODE". It has this header, and then a mark of one byte for each page. */
 struct header {
   double opened_at, size, is_mapped, shortest;
 };
-/** A SAVED page is in the image, "DEVICE-INODE.pages", at its own offset. An UNSAVED one is unchanged, or in a mapped file, zeros. */
+/** A SAVED page is in the image, "DEVICE-INODE.pages", at its own offset. An UNSAVED page is unchanged. In a mapped file it is all zeros. */
 enum mark { UNSAVED, SAVED, ZEROS };
 
 static struct shadow {
@@ -28,13 +30,13 @@ static struct shadow {
   /** The open file keeps its inode from being reused. The image is -1 until it is needed. */
   int file, index, image;
   double opened_at;
-  /** The last process that has changed the file, or 0 if that was before this tracer. */
+  /** This process was the last to change the file. It is 0 if that was before this tracer started. */
   pid_t writer;
-  /** The size on the disk, and the smallest that the file has had since. */
+  /** `size` is the file's size on the disk, and `shortest` the smallest size that the file has had since. */
   uint64_t size, shortest;
-  /** Any page may change without a call, so all are saved. */
+  /** Any page of a mapped file may change without a call, so all its pages are saved. */
   bool is_mapped;
-  /** It was opened with O_TMPFILE and had no name, but may get one. */
+  /** The file was opened with O_TMPFILE and had no name, but may get one. */
   bool was_nameless;
   uint8_t *marks;
   uint64_t mark_count, marked_pages;
@@ -105,7 +107,7 @@ static void free_marks(struct shadow *shadow) {
   shadow->mark_count = shadow->marked_pages = 0;
 }
 
-/** Takes the present content of the page for that on the disk. */
+/** Saves the present content of the page as what the disk has. */
 static void copy_page(struct shadow *shadow, uint64_t page) {
   static const char zeros[PAGE_BYTES];
   char content[PAGE_BYTES] = {0}, saved[PAGE_BYTES];
@@ -128,7 +130,7 @@ static void save_page(struct shadow *shadow, uint64_t page) {
 
 static void mark_zeros(struct shadow *shadow, uint64_t page) { set_mark(shadow, page, ZEROS); }
 
-/** Skips the holes of the file, because a database may map a terabyte of them. */
+/** Visits the pages from `page` to before `end`. It skips the holes of the file, because a database may map a terabyte of them. */
 static void each_data_page(struct shadow *shadow, uint64_t page, uint64_t end, void (*visit)(struct shadow *, uint64_t page)) {
   while (page < end && !shadow_problem) {
     off_t data = lseek(shadow->file, page * PAGE_BYTES, SEEK_DATA);
@@ -142,7 +144,7 @@ static void each_data_page(struct shadow *shadow, uint64_t page, uint64_t end, v
 }
 
 static void delete_shadow(struct shadow *shadow) {
-  // Otherwise a power loss would undo what is synced. The tracees end with the tracer.
+  // With a stale shadow, a power loss would undo what is synced. So the tracer ends instead, and the tracees end with it.
   if (unlink(path_of(shadow, "")) < 0 && errno != ENOENT) fail("the shadow of a file cannot be deleted");
   unlink(path_of(shadow, ".pages"));
   close(shadow->file);
@@ -187,13 +189,14 @@ enum file_state shadow_state(const struct stat *file) {
   return may_fill_hole || was_resized ? REALLOCATED : OVERWRITTEN;
 }
 
-/** Whether the file was created after that time, and so has only got the inode of one that had a shadow. */
+/** Returns whether the file was created after that time. It has then only reused the inode of a file that had a shadow. */
 static bool is_younger(const char *path, double time) {
   struct statx file = {0};
   statx(AT_FDCWD, path, 0, STATX_BTIME, &file);
   return file.stx_btime.tv_sec * 1e3 + file.stx_btime.tv_nsec / 1000000 > time;
 }
 
+/** Takes over the shadow of a file, if there is one. Returns true after a failure, which ends the walk over the data. */
 static bool continue_shadow(const char *path, const struct stat *file) {
   if (!S_ISREG(file->st_mode) || find(file) || !shadow_check(shadow_count < MAX_SHADOWS)) return false;
   struct shadow *shadow = &shadows[shadow_count];
@@ -261,7 +264,7 @@ static bool may_get_name(const char *link) {
   return name && name[1] == '#';
 }
 
-/** Returns NULL for a file that needs none, and after a failure. */
+/** Creates the shadow of a file. Returns NULL for a file that needs none, and after a failure. */
 static struct shadow *add_shadow(const char *link, const struct stat *file) {
   if (shadow_count == MAX_SHADOWS || used_bytes > MAX_BYTES / 2) shadow_delete_unused();
   if (shadow_count == MAX_SHADOWS) shadow_problem = "has more than 4096 files with unsynced changes";
@@ -319,7 +322,7 @@ static void make_clean(struct shadow *shadow) {
   free_marks(shadow);
 }
 
-/** Puts a truncation on the disk. */
+/** Notes that a truncation to this size is on the disk. */
 static void cut(struct shadow *shadow, uint64_t size) {
   if (size >= shadow->size) return;
   shadow->size = size;

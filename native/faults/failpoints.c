@@ -1,6 +1,12 @@
 // Holds all threads of a client at a write, a sync or a rename, so that a fault hits it exactly there. While writes are watched, it also
-// counts those calls, from which a search learns the crash points (ADR 121). At a function it holds only the thread that got there (ADR 170).
-#include "native.h"
+// counts those calls, from which a search learns the crash points (ADR 20). At a function it holds only the thread that got there.
+#include "failpoints.h"
+#include "../base/node.h"
+#include "../base/paths.h"
+#include "breakpoints.h"
+#include "disk.h"
+#include "filter.h"
+#include "folders.h"
 #include <ctype.h>
 #include <fnmatch.h>
 
@@ -11,30 +17,29 @@
 enum disk_call { NO_CALL = -1, WRITE, SYNC, RENAME };
 
 static struct failpoint {
-  /** A free slot has 0. */
+  /** The failpoint ends at this time if it has not been reached. A free slot has 0. */
   double until;
   int call, is_after, phase;
-  /** The matching calls up to the one at which it holds the client; 0 once it has. */
+  /** This counts the matching calls down. The failpoint holds the client at the call that brings it to 0. */
   int calls_left;
   double hold_ms, held_until;
-  /** The only thread that it holds, or 0 if it holds all. */
+  /** The failpoint holds only this thread. With 0 it holds all threads. */
   pid_t thread;
   char pattern[MAX_PATTERN], file[MAX_PATTERN];
 } failpoints[MAX_FAILPOINTS];
 #define EACH_FAILPOINT for (struct failpoint *each = failpoints; each < failpoints + MAX_FAILPOINTS; each++)
 
-/** A shared mapping of a file, which outlasts the processes. runtime/host/failpoints.ts reads it. */
+/** The counts of calls are in a shared mapping of a file, which outlasts the processes. runtime/host/failpoints.ts reads it. */
 static struct counted {
-  /** `visits`: in how many times of its phase the call was made. */
+  /** A client enters a phase many times. `visits` counts in how many of those times it made the call. */
   double count, phase, call, visits, last_visit;
   char pattern[MAX_PATTERN];
 } *counted;
 
-enum phase phase = RUNNING;
 static double phase_began;
 static bool awaits_call;
 
-/** "phase NUMBER" */
+/** "phase NUMBER" says that the client begins this phase. */
 const char *phase_request(const char *arguments) {
   enum phase given = atoi(arguments);
   if (given < STARTING || given > STOPPING) return "bad request";
@@ -96,19 +101,23 @@ static bool is_due(const struct failpoint *failpoint, enum disk_call call) {
   return failpoint->calls_left > 0 && failpoint->call == call && (failpoint->phase == ANY_PHASE || failpoint->phase == phase);
 }
 
-unsigned failpoints_due_at_functions(void) {
+double code_step(void) {
   unsigned slots = 0;
   EACH_FAILPOINT if (is_due(each, NO_CALL)) slots |= 1 << (each - failpoints);
-  return slots;
+  breakpoints_set_wanted(slots);
+  return INFINITY;
 }
 
-void failpoint_on_function(const struct tracee *tracee, unsigned slots) {
+bool failpoint_on_trap(const struct tracee *tracee) {
+  unsigned slots;
+  if (!breakpoints_on_trap(tracee, &slots)) return false;
   EACH_FAILPOINT {
     if (!(slots >> (each - failpoints) & 1) || !is_due(each, NO_CALL)) continue;
     each->calls_left = 0;
     each->thread = tracee->thread;
     hold(each);
   }
+  return true;
 }
 
 double failpoint_step(void) {
@@ -147,7 +156,7 @@ static void count_call(enum disk_call call, const char *path) {
       seen = *(slot = each);
       break;
     }
-    // In a full table, a file with a random name makes room.
+    // In a full table, an entry that was seen only once is replaced. Its file probably has a random name.
     if (each->count <= 1 && (!slot || each->count < slot->count)) slot = each;
     if (each->count == 0) break;
   }
@@ -157,7 +166,7 @@ static void count_call(enum disk_call call, const char *path) {
   if (slot) *slot = seen;
 }
 
-/** Returns what the tracee's call is, and sets `path` if its file belongs to the data. */
+/** Returns the kind of the tracee's call. It sets `path` to the call's file, or to NULL if the call is not about the data. */
 static enum disk_call call_of(const struct tracee *tracee, const char **path) {
   char link[MAX_LINK];
   enum access access = access_of(tracee, link);

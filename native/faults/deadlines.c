@@ -1,15 +1,16 @@
 // A program may ask the kernel to wait until a time of the wall clock, as `pthread_cond_timedwait` does. It has computed that time from
 // its own clock, and the kernel compares it with the true one. So the tracer takes the offset out of the deadline for the length of the call.
-#include "native.h"
+#include "deadlines.h"
+#include "../base/paths.h"
 #include <time.h>
 
 #define NS_PER_SECOND 1000000000
-/** A later deadline stands for none, and must not overflow. */
+/** A later deadline means that there is none. It is left alone, so that it cannot overflow. */
 #define LATEST_SECOND (1ll << 40)
 
 bool is_wait_call(long number) { return number == SYS_futex || number == SYS_clock_nanosleep; }
 
-/** Returns the address of the time of the wall clock until which the tracee's call waits; 0 without one. */
+/** Returns the address of the call's deadline if that is a time of the wall clock, and otherwise 0. */
 static uint64_t find_deadline(const struct tracee *tracee) {
   const uint64_t *arguments = tracee->arguments;
   if (tracee->call == SYS_futex) return arguments[1] & FUTEX_WALL_CLOCK ? arguments[3] : 0;

@@ -1,5 +1,5 @@
 // Reads and changes the registers of a stopped thread, on any processor.
-#include "native.h"
+#include "registers.h"
 
 static bool transfer(int request, pid_t thread, struct user_regs_struct *registers) {
   return ptrace(request, thread, (long)NT_PRSTATUS, &(struct iovec){registers, sizeof *registers}) == 0;

@@ -1,11 +1,12 @@
 // Finds out which file a call means, and whether it belongs to the node's data. A process may reach the data through
-// symbolic links, hard links and bind mounts, so a file with a path outside is also sought by its inode.
-#include "native.h"
+// symbolic links, hard links and bind mounts, so a file whose path is outside of the data is also searched by its inode.
+#include "paths.h"
+#include "node.h"
 #include <dirent.h>
 
 #define REMEMBERED_FILES 256
 #define MAX_ROOTS 256
-/** From the kernel's headers, which older systems lack. */
+/** The kernel's headers of older systems lack these values. */
 enum { RESOLVE_IN_ROOT = 0x10, WITH_MOUNT = 0x1000 };
 
 /** Reads through /proc, which a tracer may do even where Docker's filter forbids `process_vm_readv`. */
@@ -58,7 +59,7 @@ bool each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length
   return true;
 }
 
-/** The data folder and the further paths, up to a NULL. */
+/** The data consists of the data folder and of the paths that requests have added. The list ends with NULL. */
 static const char *roots[MAX_ROOTS + 1] = {data_folder};
 #define EACH_ROOT for (const char **root = roots; *root; root++)
 
@@ -68,7 +69,7 @@ const char *data_request(const char *path) {
   return path[0] == '/' && count < MAX_ROOTS && (roots[count++] = strdup(path)) ? NULL : "invalid or too many data paths";
 }
 
-/** Extends `path` in place. The `nftw` of musl would give up at a file that the client has just deleted. */
+/** Visits a file or a folder with all below it, and overwrites `path` meanwhile. The `nftw` of musl would give up at a file that the client has just deleted. */
 static bool walk(char path[static PATH_MAX], bool (*visit)(const char *path, const struct stat *file)) {
   struct stat file;
   if (lstat(path, &file) < 0) return false;
@@ -98,7 +99,7 @@ static bool is_within(const char *path, const char *folder) {
   return strncmp(path, folder, length) == 0 && (path[length] == '/' || path[length] == '\0');
 }
 
-/** The result of a search. The path is empty for a file outside of the data. */
+/** These are the results of recent searches by inode. The path is empty for a file outside of the data. */
 static struct search {
   struct stat file;
   char path[PATH_MAX];
@@ -117,9 +118,9 @@ void forget_outside_files(void) {
     if (!each->path[0]) each->file.st_ino = 0;
 }
 
-/** Returns 0 before Linux 5.8. */
+/** Returns the id of the mount that has the file. Before Linux 5.8 it returns 0. */
 static uint64_t mount_of(const char *path) {
-  // The kernel's struct statx, of which musl lacks this field.
+  // This is the kernel's struct statx. That of musl lacks the field for the mount.
   struct { uint32_t mask; uint64_t before[17], mount, after[13]; } file;
   return syscall(SYS_statx, AT_FDCWD, path, 0, WITH_MOUNT, &file) == 0 && file.mask & WITH_MOUNT ? file.mount : 0;
 }

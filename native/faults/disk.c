@@ -1,5 +1,6 @@
 // Makes the disk of a node full, slow or failing: delays or fails the calls that write or sync a file in its data folder.
-#include "native.h"
+#include "disk.h"
+#include "../base/node.h"
 #include <sys/mman.h>
 
 static double until, delay_ms, error_share;
@@ -10,7 +11,7 @@ const char *disk_request(const char *arguments) {
   if (until == 0) srand48(getpid() ^ (long)now_ms());
   if (sscanf(arguments, "%lf %d %lf %lf", &until, &is_full, &delay_ms, &error_share) != 4) return "bad request";
   const char *reason = trace_for(FOR_DISK, until > now_ms());
-  // Otherwise it would begin when another fault attaches the tracer.
+  // A fault that was refused must not begin later, when another fault attaches the tracer.
   if (reason) until = 0;
   return reason;
 }

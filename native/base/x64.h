@@ -1,4 +1,4 @@
-// What is special about x86-64. native.h says what each name stands for.
+// The definitions for x86-64. processor.h says what each name stands for.
 #define ARCHITECTURE AUDIT_ARCH_X86_64
 #define NEXT_INSTRUCTION rip
 #define RESULT rax

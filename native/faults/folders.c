@@ -1,9 +1,13 @@
-// Records each change of a folder until the folder is synced: what its names meant before. A deleted file stays as a
-// hard link, or from another mount as a copy. runtime/host/folder-changes.ts reads the table, and undoes changes after a power loss (ADR 104).
+// Records each change of a folder until the folder is synced, with what the changed names meant before. A deleted file is kept as a
+// hard link, or as a copy if it is on another mount.
+// runtime/host/folder-changes.ts reads the table, and undoes changes after a power loss (ADR 18).
 //
-// The tracer may be killed at any moment. So a change is recorded before its call runs: to undo one that never
+// The tracer may be killed at any moment. So a change is recorded before its call runs. Undoing a change that never
 // happened does nothing.
-#include "native.h"
+#include "folders.h"
+#include "../base/paths.h"
+#include "shadow.h"
+#include "watch.h"
 #include <linux/fs.h>
 #include <sys/mman.h>
 #include <time.h>
@@ -11,7 +15,7 @@
 /** Beyond these bounds, the oldest change counts as synced. */
 #define MAX_CHANGES 4096
 #define MAX_KEPT_BYTES (1 << 30)
-/** Marks the number that stands for a deleted inode, whose own number may be used again. */
+/** This bit marks a number that stands for a deleted inode, because the kernel may use the inode's own number again. */
 #define DELETED (1ul << 63)
 
 enum kind { CREATION, DELETION, RENAME };
@@ -27,20 +31,20 @@ struct change {
   /** Only a rename has a source. */
   struct entry target, source;
 };
-/** A shared mapping of a file, which the tracer of the node's next process continues. */
+/** The table is a shared mapping of a file, which the tracer of the node's next process continues. */
 static struct table {
-  /** The latest change of all, of those that a journal would have committed, and of those that a bound has dropped. */
+  /** These number the latest change, the latest that a journal would have committed, and the latest that was dropped at a bound. */
   uint64_t latest, committed, forgotten;
   uint64_t used_slots;
   struct change changes[MAX_CHANGES];
 } *table;
 #define EACH_SLOT for (struct change *each = table->changes; each < table->changes + table->used_slots; each++)
 
-/** The process that has made the change in each slot, or 0 if that was before this tracer. */
+/** For each slot, this is the process that made its change, or 0 if that was before this tracer started. */
 static pid_t writers[MAX_CHANGES];
-/** The change whose call is under way. No other call that stops for the tracer begins meanwhile. */
+/** This is the change whose call is under way. No other call that stops for the tracer begins meanwhile. */
 static struct change *running;
-/** That call removes the last name of a file of which only a copy is kept. */
+/** This is true if that call removes the last name of a file of which only a copy is kept. */
 static bool frees_inode;
 static struct timespec committed_at;
 
@@ -132,7 +136,7 @@ static struct change *take_slot(void) {
   }
 }
 
-/** A name that a call has as an argument. Outside of the data, its entry has no folder and it has no path. */
+/** A name that a call has as an argument. If the name is outside of the data, `entry.folder` is 0 and `path` is empty. */
 struct place {
   struct entry entry;
   uint64_t bytes, links;
@@ -217,7 +221,7 @@ void folders_after_call(const struct tracee *tracee, int64_t result) {
   if (!running) return;
   bool is_folder = S_ISDIR(running->target.mode), is_rmdir = tracee->call == SYS_rmdir || tracee->call == SYS_unlinkat;
   if (result < 0) release(running);
-  // An undo would bring it back without its files.
+  // An undo would bring the folder back without its files.
   else if (is_folder && running->kind == DELETION && !is_rmdir) shadow_problem = "has moved a folder out of its data";
   else if ((is_folder || frees_inode) && !is_exchange(tracee)) mark_deleted(running->target.inode, running->number);
   running = NULL;
