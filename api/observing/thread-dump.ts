@@ -1,4 +1,4 @@
-// What the threads of a node were doing, as text (ADR 152). A sidecar writes it, and chaos/report/thread-groups.ts reads it.
+// What the threads of a node were doing, as text (ADR 15). A sidecar writes it, and chaos/report/evidence/thread-groups.ts reads it.
 // Each process has a heading, then notes for the reader, and then its threads as Go or the JVM prints them.
 
 export interface ThreadDump {

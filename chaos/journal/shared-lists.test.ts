@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { runJson } from '../report/json.ts'
+import { runJson } from '../report/formats/json.ts'
 import type { RunRecord } from './record.ts'
 import { parseRunRecord } from './record-file.ts'
 

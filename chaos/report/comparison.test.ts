@@ -85,7 +85,7 @@ test('the page has the table and the findings of every run, and no external reso
   const ids = [...comparisonHtml(all).matchAll(/ id="([^"]+)"/g)].map(([, id]) => id)
   expect(ids).toHaveLength(all.runs.reduce((sum, { verdict }) => sum + verdict.findings.length, 0))
   expect(new Set(ids).size).toBe(ids.length)
-  expect(comparisonHtml(all).match(/<details open="">/g)).toHaveLength(2)
+  expect(comparisonHtml(all).match(/<details open>/g)).toHaveLength(2)
 })
 
 test('JUnit has a suite for each run, and its values', () => {

@@ -9,7 +9,7 @@ import { lifePhases } from '../../api/observing/life-phases.ts'
 import type { ProgramCode } from './code.ts'
 import { plainName } from './names.ts'
 
-/** The layout of `struct point` in native/breakpoints.c, in bytes. */
+/** The layout of `struct point` in native/faults/breakpoints.c, in bytes. */
 const POINT = { offset: 0, reachedAt: 8, isCounted: 17, isFunction: 18, phases: 19, blocks: 20, size: 24 }
 /** The tracer counts the blocks of a function up to this number. */
 const REGULAR_BLOCKS = 3

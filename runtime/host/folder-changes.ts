@@ -1,4 +1,4 @@
-// Reads the table in which native/folders.c records the unsynced changes of folders, and undoes them.
+// Reads the table in which native/faults/folders.c records the unsynced changes of folders, and undoes them.
 import {
   chownSync,
   closeSync,

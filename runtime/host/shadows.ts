@@ -1,4 +1,4 @@
-// Reads the folder in which the tracer keeps what the disk has of each file with unsynced changes. native/shadow.c defines its files.
+// Reads the folder in which the tracer keeps what the disk has of each file with unsynced changes. native/faults/shadow.c defines its files.
 import {
   type BigIntStats,
   closeSync,

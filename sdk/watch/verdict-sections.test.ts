@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Finding } from '../../api/results/verdict.ts'
-import { statusLines } from '../../chaos/report/status-lines.ts'
+import { statusLines } from '../../chaos/report/formats/status-lines.ts'
 import { verdictSections } from './verdict-sections.ts'
 
 test('reads the lines of a status, and puts the groups first that need attention', () => {

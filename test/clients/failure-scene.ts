@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
-import { groupThreads } from '../../chaos/report/thread-groups.ts'
+import { groupThreads } from '../../chaos/report/evidence/thread-groups.ts'
 import { readRunFolder } from '../../sdk/run-folder/files.ts'
 import { pastRuns } from '../../sdk/run-folder/store.ts'
 import type { CommandLine } from '../local/command-line.ts'

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { POLL_MS } from '../../chaos/history/constants.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
-import { blockDelays } from '../../chaos/report/html/delays.ts'
+import { blockDelays } from '../../chaos/report/html/figures/delays.ts'
 
 const text = gunzipSync(
   readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url)),

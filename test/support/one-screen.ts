@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest'
 import type { Verdict } from '../../api/results/verdict.ts'
-import { type SummaryOptions, summaryLines } from '../../chaos/report/summary.ts'
+import { type SummaryOptions, summaryLines } from '../../chaos/report/terminal/summary.ts'
 import { widthOf } from '../../foundation/text/width.ts'
 
 /** Asserts that a pass takes at most 22 lines of 80 columns, and any other result 30. Returns the text. */

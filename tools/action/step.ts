@@ -3,7 +3,7 @@ import { join, relative } from 'node:path'
 import type { SearchReport } from '../../api/results/search.ts'
 import type { Comparison, Result, Verdict } from '../../api/results/verdict.ts'
 import { tallyText } from '../../chaos/report/comparison.ts'
-import { comparisonMarkdown, markdownText } from '../../chaos/report/comparison-markdown.ts'
+import { comparisonMarkdown, markdownText } from '../../chaos/report/formats/comparison-markdown.ts'
 import { resultWords } from '../../chaos/report/outcome.ts'
 
 export const ACTION_RESULT_FILE = 'result.json'

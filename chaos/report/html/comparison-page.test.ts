@@ -19,7 +19,10 @@ const withoutStates: RecordChange = ({ samples }) => {
 }
 const healthy = judgeWith()
 const stateless = judgeWith(withoutStates)
-const oneOfTwoStateless = combineVerdicts(healthy.testnet, [healthy, { ...stateless, testnet: 'other' }], [])
+const oneOfTwoStateless = combineVerdicts(healthy.testnet, [healthy, { ...stateless, testnet: 'other' }], {
+  findings: [],
+  gaps: [],
+})
 const withAbsentNode = { ...healthy, untestedNodes: [{ node: 'e', text: 'e was not tested' }] }
 
 test('a check that has passed has a tick, and one that had nothing to check has an empty cell', () => {

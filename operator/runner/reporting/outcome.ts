@@ -11,7 +11,7 @@ import type { CountedFault, JournalProgress } from '../../../chaos/progress/prog
 import { experimentPhaseOf } from '../../../chaos/progress/run-phase.ts'
 import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
 import { figureOf } from '../../../chaos/report/outcome.ts'
-import { verdictSummaryLines } from '../../../chaos/report/status-lines.ts'
+import { verdictSummaryLines } from '../../../chaos/report/formats/status-lines.ts'
 import { secondsText } from '../../../foundation/text/format.ts'
 
 /** The runner's fields of the status (api/cluster/status.ts). */

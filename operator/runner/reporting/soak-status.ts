@@ -3,7 +3,7 @@
 import { conditionMessage } from '../../../api/cluster/conditions.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'
 import type { JournalProgress } from '../../../chaos/progress/progress.ts'
-import { verdictSummaryLines } from '../../../chaos/report/status-lines.ts'
+import { verdictSummaryLines } from '../../../chaos/report/formats/status-lines.ts'
 import { countRounds } from '../../../chaos/soak/state.ts'
 import { checkStoredExperiment, type StoredExperiment } from '../../chaos/stored-experiment.ts'
 import { endPhase, type RunnerStatus, statusRefused, statusWhile } from './outcome.ts'

@@ -40,7 +40,7 @@ const groupByKind = new Map(
 )
 export const groupOfKind = (kind: string): string => groupByKind.get(kind) ?? 'other events'
 
-export interface TimelineCell {
+interface TimelineCell {
   readonly text: string
   readonly className?: string
   /** This word is highlighted before the text. */
