@@ -1,4 +1,5 @@
-// What users ask a Bitcoin node about a block and its outputs (developer.bitcoin.org, "RPC API Reference").
+// Asks a Bitcoin node what users would ask about a block and its outputs, so that a run can compare the answers of all
+// nodes. Source: developer.bitcoin.org, "RPC API Reference".
 
 import { z } from 'zod'
 import type { BlockRef } from '../../api/observing/observation.ts'
@@ -11,6 +12,7 @@ import {
 } from '../observer/api-survey.ts'
 import type { BitcoinDialect } from './dialect.ts'
 
+/** These fields are left out of the comparison, each for the given reason. */
 const varying = {
   confirmations: 'it grows with each block',
   nextblockhash: 'it changes with the blocks above',
@@ -25,7 +27,7 @@ interface Reply {
   readonly result: unknown
 }
 
-/** Asks about a block, and returns the replies that are no errors. */
+/** Asks about a block, and returns the replies that are not errors. */
 async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rpc): Promise<Reply[]> {
   const replies: Reply[] = []
   const ask = (isKept: boolean, method: string, ...params: unknown[]) => {
@@ -50,6 +52,10 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rp
   return replies
 }
 
+/**
+ * Returns the survey of a Bitcoin node: which requests to send about a block, and which parts of the answers to
+ * compare.
+ */
 export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
   return {
     async survey(block, survey) {
@@ -61,9 +67,10 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
       for (const { kind, request, result } of replies) {
         const add = (name: string, value: unknown) => survey.add(kind, request, { name, value, height: block.height })
         const { txid, blockhash, confirmations, nextblockhash } = Object(result)
-        // An answer belongs to the block that it names, so that name is compared by itself.
+        // An answer is compared only with others that name the same block, so the name of that block is compared
+        // separately.
         if (blockhash) add(`the block of transaction ${txid}`, blockhash)
-        // The block is on the node's chain, but an index may still place a transaction in one that was reverted.
+        // The block is on the node's chain, but an index may still place a transaction in a block that was reverted.
         const isCounted = kind.startsWith('getblock') ? confirmations !== undefined : confirmations > 0
         if (hasOneHead && isCounted) add('the height that `confirmations` implies', head.height - confirmations + 1)
         if (hasOneHead && next && nextblockhash)

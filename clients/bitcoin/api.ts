@@ -1,4 +1,6 @@
-// Asks a node of Bitcoin or of one of its forks. Only with the starting blocks does it assume that blocks have Bitcoin's format.
+// Reads a node of Bitcoin or of one of its forks. The *starting blocks* are the first blocks of a chain, which Trellis
+// makes itself (preset/blocks.ts). Only on a chain that has them does this code assume that blocks have Bitcoin's
+// format.
 import { z } from 'zod'
 import { pause } from '../../foundation/async/pause.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
@@ -13,7 +15,7 @@ import { readListedBlock, readRawBlock } from './queries.ts'
 import { bitcoinWallet } from './wallet.ts'
 
 const START_RETRY_MS = 200
-/** An error code of the API. */
+/** The API answers a request for a pruned block with this error code. */
 const PRUNED = -1
 
 const count = z.int().min(0)
@@ -22,21 +24,23 @@ const peersSchema = z.array(z.object({ addr: z.string(), inbound: z.boolean() })
 const poolSchema = z.object({ size: count, bytes: count })
 const totalsSchema = z.object({ timemillis: count })
 
+/** Returns the reader of Bitcoin Core or one of its forks. */
 export const bitcoinApi = (parts: ChainApiParts): ChainApi =>
   apiOfDialect(parts, bitcoindDialect(parts), parts.config.client.speaks?.startingBlocks === true)
 
+/** Returns the reader of btcd, whose chain always has the starting blocks. */
 export const btcdApi = (parts: ChainApiParts): ChainApi => apiOfDialect(parts, btcdDialect(parts), true)
 
 function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBlocks: boolean): ChainApi {
   const { config, log, peerAt, connections } = parts
   const validators = new Set(config.genesis.validators.map(({ publicKey }) => publicKey))
   let version: string | undefined
-  /** Why it does not take the starting blocks. */
+  /** This says why the client refuses the starting blocks, if it does. */
   let problem: string | undefined
 
   const readBlock = hasStartingBlocks ? readRawBlock : readListedBlock
 
-  /** The list is empty for a block that the client has pruned. */
+  /** Returns the block at a height as a list of one, or an empty list if the client has pruned it. */
   async function blockAt(height: number): Promise<ClientBlock[]> {
     const id = await rpc.ask(hash, 'getblockhash', height)
     const block = await readBlock(rpc, id).catch(error => {
@@ -71,7 +75,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
    * a peer while it is behind, which would make the start of a testnet a matter of luck.
    */
   async function waitForPeers(signal: AbortSignal): Promise<void> {
-    // A peer that takes longer to start may never do so.
+    // A peer that takes longer than this to start may never start at all.
     const withinMs = config.client.startTimeoutMs
     const { firstPeers = 0 } = config.nodes.find(({ name }) => name === config.name) ?? {}
     for (

@@ -1,4 +1,4 @@
-// Bitcoin Core and its forks: JSON-RPC over HTTP.
+// Talks to Bitcoin Core and its forks, which serve JSON-RPC over HTTP.
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/async/pause.ts'
@@ -12,9 +12,9 @@ import { STARTING_HEIGHT, startingBlock } from './preset/blocks.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
 const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
-/** The time for which the client keeps a request for the next block. */
+/** The client holds a request for the next block open for at most this time. */
 const WAIT_MS = 1_000
-/** Every second nonce is good. */
+/** The search for a nonce gives up after this many tries. On regtest, every second nonce is good. */
 const MAX_NONCES = 64
 
 const chainSchema = z.object({ bestblockhash: bitcoinHash, blocks: z.int().min(0) })
@@ -27,7 +27,10 @@ export function bitcoindDialect({ config: { client } }: ChainApiParts): BitcoinD
   const ask: BitcoinDialect['ask'] = async (schema, method, ...params) =>
     parseResult(schema, method, await callRpc(target, { method, params }, limits))
 
-  /** Forks measure work with other hash functions, so the client decides which nonce is the first good one. */
+  /**
+   * Submits a block with one nonce after another. Forks measure work with other hash functions, so only the client can
+   * tell which nonce is good.
+   */
   async function submitSolved(block: Block): Promise<void> {
     for (let tries = 1; ; tries++, block.nonce++) {
       const refusal = await ask(z.string().nullish(), 'submitblock', block.toHex()).catch(error => {

@@ -1,4 +1,4 @@
-// btcd: the sidecar builds its blocks from templates.
+// Talks to btcd, and builds its blocks from the templates that it gives.
 import { type Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import type { ChainApiParts } from '../observer/chain-api.ts'
@@ -7,9 +7,11 @@ import { BtcdRpc } from './btcd-rpc.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
 import { type BlockTemplate, makeBlock, startingBlocks } from './preset/blocks.ts'
 
-/** An error code of the API. */
+/** btcd refuses a template with this error code while it downloads the chain. */
 const DOWNLOADING = -10
-/** A node whose newest block is older counts as one that downloads the chain, and gives no templates. */
+/**
+ * If its newest block is older than this, btcd assumes that it is still downloading the chain, and gives no templates.
+ */
 const STALE_SECONDS = 24 * 3_600
 
 const count = z.int().min(0)
@@ -32,18 +34,18 @@ const templateSchema = z.object({
 export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect {
   const rpc = new BtcdRpc(config)
 
-  /** What a block on the client's head contains, if it is made at this time of the chain. */
+  /** Returns the contents of a block on top of the client's head. `madeAt` is the chain time in milliseconds. */
   async function template(madeAt: number): Promise<BlockTemplate> {
     try {
-      const given = await rpc.ask(templateSchema, 'getblocktemplate', { capabilities: ['coinbasevalue'] })
-      const commitment = given.default_witness_commitment
+      const answer = await rpc.ask(templateSchema, 'getblocktemplate', { capabilities: ['coinbasevalue'] })
+      const commitment = answer.default_witness_commitment
       return {
-        previous: given.previousblockhash,
-        height: given.height,
-        version: given.version,
-        bits: Number.parseInt(given.bits, 16),
-        seconds: Math.max(given.curtime, given.mintime),
-        transactions: given.transactions.map(({ data }) => Transaction.fromHex(data)),
+        previous: answer.previousblockhash,
+        height: answer.height,
+        version: answer.version,
+        bits: Number.parseInt(answer.bits, 16),
+        seconds: Math.max(answer.curtime, answer.mintime),
+        transactions: answer.transactions.map(({ data }) => Transaction.fromHex(data)),
         commitment: commitment === undefined ? undefined : Buffer.from(commitment, 'hex'),
       }
     } catch (error) {
@@ -52,7 +54,7 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
       const { height, time, bits, version } = await rpc.ask(headerSchema, 'getblockheader', best.hash, true)
       const seconds = Math.floor(madeAt / 1_000)
       if (seconds - time < STALE_SECONDS) throw error
-      // The first block after the starting ones, or after a long time without nodes.
+      // This is the first block after the starting blocks, or the first after a long time in which no node ran.
       const previous = best.hash
       return { previous, height: height + 1, version, bits: Number.parseInt(bits, 16), seconds, transactions: [] }
     }
@@ -83,6 +85,6 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
   }
 }
 
-/** 260200 is 0.26.2. */
+/** Formats btcd's version number: 260200 becomes 0.26.2. */
 const versionText = (version: number): string =>
   [1_000_000, 10_000, 100].map(unit => Math.floor(version / unit) % 100).join('.')

@@ -7,27 +7,31 @@ import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
-/** A block of 4 MB, in hex. */
+/** The largest answer is a block of 4 MB, in hex. */
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
-/** btcd makes it at its first start, and signs it itself. */
+/** btcd makes this self-signed certificate at its first start. */
 const CERTIFICATE = 'rpc.cert'
 
-/** An answer, or a notification, which has no id. */
+/** A message is either an answer or a notification, which has no id. */
 const messageSchema = rpcAnswerSchema.extend({ id: z.int().nullish() })
 
+/** Makes calls over one WebSocket, which it opens at the first call and again after it has closed. */
 export class BtcdRpc {
   readonly #config: Pick<ObservedNode, 'client' | 'dataDir'>
-  readonly #asked = new Map<number, PromiseWithResolvers<unknown>>()
+  readonly #pendingAnswers = new Map<number, PromiseWithResolvers<unknown>>()
   #socket: Promise<WebSocket> | undefined
   #lastId = 0
-  /** Called for each new block. */
+  /** This is called for each new block. */
   onBlock = (): void => {}
 
   constructor(config: Pick<ObservedNode, 'client' | 'dataDir'>) {
     this.#config = config
   }
 
-  /** @throws RpcError for an error that the client answers with, Error when it does not answer */
+  /**
+   * Makes a call, and parses its result.
+   * @throws RpcError for an error that the client answers with, Error when it does not answer
+   */
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     this.#socket ??= this.#connect()
     const socket = await this.#socket.catch(error => {
@@ -52,13 +56,13 @@ export class BtcdRpc {
     const answer = Promise.withResolvers<unknown>()
     const late = new Error(`no answer to ${method} within ${QUERY_WITHIN_MS / 1_000} s`)
     const timer = setTimeout(() => answer.reject(late), QUERY_WITHIN_MS)
-    this.#asked.set(id, answer)
+    this.#pendingAnswers.set(id, answer)
     try {
       socket.send(JSON.stringify({ jsonrpc: '1.0', id, method, params }))
       return await answer.promise
     } finally {
       clearTimeout(timer)
-      this.#asked.delete(id)
+      this.#pendingAnswers.delete(id)
     }
   }
 
@@ -66,7 +70,7 @@ export class BtcdRpc {
     const { client, dataDir } = this.#config
     const socket = new WebSocket(`wss://${client.host}:${client.api}/ws`, {
       ca: readFileSync(join(dataDir, CERTIFICATE)),
-      // It names the machine, not the address.
+      // The certificate names the machine, and not the address that is dialed.
       checkServerIdentity: () => undefined as never,
       auth: `trellis:${client.password}`,
       handshakeTimeout: QUERY_WITHIN_MS,
@@ -75,19 +79,19 @@ export class BtcdRpc {
     const opened = Promise.withResolvers<void>()
     socket.on('open', opened.resolve)
     socket.on('error', opened.reject)
-    socket.on('message', data => this.#take(String(data)))
+    socket.on('message', data => this.#handleMessage(String(data)))
     socket.on('close', () => this.#end(new Error('the client closed the connection')))
     await opened.promise
     await this.#send(socket, 'notifyblocks', [])
     return socket
   }
 
-  #take(text: string): void {
+  #handleMessage(text: string): void {
     try {
       const { id, result, error } = messageSchema.parse(JSON.parse(text))
       if (typeof id !== 'number') this.onBlock()
-      else if (error) this.#asked.get(id)?.reject(new RpcError(error))
-      else this.#asked.get(id)?.resolve(result)
+      else if (error) this.#pendingAnswers.get(id)?.reject(new RpcError(error))
+      else this.#pendingAnswers.get(id)?.resolve(result)
     } catch (error) {
       this.#end(error as Error)
     }
@@ -96,6 +100,6 @@ export class BtcdRpc {
   #end(reason: Error): void {
     this.close()
     this.#socket = undefined
-    for (const answer of this.#asked.values()) answer.reject(reason)
+    for (const answer of this.#pendingAnswers.values()) answer.reject(reason)
   }
 }

@@ -1,6 +1,9 @@
-// Sends from the coins of the starting blocks. An account of the workload is one coin, which is spent again and again.
+// Sends the workload's payments from the coins of the starting blocks. An account of the workload is one coin, which is
+// spent again and again. Its *cursor* names the output that holds the coin now (see `parseCoin`).
+
 import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { canPayFee, coinEffects, firstCursor, makePayment, movedCoin, PAYMENT_FEE } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 import { STARTING_HEIGHT } from './preset/blocks.ts'
@@ -14,7 +17,7 @@ type Cursors = ReadonlyMap<number, string>
 export class CoinPayments {
   readonly #rpc: BitcoinDialect
   readonly #coins: readonly number[]
-  /** The cursors after recent heads, so that a search reads only the blocks above. */
+  /** The cursors are kept for recent heads, by block hash, so that a search reads only the blocks above such a head. */
   readonly #known = new Map<string, Cursors>()
   #search: Promise<Cursors> | undefined
 
@@ -33,7 +36,11 @@ export class CoinPayments {
       this.#search = undefined
     })
     const found = await this.#search
-    return accounts.map(account => found.get(this.#coins[account]!)!).map(at => (canPayFee(at) ? at : null))
+    return accounts.map(account => {
+      const coin = this.#coinOf(account)
+      const cursor = required(found.get(coin), 'the cursor of coin', coin)
+      return canPayFee(cursor) ? cursor : null
+    })
   }
 
   send({ run, orders, budget }: SendRequest): Promise<(SentTransaction | UnsentOrder)[]> {
@@ -44,12 +51,16 @@ export class CoinPayments {
         if (spent === undefined) return unsent('the node did not accept the payment before it')
         if (!canPayFee(spent)) return unsent('fees have used up its coin: start a new testnet')
         if (budget !== undefined && (index + 1) * PAYMENT_FEE > Number(budget)) return unsent('the budget is spent')
-        return this.#pay(this.#coins[account]!, spent, run, serial)
+        return this.#pay(this.#coinOf(account), spent, run, serial)
       })
       latest.set(account, result)
       return result
     })
     return Promise.all(results)
+  }
+
+  #coinOf(account: number): number {
+    return required(this.#coins[account], 'the coin of account', account)
   }
 
   async #pay(coin: number, cursor: string, run: string, serial: number): Promise<SentTransaction | UnsentOrder> {
@@ -58,7 +69,7 @@ export class CoinPayments {
     const outcome = await this.#rpc
       .ask(bitcoinHash, 'sendrawtransaction', payment.toHex())
       .then(() => ({ outcome: 'ok' as const }), outcomeOfError)
-    const next = movedCoin(payment, effects.id)!.cursor
+    const next = required(movedCoin(payment, effects.id), 'the coin of a payment').cursor
     return { kind: 'send', ...outcome, ...effects, next, cost: String(PAYMENT_FEE) }
   }
 
@@ -74,7 +85,7 @@ export class CoinPayments {
       for (const moved of transactions.map(each => movedCoin(each)).reverse())
         if (moved && missing.delete(moved.coin)) found.set(moved.coin, moved.cursor)
       hash = parent
-      // From here on it is cheaper to ask which coins were never spent.
+      // After one block for each coin, it is cheaper to ask the node which coins were never spent.
       if (head.height - height !== this.#coins.length) continue
       for (const coin of missing) if ((await readCoin(this.#rpc, firstCursor(coin))) !== null) missing.delete(coin)
     }

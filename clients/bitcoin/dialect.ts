@@ -1,11 +1,14 @@
-// What differs between the APIs of Bitcoin's clients.
+// A *dialect* hides what differs between the APIs of Bitcoin's clients.
 import { z } from 'zod'
 import type { Mark } from './preset/blocks.ts'
 
 export const bitcoinHash = z.string().regex(/^[0-9a-f]{64}$/)
 
 export interface BitcoinDialect {
-  /** @throws RpcError for an error that the client answers with, Error when it does not answer */
+  /**
+   * Makes a call, and parses its result.
+   * @throws RpcError for an error that the client answers with, Error when it does not answer
+   */
   ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>>
   best(): Promise<{ readonly hash: string; readonly height: number }>
   version(): Promise<string>
@@ -13,6 +16,6 @@ export interface BitcoinDialect {
   follow(onBlock: () => void, signal: AbortSignal): void
   /** Gives the client the starting blocks that it lacks. */
   begin(): Promise<void>
-  /** Adds a block to the client's head; absent where `exec.produce` does that. */
+  /** Adds a block on top of the client's head. It is absent where `exec.produce` makes the blocks. */
   produce?(mark: Mark): Promise<undefined>
 }

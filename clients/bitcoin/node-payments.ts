@@ -6,15 +6,22 @@ import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/worklo
 import { METHOD_NOT_FOUND, RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 
-/** In coins. It is above the dust limit of Dogecoin, the highest that we know. */
+/** The amount is in whole coins. It is above the dust limit of Dogecoin, which is the highest that we know. */
 const AMOUNT = 0.01
-/** The wallet has no coins, no keys or no fee rate (-4, -6, -12), is locked (-13), or there is not exactly one (-18, -19). */
+/**
+ * These error codes say that the wallet has no coins, keys or fee rate (-4, -6, -12), that it is locked (-13), or that
+ * the node does not have exactly one wallet (-18, -19).
+ */
 const CANNOT_PAY: readonly number[] = [-4, -6, -12, -13, -18, -19, METHOD_NOT_FOUND]
 const NO_LIMIT = "Trellis cannot limit the fees that a node's wallet pays: send with `exec.submit`"
 
 const cannotPay = (error: unknown): error is RpcError => error instanceof RpcError && CANNOT_PAY.includes(error.code)
 const withFix = (why: string): string => `fund the node's wallet, or set \`api.startingBlocks\` (${why})`
 
+/**
+ * Returns the sending half of a wallet, in which the node pays an address of its own. It refuses to send with a budget,
+ * because Trellis cannot limit the node's fees.
+ */
 export function nodePayments(rpc: BitcoinDialect, isReadOnly = false) {
   let address: string | undefined
 

@@ -1,7 +1,9 @@
 // What the observer and the wallet read from a Bitcoin node.
+
 import { Block, type Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import type { Commitments } from '../../api/workload/operations.ts'
+import { required } from '../../foundation/required.ts'
 import { parseCoin } from './coins.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './dialect.ts'
 import { hashBytes, markOf } from './preset/blocks.ts'
@@ -22,17 +24,17 @@ const hashText = (bytes: Uint8Array): string => Buffer.from(bytes).reverse().toH
 /** Reads a block of Bitcoin's format. The transactions are those after the coinbase. */
 export async function readRawBlock(rpc: BitcoinDialect, id: string) {
   const block = Block.fromHex(await rpc.ask(hex, 'getblock', id, 0))
-  const parent = hashText(block.prevHash!)
-  const all = block.transactions!
+  const parent = hashText(required(block.prevHash, 'the parent hash of block', id))
+  const all = required(block.transactions, 'the list of transactions of block', id)
   const commitments = (): Commitments => ({
     format: 'raw',
-    claimed: { hash: id, merkleroot: hashText(block.merkleRoot!) },
+    claimed: { hash: id, merkleroot: hashText(required(block.merkleRoot, 'the Merkle root of block', id)) },
     computed: { hash: block.getId(), merkleroot: hashText(Block.calculateMerkleRoot(all)) },
   })
   return { parent, seconds: block.timestamp, mark: markOf(block), transactions: all.slice(1), commitments }
 }
 
-/** Reads a block of any fork, with only the ids of those transactions. */
+/** Reads a block of any fork of Bitcoin. It returns only the ids of the transactions after the coinbase. */
 export async function readListedBlock(rpc: BitcoinDialect, id: string) {
   // Without a second parameter, old and new versions answer alike.
   const { previousblockhash: parent, merkleroot, time: seconds, tx } = await rpc.ask(blockSchema, 'getblock', id)

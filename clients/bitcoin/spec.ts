@@ -1,12 +1,12 @@
-// What a Testnet can say of Bitcoin's clients, and what follows from it.
+// Declares what a Testnet can say about Bitcoin's clients, and what their chains promise.
 
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 export const bitcoinProtocol = {
   promises: { blocks: 'lottery', finality: 'none', offersTransactionsOnce: true },
   whyNoTwins: 'Bitcoin miners sign nothing',
-  // Among eleven blocks, headers must have different seconds.
+  // Among eleven blocks, the headers must have different seconds.
   blockInterval: { leastMs: 200, why: 'the times in block headers allow' },
-  // Those of btcd's simnet.
+  // These are the periods of btcd's simnet.
   periods: {
     halving: { field: 'every', usual: () => 210_000 },
     'coinbase-maturity': { field: 'lasts', usual: () => 100 },

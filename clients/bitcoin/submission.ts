@@ -3,9 +3,12 @@ import { type SendResult, unjudgedAfter, unknownAfter } from '../../api/workload
 import { RpcError } from '../observer/json-rpc.ts'
 import { type BitcoinDialect, bitcoinHash } from './dialect.ts'
 
-/** The code of a definite refusal. */
+/** A node answers with this error code when it definitely refuses a transaction. */
 const REJECTED = -26
-/** The code for missing inputs. A transaction that is in a block can get it too, so it is a refusal only of a new one. */
+/**
+ * This error code means that inputs are missing. A transaction that is already in a block can get it too, so it counts
+ * as a refusal only for a new transaction.
+ */
 const UNVERIFIED = -25
 
 type Outcome = Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'>
@@ -13,7 +16,7 @@ type Outcome = Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'>
 /** Returns the outcome of a `sendrawtransaction` that has thrown this error. */
 export function outcomeOfError(error: Error, refusals = [REJECTED]): Outcome {
   const reason = error.message
-  // btcd gives the same code for a transaction that it has.
+  // btcd gives the same code for a transaction that it already has.
   const isKnown = /already[ -](have|in|known)/.test(reason)
   const isRefused = error instanceof RpcError && refusals.includes(error.code) && !isKnown
   const isPoolFull = /mempool (full|min fee not met)/.test(reason)

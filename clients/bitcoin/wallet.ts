@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { hashKey } from '../../api/values/hash.ts'
 import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
 import { preparationPaidBy, type Wallet, type WalletQuery } from '../../api/workload/wallet.ts'
-import { admitsBlock } from '../observer/commitment-budget.ts'
+import { admitForCommitmentCheck } from '../observer/commitment-budget.ts'
 import { onWalletConnections } from '../observer/json-request.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { CoinPayments } from './coin-payments.ts'
@@ -14,7 +14,7 @@ import { readCoin, readListedBlock, readRawBlock } from './queries.ts'
 import { NODE_WALLETS } from './spec.ts'
 import { submitInOrder } from './submission.ts'
 
-/** Each item is a request of its own. */
+/** A batch is small, because each of its items is a separate request. */
 const BATCH = 64
 /** Bitcoin Core refuses a longer chain of unconfirmed transactions. */
 const MAX_CHAIN = 25
@@ -28,16 +28,17 @@ const transactionSchema = z.object({ blockhash: bitcoinHash.optional(), confirma
 export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | undefined, isReadOnly?: boolean): Wallet {
   const payments = coins ? new CoinPayments(rpc, coins) : nodePayments(rpc, isReadOnly)
 
-  /** `headers` lets the lookups of one call share their requests for heights. */
+  /** Finds a transaction by its id. `headers` lets the lookups of one call share their requests for heights. */
   async function lookUp(id: string, headers: Map<string, Promise<{ height: number }>>) {
     const answer = await rpc.ask(transactionSchema, 'getrawtransaction', hashKey(id), 1).catch(error => {
-      // A node cannot tell if it has no index, or is still building it.
+      // A node that has no index, or is still building it, cannot say whether the transaction exists.
       if (!(error instanceof RpcError) || error.code !== NOT_FOUND || error.message.includes('index')) throw error
     })
     const block = answer?.blockhash
-    if (block === undefined) return { found: answer ? 'pool' : 'nowhere' } as const
+    if (!answer) return { found: 'nowhere' } as const
+    if (block === undefined) return { found: 'pool' } as const
     // Bitcoin Core's index keeps the transactions of reverted blocks, also those that did not return to the pool.
-    if (answer!.confirmations === 0) return { found: 'nowhere' } as const
+    if (answer.confirmations === 0) return { found: 'nowhere' } as const
     const { height } = await headers.getOrInsertComputed(block, () =>
       rpc.ask(headerSchema, 'getblockheader', block, true),
     )
@@ -76,7 +77,7 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
         const { parent, transactions, commitments } = await (coins ? readRawBlock : readListedBlock)(rpc, hash)
         const executed = transactions.map(each => (typeof each === 'string' ? { id: each } : coinEffects(each)))
         const results = { hash, parent, height, transactions: executed }
-        return admitsBlock(executed.length) ? { ...results, commitments: commitments() } : results
+        return admitForCommitmentCheck(executed.length) ? { ...results, commitments: commitments() } : results
       } catch (error) {
         if (error instanceof RpcError) return null
         throw error

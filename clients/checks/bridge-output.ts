@@ -1,4 +1,4 @@
-// What a command of a bridge has printed, on this machine or in a pod.
+// Runs a command of a bridge, on this machine or in a pod, and returns what it printed.
 
 import { BRIDGE_COMMAND_WITHIN_MS, type ChainVariables } from '../../api/testnet/bridge.ts'
 import type { Exec } from '../../foundation/process/exec.ts'
@@ -6,10 +6,10 @@ import { endText } from '../../foundation/process/process-end.ts'
 import { Redactor } from '../../foundation/secrets/redaction.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 
-/** Enough for a list of the most transfers. */
+/** The limit on stdout is enough for the longest allowed list of transfers. */
 const MAX_CHARS = { stdout: 8 * 1_024 ** 2, stderr: 4_096 }
 
-/** Runs a command, and resolves with its output. Rejects with the reason unless it succeeds in time. */
+/** Runs a command, and resolves with its output. It rejects with the reason unless the command succeeds in time. */
 export async function bridgeOutput(
   exec: Exec,
   words: readonly string[],
@@ -23,7 +23,7 @@ export async function bridgeOutput(
   })
   if (exit?.code === 0) return stdout
   if (!exit) throw new Error(`${name} did not end within ${BRIDGE_COMMAND_WITHIN_MS / 1_000} s`)
-  // Once the text is abridged, the journal would not recognise the rest of a key.
+  // Secrets are removed here, because the journal would not recognize the rest of a key once the text is shortened.
   const output = new Redactor(secretsIn({ env: { ...process.env, ...env } })).text(stderr.trim() || stdout)
   throw new Error(`${name} ${endText(exit.code, exit.signal, output)}`)
 }

@@ -1,4 +1,5 @@
-// A bridge as its file describes it: a command sends, and requests or commands list what each chain has.
+// Drives a bridge that the user's file describes: a command sends a transfer, and requests or commands list the
+// transfers on each chain.
 
 import { z } from 'zod'
 import { fillFirst } from '../../api/client/placeholders.ts'
@@ -15,6 +16,7 @@ import { findUnknownVariable } from '../../api/testnet/service.ts'
 import { parseExactJson, withLargeAsText } from '../../foundation/json/exact-json.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 import type { Exec } from '../../foundation/process/exec.ts'
+import { required } from '../../foundation/required.ts'
 import { requestErrorText } from '../generic/api-requests.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { bridgeOutput } from './bridge-output.ts'
@@ -33,7 +35,7 @@ const list = z.preprocess(
 )
 const LIST = `a list of at most ${MAX_TRANSFERS} objects with an \`id\`, and optionally a whole \`amount\``
 
-/** Returns the one direction of the bridge. */
+/** Returns the route for the single direction that such a bridge has. */
 export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>, exec: Exec): BridgeRoute {
   function filled<Fields>(field: string, fields: Fields, variables: ChainVariables): Fields {
     const unknown = findUnknownVariable(fields, variables)
@@ -43,7 +45,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
     )
   }
   async function ask(field: Field, variables: ChainVariables, signal: AbortSignal): Promise<unknown> {
-    const { command, ...request } = filled(field, bridge[field]!, variables)
+    const { command, ...request } = filled(field, required(bridge[field], "the bridge's field", field), variables)
     if (command) {
       const output = (await bridgeOutput(exec, command, variables, signal)).trim()
       return tryParseJson(output || '[]', parseExactJson) ?? output
@@ -60,7 +62,12 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
     hasTotals: bridge.locked !== undefined,
     async send({ amount }, { source, signal }) {
       const variables = { ...source, TRELLIS_AMOUNT: String(amount) }
-      await bridgeOutput(exec, filled('send', bridge.send!.command, variables), variables, signal)
+      await bridgeOutput(
+        exec,
+        filled('send', required(bridge.send, "the bridge's field `send`").command, variables),
+        variables,
+        signal,
+      )
     },
     async read({ source, destination, signal }) {
       async function answerOf<Value>(
@@ -75,7 +82,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
           `\`${field}\` must give ${(schema as unknown) === list ? LIST : 'a whole number'}, but gave ${shownJson(answer)}`,
         )
       }
-      // Payments first, so that each has its transfer.
+      // The payments are read first, so that the transfer of each is in the list that is read after them.
       const payments = {
         arrived: await answerOf('arrived', list, destination),
         refunded: await answerOf('refunded', list, source),

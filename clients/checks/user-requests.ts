@@ -8,9 +8,10 @@ import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
 
-/** Where a request goes. `client` is that of the node there, whose certificates and cookie apply. */
+/** The server to which a request goes. `client` describes the node there, whose certificates and cookie apply. */
 export interface CheckedServer {
-  readonly url: string
+  /** This is undefined for a node without endpoints, and each request then fails. */
+  readonly url: string | undefined
   readonly client?: ApiClient | undefined
 }
 
@@ -21,7 +22,10 @@ export function requestsTo({ url, client = {} }: CheckedServer, { headers }: Val
   return new ApiRequests({ ...(host !== undefined && { host }), isSelected, speaks })
 }
 
-/** Sends the request at `field`, and returns its `value`. @throws as `ApiRequests.send` does */
+/**
+ * Sends a request, and returns its `value`. `field` names the request in errors.
+ * @throws as `ApiRequests.send` does
+ */
 export async function requestValue(to: CheckedServer, field: string, request: ValueRequest, options: SendOptions = {}) {
   const requests = requestsTo(to, request)
   const { variables = {} } = options
@@ -30,7 +34,10 @@ export async function requestValue(to: CheckedServer, field: string, request: Va
   return text ? await requests.evaluate({ field: `${field}.value`, text, input, variables }, options) : input
 }
 
-/** Returns a function that makes one try of a check. It ends like a command, without an exit code after a timeout. */
+/**
+ * Returns a function that tries a check once. Its result has the form of a command's, and has no exit code after a
+ * timeout.
+ */
 export function requestSender(request: UserRequest, url: string, client?: ApiClient) {
   const { expect: text = 'true' } = request
   let last: { readonly value: unknown } | undefined
@@ -54,5 +61,5 @@ export function requestSender(request: UserRequest, url: string, client?: ApiCli
   }
 }
 
-/** Two answers must fit into the output that a record keeps. */
+/** Shortens an answer, because two of them must fit into the output that a record keeps. */
 const shown = (value: unknown): string => shownJson(value, 1_500)

@@ -1,6 +1,8 @@
-// What users ask a CometBFT node about a block (docs.cometbft.com, "RPC").
+// Asks a CometBFT node what users would ask about a block, so that a run can compare the answers of all nodes. Source:
+// docs.cometbft.com, "RPC".
 
 import { hash as digest } from 'node:crypto'
+import { required } from '../../foundation/required.ts'
 import {
   type ApiSurvey,
   type BlockSurvey,
@@ -30,7 +32,10 @@ type Params = Partial<Record<'height' | 'minHeight' | 'maxHeight' | 'hash' | 'pa
 
 const varying = { index: 'each node has its own setting for the attributes of events that it indexes' }
 
-/** Returns something with events as two parts, of which the one with the node's own settings is compared only at that node. */
+/**
+ * Splits a value that has events into two parts. The `index` flags follow the node's own settings, so that part is
+ * compared only with the same node's other answers.
+ */
 function partsWithEvents(name: string, value: object, height: number): ComparedPart[] {
   const indexed = JSON.stringify(value).match(/(?<="index":)(true|false)/g) ?? []
   return [
@@ -39,7 +44,10 @@ function partsWithEvents(name: string, value: object, height: number): ComparedP
   ]
 }
 
-/** The log of a failure may have paths of source files and addresses in memory, so ABCI leaves it out of consensus. */
+/**
+ * Returns the parts of a transaction's result. The log of a failure is dropped. It may have paths of source files and
+ * memory addresses, so ABCI leaves it out of consensus.
+ */
 const partsOfExecution = (index: number, result: Result, height: number): ComparedPart[] =>
   partsWithEvents(`the result of transaction ${index}`, result.code === 0 ? result : { ...result, log: '' }, height)
 
@@ -70,7 +78,10 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
   }
 }
 
-/** Adds the fields that decide whether the rest of an answer is compared, so that a node cannot escape by a wrong one. */
+/**
+ * Adds the fields that decide whether the rest of an answer is compared, so that a wrong value in one of them cannot
+ * hide the rest.
+ */
 function addForms(survey: BlockSurvey, height: number, summaries?: Summaries, commit?: Commit): void {
   if (!(Number(summaries?.last_height) > height)) return
   const add = (kind: string, name: string, value: unknown) =>
@@ -113,7 +124,8 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
       return named('the consensus parameters', result)
     case 'tx': {
       const { tx_result: executed, ...rest } = result as { tx_result: Result; height: string; index: number }
-      const name = `transaction ${Buffer.from(params.hash!, 'base64').toHex().toUpperCase()}`
+      const id = Buffer.from(required(params.hash, 'the hash in a request for a transaction'), 'base64')
+      const name = `transaction ${id.toHex().toUpperCase()}`
       return [
         { name, value: rest, height: Number(rest.height) },
         ...partsOfExecution(rest.index, executed, Number(rest.height)),
@@ -128,5 +140,9 @@ function partsOfResult(method: string, params: Params, result: unknown): Compare
 function askCometbftAll(target: ApiTarget, survey: BlockSurvey, isKept: boolean, all: [string, object][]) {
   const calls = all.map(([method, params]) => ({ method, params }))
   const results = callTogether(target, calls, limits)
-  return Promise.all(calls.map(({ method }, index) => survey.ask({ kind: method, isKept }, () => results[index]!)))
+  return Promise.all(
+    calls.map(({ method }, index) =>
+      survey.ask({ kind: method, isKept }, () => required(results[index], 'the result of call', index)),
+    ),
+  )
 }

@@ -1,4 +1,4 @@
-// Asks a CometBFT node over its JSON-RPC port.
+// Reads a CometBFT node through its JSON-RPC port.
 
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
@@ -24,24 +24,31 @@ import { nextTurn, type RankedValidator } from './turns.ts'
 import { changeKvstoreValidator } from './validator-changes.ts'
 import { keyValueWallet } from './wallet.ts'
 
-/** Blocks that `blockchain` returns at most. */
+/** The method `blockchain` returns at most this many blocks. */
 const BLOCKS_PER_REQUEST = 20
 const START_RETRY_MS = 100
 const RECONNECT_MS = 1_000
-/** The flag of a signature in a commit that votes for the block. */
+/** A signature in a commit has this flag if it votes for the block. */
 const SIGNED = 2
-/** Validators that `validators` returns at most. */
+/** The method `validators` returns at most this many validators. */
 const VALIDATORS_PER_REQUEST = 100
-/** The hash of an empty list, before and since v0.34. */
+/** These are the hashes of an empty list of evidence, before and since v0.34. */
 const NO_EVIDENCE = ['', createHash('sha256').digest('hex')]
 
-/** Trellis knows its own validators by their public keys, and attached ones by their addresses. */
+/**
+ * Returns the address of a validator. Trellis knows its own validators by their public keys, and attached ones by their
+ * addresses.
+ */
 const addressOf = (key: string): string => (/^[0-9a-f]{64}$/.test(key) ? cometbft.peerId(key) : key).toUpperCase()
 
+/**
+ * Returns the reader of a CometBFT node. It follows the validator set from block to block, so it keeps state between
+ * calls.
+ */
 export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const target = apiTargetOf(config.client)
-  /** Height of the oldest block that the client still has. */
+  /** This is the height of the oldest block that the client still has. */
   let oldest = 1
   const keys = [
     ...genesis.validators.map(each => each.publicKey),
@@ -55,7 +62,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const hasOurSettings = config.client.name === 'cometbft' && config.client.command !== undefined
   const calls = new CometbftCalls(target, hasOurSettings ? CALLS_PER_REQUEST : undefined)
   const batch = new BlockBatch(target)
-  /** The height of the last block that the client has announced, until the next poll. */
+  /** This is the height of the last block that the client has announced. The next poll clears it. */
   let announced: number | undefined
 
   async function ask<M extends CometbftMethod>(method: M, params?: object) {
@@ -63,18 +70,27 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     return result ? parseCometbftAnswer(method, result) : await askCometbft(target, method, params)
   }
 
-  /** A validator that joined with a key of its own is named by its address. */
+  /** Returns Trellis' key for a validator. One that joined with a key of its own is named by its address. */
   const keyOf = (address: string): string => findValidator(address) ?? address
-  /** `hash`: as in the headers. `upTo`: the newest block that was read. `next`: the turn after that block. */
+  /**
+   * This is the current validator set. `hash` is its hash in the headers, `upTo` is the newest block that was read, and
+   * `next` is the proposer's turn after that block.
+   */
   let known:
     | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
     | undefined
-  /** The newest block that was read, if another set must sign the one after it. `set` is that set, once it has been read. */
+  /**
+   * This is set if another validator set must sign the block after the newest one that was read. `after` is the height
+   * of that newest block, and `set` is the new set, once it has been read.
+   */
   let change: { readonly after: number; set?: ValidatorSet } | undefined
-  /** With keys that Trellis did not give them, it cannot tell which node a validator is. The weights of the file then count. */
+  /**
+   * If the validators have keys that Trellis did not give them, Trellis cannot tell which node each one is. The weights
+   * in the Testnet then count.
+   */
   let areKeysOurs = false
   let isSyncing = true
-  /** The names of the validators of the height at which the chain last stood still. */
+  /** These are the names of the validators at the height at which the chain last stood still. */
   let voters: { readonly height: number; readonly names: readonly string[] } | undefined
   let state: { readonly height: number; readonly root: string } | undefined
 
@@ -105,7 +121,10 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     known = { set: setOf(height, ranked), hash, upTo: height, next: nextTurn(ranked) }
   }
 
-  /** Reads a set before its first block, which never comes if it lacks a quorum. A node that syncs refuses that, so each poll tries. */
+  /**
+   * Reads a new set before its first block, because that block never comes if the set lacks a quorum. A node that is
+   * syncing refuses the request, so each poll tries again.
+   */
   async function readChange(): Promise<void> {
     const unread = change
     if (!unread || unread.set || isSyncing) return
@@ -113,7 +132,10 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     if (ranked) unread.set = setOf(unread.after + 1, ranked)
   }
 
-  /** Who did not sign the block, and the median time at which the others did: the next block's header has the same. */
+  /**
+   * Returns who did not sign the block, and the median time at which the others did. The next block's header has the
+   * same time.
+   */
   async function readCommit(height: number): Promise<Pick<ClientBlock, 'timestamp' | 'unsigned'>> {
     const { signed_header } = await ask('commit', { height: String(height) })
     const signed = signed_header.commit.signatures.filter(signature => signature.block_id_flag === SIGNED)
@@ -143,10 +165,10 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       announced = undefined
       batch.clear()
       if (!isSyncing) await batch.loadPoll(block)
-      const { node_info, sync_info, validator_info: own } = await ask('status')
-      if (claimed && own?.voting_power && findValidator(own.address) !== findValidator(config.name))
+      const { node_info, sync_info, validator_info: validatorInfo } = await ask('status')
+      if (claimed && validatorInfo?.voting_power && findValidator(validatorInfo.address) !== findValidator(config.name))
         throw new ContractError(
-          `it is the validator ${own.address}: give its group \`role: validator\`, and let the setup write that address into ${IDENTITIES_FILE}`,
+          `it is the validator ${validatorInfo.address}: give its group \`role: validator\`, and let the setup write that address into ${IDENTITIES_FILE}`,
         )
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
@@ -164,11 +186,16 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     },
     validators: () => (areKeysOurs ? (change?.set ?? known?.set) : undefined),
     async identity() {
-      const { node_info, validator_info: own } = await ask('status')
-      return { peerId: node_info.id, validator: own?.address ?? '', weight: Number(own?.voting_power ?? 0) }
+      const { node_info, validator_info: validatorInfo } = await ask('status')
+      return {
+        peerId: node_info.id,
+        validator: validatorInfo?.address ?? '',
+        weight: Number(validatorInfo?.voting_power ?? 0),
+      }
     },
     async consensus() {
-      // It has no round yet. In a state sync a Cosmos node has not even validators, and logs this request as an error.
+      // A syncing node has no round yet. In a state sync, a Cosmos node does not even have validators, and logs this
+      // request as an error.
       if (isSyncing) return undefined
       const { round_state: state } = await ask('consensus_state')
       const height = heightOfRound(state)
@@ -235,7 +262,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     time: () => askDateHeader(config.client),
     crashIn: failureIn,
     async start(onBlock, signal) {
-      // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
+      // Incoming connections of peers are held until the node answers, because a peer that is refused dials again only
+      // after 5 s.
       while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
       const onHeight = (height: number | undefined): void => {
         announced = height
@@ -247,17 +275,22 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 }
 
 /**
- * Block sync checks the signatures first, so a block with other results is the chain's. The same words about a proposal are no
- * failure, because its proposer may be the one with another state.
+ * These log lines say that a node has stopped for good. Block sync checks the signatures first, so a block whose
+ * results differ is the chain's real block. The same words about a proposal are no failure, because the proposer may be
+ * the one with the wrong state.
  */
 const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
 const STATE_SYNC_GIVEN_UP =
   /State sync failed|Failed to (bootstrap node with new state|store last seen commit|switch to (block|fast) sync)/
 
-/** After such a line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
+/**
+ * Returns the failure that a log line reports, if any. After such a line the process lives on and answers, but commits
+ * no more blocks. A line is plain text or JSON.
+ */
 function failureIn(line: string): string | undefined {
-  const what = GIVEN_UP.test(line) ? 'consensus failure' : STATE_SYNC_GIVEN_UP.test(line) && 'state sync failed'
-  if (!what) return undefined
+  const isConsensusFailure = GIVEN_UP.test(line)
+  if (!isConsensusFailure && !STATE_SYNC_GIVEN_UP.test(line)) return undefined
+  const what = isConsensusFailure ? 'consensus failure' : 'state sync failed'
   const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
   return `${what}: ${quoted ?? word ?? 'see its log'}`
 }
@@ -268,14 +301,14 @@ function openSocket(target: ApiTarget): WebSocket {
   return new WebSocket(target.url, { ...(tls as ClientOptions), ...options })
 }
 
-/** Subscribes to new blocks, and again whenever the connection ends. */
+/** Subscribes to new blocks, and subscribes again whenever the connection ends. */
 async function follow(
   target: ApiTarget,
   onBlock: (height: number | undefined) => void,
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    // The polls report a file of the credentials that cannot be read.
+    // If a file with credentials cannot be read, the polls report that.
     const socket = await Promise.try(openSocket, target).catch(() => pause(RECONNECT_MS, signal))
     if (!socket) continue
     const closed = Promise.withResolvers<void>()

@@ -17,7 +17,7 @@ const blockCalls = (low: number, high: number): Call[] => [
 
 export class BlockBatch {
   readonly #target: ApiTarget
-  /** The results that have not been taken, by their calls as JSON. */
+  /** These results have not been taken yet. The key is the call as JSON. */
   readonly #results = new Map<string, unknown>()
   #isRefused = false
 
@@ -30,13 +30,16 @@ export class BlockBatch {
     this.#results.clear()
   }
 
-  /** Requests what a poll reads, with this new block. @throws Error when the client does not answer in time */
+  /**
+   * Requests all that a poll reads, including the new block at height `block`.
+   * @throws Error when the client does not answer in time
+   */
   loadPoll(block: number | undefined): Promise<void> {
     const ofBlock: Call[] = block === undefined ? [] : [['abci_info', {}], ...blockCalls(block, block)]
     return this.#load([['status', {}], ...ofBlock, ['num_unconfirmed_txs', {}]])
   }
 
-  /** Requests a range of blocks in the same way, unless the poll has. */
+  /** Requests a range of blocks in one batch, unless the poll has already loaded it. */
   loadBlocks(low: number, high: number): Promise<void> {
     return this.#load(blockCalls(low, high))
   }
@@ -54,7 +57,7 @@ export class BlockBatch {
     }
   }
 
-  /** Returns the result of a call once; undefined when it has failed or was not in the batch. */
+  /** Returns the result of a call, and forgets it. Returns undefined if the call has failed or was not in the batch. */
   take(method: CometbftMethod, params: object = {}): unknown {
     const key = JSON.stringify([method, params])
     const result = this.#results.get(key)

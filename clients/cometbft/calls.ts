@@ -6,9 +6,12 @@ import { postJson } from '../observer/json-request.ts'
 import { RpcError, rpcAnswerSchema } from '../observer/json-rpc.ts'
 import { type CometbftAnswer, type CometbftMethod, limits, parseCometbftAnswer } from './rpc.ts'
 
-/** The default of `rpc.max_request_batch_size`. */
+/** This is the default of `rpc.max_request_batch_size`. */
 const USUAL_BATCH = 10
-/** Half the default of `rpc.max_body_bytes`. A node may close the connection of a longer request without an answer. */
+/**
+ * The parameters of a batch take at most half the default of `rpc.max_body_bytes`. A node may close the connection of a
+ * longer request without an answer.
+ */
 const MAX_PARAMS_CHARS = 500_000
 /** With this code a node refuses a batch that has too many calls or bytes, before it runs any of them. */
 const INVALID_REQUEST = -32600
@@ -17,7 +20,7 @@ const answersSchema = z.compile(z.array(rpcAnswerSchema.extend({ id: z.int().nul
 
 export class CometbftCalls {
   readonly target: ApiTarget
-  /** The most calls of one request. It shrinks to what the node allows. */
+  /** One request has at most this many calls. The number shrinks to what the node allows. */
   batch: number
 
   constructor(target: ApiTarget, batch = USUAL_BATCH) {
@@ -30,9 +33,10 @@ export class CometbftCalls {
     const results: (CometbftAnswer<M> | Error)[] = []
     while (results.length < all.length) {
       const rest = all.slice(results.length)
-      const some = rest.slice(0, Math.min(this.batch, Math.ceil(MAX_PARAMS_CHARS / JSON.stringify(rest[0]).length)))
-      // The rest would each wait for a silent node, beyond the time limit of the wallet's call.
-      results.push(...(await this.#request(method, some).catch((error: Error) => rest.map(() => error))))
+      const chunk = rest.slice(0, Math.min(this.batch, Math.ceil(MAX_PARAMS_CHARS / JSON.stringify(rest[0]).length)))
+      // One error fails all remaining calls. Otherwise each would wait for a silent node, beyond the time limit of the
+      // wallet's call.
+      results.push(...(await this.#request(method, chunk).catch((error: Error) => rest.map(() => error))))
     }
     return results
   }

@@ -24,7 +24,8 @@ function encode({ code, data, gas_wanted: wanted = '0', gas_used: used = '0' }: 
 
 /** Returns the root of the tree of RFC 6962 over at least one leaf. */
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
-  if (leaves.length === 1) return sha256(LEAF, leaves[0]!)
+  const [first] = leaves
+  if (first && leaves.length === 1) return sha256(LEAF, first)
   const split = 2 ** (31 - Math.clz32(leaves.length - 1))
   return sha256(INNER, merkleRoot(leaves.slice(0, split)), merkleRoot(leaves.slice(split)))
 }

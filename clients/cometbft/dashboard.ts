@@ -33,7 +33,7 @@ export const cometbftRow: DashboardSource['rows'][number] = {
       'Power that prevoted',
       'Share of the voting power whose prevotes each node has in its current round. It stays below two thirds without a quorum.',
       'percentunit',
-      // CometBFT 0.38 has reported 1.5.
+      // The value is clamped because CometBFT 0.38 has been seen to report 1.5.
       `clamp_max(${series.gauge('cometbft_consensus_round_voting_power_percent', { vote_type: 'prevote' })}, 1)`,
     ),
     graph(

@@ -10,7 +10,7 @@ import { cometbftTransactionId } from './transactions.ts'
 const attributeSchema = z.object({ key: z.string(), value: z.string().nullish() })
 const eventsSchema = z.array(z.object({ type: z.string(), attributes: z.array(attributeSchema).nullish() })).nullish()
 
-/** Returns no block above the last that the application has executed. */
+/** Returns the requested block with its results, or an empty list if the application has not executed it yet. */
 export async function readExecuted(target: ApiTarget, request: ExecutedRequest): Promise<ExecutedBlock[]> {
   const { last_block_height: last = 0, last_block_app_hash: lastRoot } = (await askCometbft(target, 'abci_info'))
     .response
@@ -19,9 +19,9 @@ export async function readExecuted(target: ApiTarget, request: ExecutedRequest):
   const at = { height: String(height) }
   const [{ block_id, block }, results, next] = await Promise.all([
     askCometbft(target, 'block', at),
-    // A node may be set up to discard them.
+    // A node may be set up to discard the results.
     askCometbft(target, 'block_results', at).catch(() => undefined),
-    // It has executed the next block only because the root in that header was its own.
+    // The next header has this node's state root, because the node would not have executed that block otherwise.
     height < last ? askCometbft(target, 'block', { height: String(height + 1) }) : undefined,
   ])
   const root = next ? next.block.header.app_hash : lastRoot?.toString('hex')
@@ -36,7 +36,10 @@ export async function readExecuted(target: ApiTarget, request: ExecutedRequest):
   return [{ ...executed, transactions, fields: executedFields(valuesOfEvents(begin, finalize, end)) }]
 }
 
-/** The log may have paths and addresses in memory, and is no part of consensus. */
+/**
+ * Returns the values of a result without its log, which may contain paths and memory addresses and is no part of
+ * consensus.
+ */
 const valuesOfResult = (result: CometbftTxResult): NamedValue[] => [
   ['`code`', String(result.code)],
   ['`codespace`', result.codespace ?? ''],

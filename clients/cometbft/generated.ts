@@ -7,10 +7,13 @@ const keysSchema = z
   .array(z.tuple([z.object({ priv_key: z.object({ value: z.base64() }) }), z.object({ address: z.hex() })]))
   .min(1)
 
-/** The second half of an ed25519 private key is the public key. */
+/** Returns the id of a node. The second half of an ed25519 private key is the public key. */
 const idOf = (privateKey: string): string => hash('sha256', Buffer.from(privateKey, 'base64').subarray(32)).slice(0, 40)
 
-/** Gives the folders to the nodes in order; undefined unless each has one. Each reader checks that order. */
+/**
+ * Assigns the folders to the nodes in order, and returns undefined unless every node has one. The reader of each node
+ * later checks that the order was right.
+ */
 export function findGeneratedIdentities(
   names: readonly string[],
   readJson: (path: string) => unknown,

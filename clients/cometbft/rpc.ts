@@ -7,12 +7,12 @@ import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
 export const limits = { withinMs: QUERY_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
 
-/** Whole numbers are texts. */
+/** CometBFT sends whole numbers as strings. */
 const count = z
   .string()
   .regex(/^\d{1,15}$/)
   .transform(Number)
-/** Since v0.34 some are numbers. */
+/** Since v0.34, some small values are JSON numbers instead. */
 const small = z.union([z.int(), count])
 const hash = z
   .string()
@@ -94,7 +94,7 @@ const schemas = {
       }),
       data: z.object({ txs: z.array(base64).nullable() }),
       evidence: z.object({
-        // The other kind, an attack on a light client, has no votes.
+        // The other kind of evidence, an attack on a light client, has no votes.
         evidence: z
           .array(
             z.object({
@@ -137,7 +137,7 @@ const schemas = {
   block_results: z.object({
     txs_results: z.array(executed).nullable(),
     finalize_block_events: events,
-    // Releases before v0.38 have these instead.
+    // Releases before v0.38 have these two fields instead.
     begin_block_events: events,
     end_block_events: events,
   }),
@@ -156,7 +156,10 @@ const compiled = new Map<CometbftMethod, z.ZodType>()
 export type CometbftTxResult = NonNullable<CometbftAnswer<'block_results'>['txs_results']>[number]
 export type CometbftRoundState = CometbftAnswer<'consensus_state'>['round_state']
 
-/** @throws RpcError, or Error when the node does not answer or answers something else */
+/**
+ * Makes a call, and returns its checked result.
+ * @throws RpcError, or Error when the node does not answer or answers something else
+ */
 export async function askCometbft<M extends CometbftMethod>(
   target: ApiTarget,
   method: M,

@@ -1,15 +1,15 @@
-// What a Testnet can say of CometBFT, and what follows from it.
+// Declares what a Testnet can say about CometBFT, and what its chains promise.
 
 import { isOlder } from '../../foundation/text/versions.ts'
 import { documentWith, fieldAt, type PeriodContext, type PeriodSpec } from '../spec/periods.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
-/** Blocks between two snapshots of the built-in application `e2e`, which has no setting for it. */
+/** The built-in application `e2e` takes a snapshot every this many blocks, and has no setting for that. */
 export const E2E_SNAPSHOT_INTERVAL = 100
 const FIRST_WITH_E2E = 'v0.34.14'
 /**
- * Time that a block takes besides the wait after a commit: three exchanges of messages, each delayed by up to 100 ms
- * (`flush_throttle_timeout`). Measured: 200 ms.
+ * A block takes this time besides the wait after a commit, as measured. It needs three exchanges of messages, each
+ * delayed by up to 100 ms (`flush_throttle_timeout`).
  */
 const VOTING_MS = 200
 
@@ -22,15 +22,15 @@ export const commitTimeoutMs = (blockIntervalMs: number): number => Math.max(1, 
  */
 const knownBugs = (['index-lost-at-crash', 'index-lost-at-shutdown'] as const).map(symptom => ({
   symptom,
-  // Seen with v0.38.26, and with v0.40.0, which reports itself as 0.39.0.
+  // The bug was seen with v0.38.26, and with v0.40.0, which reports itself as 0.39.0.
   versions: ['v0.38', 'v0.39'],
   issue: 'https://github.com/tendermint/tendermint/issues/7312',
 }))
 
 export const COMETBFT_GENESIS = 'config/genesis.json'
-/** CometBFT's own values. Evidence expires when it is older than both. */
+/** These are CometBFT's defaults. Evidence expires when it is older than both. */
 const USUAL_EVIDENCE_AGE = { blocks: 100_000, seconds: 172_800 }
-/** These values as a genesis writes them. */
+/** These are the same defaults, as a genesis writes them. */
 export const USUAL_EVIDENCE_FIELDS = {
   max_age_num_blocks: String(USUAL_EVIDENCE_AGE.blocks),
   max_age_duration: `${USUAL_EVIDENCE_AGE.seconds}000000000`,
@@ -41,7 +41,7 @@ const evidencePaths = [
   ['consensus', 'params', 'evidence'],
 ]
 
-/** Whether the file may change the genesis in ways that Trellis cannot read. */
+/** Returns whether the Testnet has a setup that may change the genesis in ways that Trellis cannot read. */
 export const hasOwnSetup = ({ client }: PeriodContext): boolean => fieldAt(client, ['exec', 'setup']) !== undefined
 
 /** Returns the two limits of the age of evidence. `genesisIn` returns the changes that a file makes to the genesis. */
@@ -80,27 +80,30 @@ export function evidencePeriods(
   }
 }
 
-/** What holds whatever the application is. */
+/** These properties hold whatever the application is. */
 export const cometbftConsensus = {
   promises: {
     blocks: 'turns',
     finality: 'instant',
     validators: 'changing',
     reportsDoubleSigning: true,
-    // Its specification leaves the protection against replays to the application.
+    // CometBFT's specification leaves the protection against replays to the application.
     repeatsTransactions: true,
     // A nearly full mempool answers with code 0 and drops the transaction (CometBFT's issue 1516).
     losesTransactionsOn: ['restart', 'full-mempool'],
     knownBugs,
   },
   hasSeeds: true,
-  // Three exchanges of messages for each block, each delayed by up to 100 ms.
+  // Each block needs three exchanges of messages, each delayed by up to 100 ms.
   blockInterval: { leastMs: 300, why: 'the votes for a block take' },
-  // By `block_time_tolerance`.
+  // The setting `block_time_tolerance` is the bound.
   boundsClockLag: true,
 } as const satisfies WithPromises<ProtocolSpec>
 
-/** Whether the `client` of a group runs kvstore. Where nodes start from snapshots, the default application is e2e. */
+/**
+ * Returns whether the `client` of a group runs kvstore. Where nodes start from snapshots, the default application is
+ * e2e.
+ */
 export const runsKvstore = (client: unknown, hasStateSync: boolean): boolean =>
   /^(persistent_)?kvstore/.test(settingIn(client, 'proxy-app') ?? (hasStateSync ? 'e2e' : 'kvstore'))
 
@@ -113,7 +116,7 @@ function snapshotInterval(client: unknown): number {
 export const cometbftProtocol = {
   ...cometbftConsensus,
   hasImage: true,
-  // Seen with v0.38.26.
+  // This was seen with v0.38.26.
   startsAlone: true,
   snapshotInterval,
   periods: {
@@ -142,9 +145,10 @@ export const cometbftApiSpec = {
   blockRequest: { rpc: 'block', params: { height: '{height}' } },
   statusRequest: { rpc: 'status', params: {} },
   keep: ['config', 'priv_validator_state.json'],
-  // It drops a peer whose message it rejects, such as a late answer, by a panic that the connection recovers (p2p/peer.go).
-  // Its RPC server ends a request in the same way when a shutdown has closed the store, and that is often a poll of Trellis.
-  // Old releases also do so when the caller has gone before the answer (tendermint/tendermint#6204).
+  // CometBFT uses some panics on purpose, and recovers from them. It drops a peer whose message it rejects, such as a
+  // late answer, by a panic (p2p/peer.go). Its RPC server ends a request in the same way when a shutdown has closed the
+  // store, and that request is often a poll of Trellis. Old releases also panic when the caller has gone before the
+  // answer (tendermint/tendermint#6204).
   intendedPanic: 'rejected msg on chID |RPC (?:HTTP handler|panic recovery).*(?:leveldb: closed|write tcp )',
   guessesTransactions: true,
   paysFromAccounts: true,

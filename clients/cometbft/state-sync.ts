@@ -1,5 +1,5 @@
 // Starts a CometBFT or Cosmos node without data from a snapshot. The sidecar gives it a block to trust, and stands in for the public
-// RPC service that its light client asks (ADR 78).
+// RPC service that its light client asks (ADR 25).
 
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -14,6 +14,7 @@ import { pause } from '../../foundation/async/pause.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 import { boundedText } from '../../foundation/net/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/net/http-listener.ts'
+import { required } from '../../foundation/required.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
@@ -24,15 +25,21 @@ import { askCometbft } from './rpc.ts'
 import { E2E_SNAPSHOT_INTERVAL } from './spec.ts'
 
 const CONFIG_FILE = 'config/config.toml'
-/** Exists from an empty start until the first block. No fault touches its folder. */
+/** This file exists from a start without data until the first block. No fault touches its folder. */
 const UNFINISHED_FILE = join(HOST_FOLDER, 'state-sync')
-/** The client waits 5 s for an answer, and a paused peer must not use that up. */
+/** The time limit is short, because the client waits only 5 s for an answer, and a paused peer must not use that up. */
 const limits = { withinMs: 1_500, maxBytes: 4 * 1_024 * 1_024 }
 const MAX_REQUEST_BYTES = 65_536
 const RETRY_MS = 250
-/** A state sync of a small chain takes its 5 s of discovery and a few more. */
+/**
+ * A state sync is reported as a problem after this time. That of a small chain takes 5 s of discovery and a few seconds
+ * more.
+ */
 const OVERDUE_MS = 30_000
-/** The light client needs two, and drops one for good when a request to it times out. */
+/**
+ * The sidecar is listed as this many RPC servers. The light client needs two, and drops one for good when a request to
+ * it times out.
+ */
 const SERVER_COPIES = 4
 const NO_APPLICATION =
   'it does not run the built-in application e2e, which `sync: snapshot` needs; name your own in `proxy_app` if that has snapshots'
@@ -45,15 +52,19 @@ export interface StateSyncParts {
   readonly readContent: () => ClientStart['data']
   readonly observer: Pick<Observer, 'events' | 'snapshotAbandoned'>
   readonly log: Log
-  /** Aborts when the sidecar stops. */
+  /** This aborts when the sidecar stops. */
   readonly signal: AbortSignal
 }
 
+/**
+ * Handles the state sync of one start of a client. Call `configure` before the client starts, and read it through
+ * `watching`.
+ */
 export class StateSync {
   readonly #parts: StateSyncParts
   readonly #unfinished: string
   readonly #data: ClientStart['data']
-  /** Present until the client has its first block. */
+  /** This is set from the start of a state sync until the client has its first block. */
   #running: { readonly server: RunningServer; readonly since: number } | undefined
   /** The URL of the peer that is asked first. */
   #preferred = ''
@@ -80,7 +91,7 @@ export class StateSync {
   async configure(): Promise<void> {
     if (this.#data === 'kept') return
     const { config, observer, log, signal } = this.#parts
-    const { firstHeight } = config.client.stateSync!
+    const { firstHeight } = this.#settings
     const head = await this.#highestHead()
     if (signal.aborted) return
     if (!head || head.height < firstHeight) {
@@ -130,14 +141,21 @@ export class StateSync {
     }
   }
 
-  /** Another build may ignore `proxy_app`. The application `e2e` creates its folder of snapshots before the client answers. */
+  /**
+   * Returns whether the client does not run e2e although it should, since another build may ignore `proxy_app`. The
+   * application e2e creates its folder of snapshots before the client answers.
+   */
   #lacksApplication(): boolean {
     const { client, dataDir } = this.#parts.config
     this.#hasApplication ||=
       client.name !== 'cometbft' ||
-      client.stateSync!.firstHeight !== E2E_SNAPSHOT_INTERVAL ||
+      this.#settings.firstHeight !== E2E_SNAPSHOT_INTERVAL ||
       globSync('*/snapshots', { cwd: dataDir }).length > 0
     return !this.#hasApplication
+  }
+
+  get #settings() {
+    return required(this.#parts.config.client.stateSync, 'the configuration of the state sync')
   }
 
   #peers(): string[] {
@@ -145,10 +163,13 @@ export class StateSync {
     return nodes().flatMap(({ name, host, api }) => (api && name !== config.name ? `http://${host}:${api}` : []))
   }
 
-  /** A node that joins or was wiped waits for an answer. Any other may be starting together with all its peers. */
+  /**
+   * Returns the highest head among the peers. A node that joins late or was wiped waits for an answer. Any other node
+   * asks only once, because it may be starting together with all its peers.
+   */
   async #highestHead(): Promise<(BlockRef & { readonly url: string }) | undefined> {
     const { config, signal } = this.#parts
-    const waits = this.#peers().length > 0 && (this.#data === 'wiped' || config.client.stateSync!.isLate)
+    const waits = this.#peers().length > 0 && (this.#data === 'wiped' || this.#settings.isLate)
     const deadline = Date.now() + (waits ? config.client.startTimeoutMs : 0)
     for (; !signal.aborted; await pause(RETRY_MS, signal)) {
       const answers = await Promise.allSettled(

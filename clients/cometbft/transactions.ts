@@ -12,7 +12,8 @@ import {
   unknownAfter,
 } from '../../api/workload/operations.ts'
 import type { WalletQuery } from '../../api/workload/wallet.ts'
-import { admitsBlock } from '../observer/commitment-budget.ts'
+import { required } from '../../foundation/required.ts'
+import { admitForCommitmentCheck } from '../observer/commitment-budget.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import type { CometbftCalls } from './calls.ts'
 import { dataHash, resultsHash } from './commitments.ts'
@@ -30,7 +31,7 @@ export async function broadcast(calls: CometbftCalls, transactions: readonly Uin
   const params = transactions.map(tx => ({ tx: tx.toBase64() }))
   return (await calls.each('broadcast_tx_sync', params)).map((answer, index) => ({
     kind: 'send' as const,
-    id: cometbftTransactionId(transactions[index]!),
+    id: cometbftTransactionId(required(transactions[index], 'transaction', index)),
     ...outcomeOfBroadcast(answer),
   }))
 }
@@ -41,6 +42,7 @@ function lacksEarlier(reason: string): boolean {
   return Number(expected) < Number(got)
 }
 
+/** Says what the answer to `broadcast_tx_sync` means: accepted, definitely refused, or unknown. */
 export function outcomeOfBroadcast(
   answer: CometbftAnswer<'broadcast_tx_sync'> | Error,
 ): Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull' | 'isUnjudged'> {
@@ -49,12 +51,13 @@ export function outcomeOfBroadcast(
   const reason = isError ? answer.message : applicationRefusal(answer)
   if (POOL_FULL.test(reason)) return { outcome: 'failed', reason, isPoolFull: true }
   if (NOT_READY.test(reason) || lacksEarlier(reason)) return { outcome: 'failed', reason, isUnjudged: true }
-  // After any other error, such as "tx already exists in cache", it may be pending or committed.
+  // After any other error, such as "tx already exists in cache", the transaction may be pending or committed.
   return !isError || TOO_LARGE.test(reason)
     ? { outcome: 'failed', reason }
     : { ...unknownAfter(answer), ...unjudgedAfter(answer) }
 }
 
+/** Describes an error code of the application in words. */
 export const applicationRefusal = ({ code, log }: { readonly code: number; readonly log: string }): string =>
   `the application answered code ${code}${log && `: ${log}`}`
 
@@ -82,13 +85,13 @@ export async function answerQueries(
   return queries.map((query): QueryResult => {
     const unknown = (reason: string) => ({ ...query, outcome: 'unknown' as const, reason })
     if (query.kind === 'lookup') {
-      const answer = found.shift()!
+      const answer = required(found.shift(), 'the answer to a lookup')
       if (isNotIndexed(answer)) return { ...query, outcome: 'ok', found: 'nowhere' }
       if (answer instanceof Error) return { ...query, ...unknownAfter(answer) }
       return { ...query, outcome: 'ok', found: 'block', height: answer.height, succeeded: answer.tx_result.code === 0 }
     }
     if (query.kind === 'events' || !reader) return unknown('Trellis cannot ask this application')
-    const answer = values.shift()!
+    const answer = required(values.shift(), 'the answer to a read')
     if (answer instanceof Error) return { ...query, ...unknownAfter(answer) }
     if (answer.response.code !== 0) return unknown(applicationRefusal(answer.response))
     if (!answer.response.height) return unknown('the application has no state yet')
@@ -103,13 +106,15 @@ const isNotIndexed = (answer: unknown): boolean =>
 /** Reads a block, and its results or the reason why it has none. Returns null if the node does not serve the block. */
 export async function readExecutedBlock(calls: CometbftCalls, wanted: BlockRef, genesisHash: string) {
   const at = [{ height: String(wanted.height) }]
-  const [[stored], [results]] = await Promise.all([calls.each('block', at), calls.each('block_results', at)])
+  const [[stored], [answer]] = await Promise.all([calls.each('block', at), calls.each('block_results', at)])
+  // `each` returns a result or an error for every call.
+  const results = required(answer, 'the answer to block_results')
   if (stored instanceof Error || stored?.block_id.hash !== hashKey(wanted.hash)) return null
   const { header, data } = stored.block
   const transactions = data.txs ?? []
-  const commitments = commitmentsOf(header, transactions, (results instanceof Error ? [] : results!.txs_results) ?? [])
+  const commitments = commitmentsOf(header, transactions, (results instanceof Error ? [] : results.txs_results) ?? [])
   const parent = header.last_block_id.hash || genesisHash
-  return { block: { hash: wanted.hash, height: wanted.height, parent, commitments }, transactions, results: results! }
+  return { block: { hash: wanted.hash, height: wanted.height, parent, commitments }, transactions, results }
 }
 
 function commitmentsOf(
@@ -118,7 +123,7 @@ function commitmentsOf(
   results: readonly CometbftTxResult[],
 ): Commitments {
   const { version, data_hash, last_results_hash } = header
-  const isChecked = admitsBlock(transactions.length)
+  const isChecked = admitForCommitmentCheck(transactions.length)
   // A fork may also hash the codespace, which only a failure has.
   const rules = JSON.stringify([version, results.some(({ codespace }) => codespace)])
   return {

@@ -1,5 +1,6 @@
-// Whose turn it is to propose in CometBFT. The priorities of one height determine all later turns until the set changes.
-// Source: its specification, "Proposer Selection Procedure".
+// Computes whose turn it is to propose in CometBFT. The priorities of one height determine all later turns until the
+// set changes. Source: its specification, "Proposer Selection Procedure".
+import { required } from '../../foundation/required.ts'
 
 export interface RankedValidator {
   readonly address: string
@@ -11,12 +12,12 @@ export interface RankedValidator {
 export function nextTurn(set: readonly RankedValidator[]): { proposer: string; set: RankedValidator[] } {
   const total = sum(set.map(({ power }) => power))
   const ranked = set.map(({ priority }) => priority).sort((a, b) => Number(a - b))
-  const spread = ranked.at(-1)! - ranked[0]!
+  const spread = required(ranked.at(-1), 'the highest priority') - required(ranked[0], 'the lowest priority')
   const most = 2n * total
   const scale = spread > most ? (spread + most - 1n) / most : 1n
   const scaled = sum(ranked.map(priority => priority / scale))
   const count = BigInt(set.length)
-  // Rounded down, not towards zero.
+  // The mean is rounded down, and not towards zero as the division of a bigint would do.
   const mean = (scaled - (((scaled % count) + count) % count)) / count
   const raised = set.map(each => ({ ...each, priority: each.priority / scale - mean + each.power }))
   const first = raised.reduce((best, each) =>

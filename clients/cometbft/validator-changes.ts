@@ -5,13 +5,20 @@ import { validatorKeyOf } from '../observer/known-nodes.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
 import { askCometbft } from './rpc.ts'
 
-/** So many equal changes of a validator can follow each other before a mempool takes one for a transaction that it has seen. */
+/**
+ * A power can be written in this many ways. So that many equal changes can follow each other before a mempool takes one
+ * for a duplicate.
+ */
 const SPELLINGS = 256
 
+/**
+ * Sends the transaction that sets a validator's power, and resolves when the mempool has it.
+ * @throws Error if the application refuses it
+ */
 export async function changeKvstoreValidator(target: ApiTarget, config: ObservedNode, request: ChangeRequest) {
   const key = Uint8Array.fromHex(validatorKeyOf(config, request.node)).toBase64()
   const height = (await askCometbft(target, 'status')).sync_info.latest_block_height
-  // The transaction has no nonce, so zeros before the power take its place.
+  // The transaction has no nonce, so leading zeros in the power take the place of one.
   const power = `${'0'.repeat(height % SPELLINGS)}${request.weight}`
   const tx = btoa(`val=ed25519!${key}!${power}`)
   const { code, log } = await askCometbft(target, 'broadcast_tx_sync', { tx })

@@ -4,6 +4,7 @@
 import { hash } from 'node:crypto'
 import type { StateChange } from '../../api/workload/operations.ts'
 import type { Wallet } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import { RpcError } from '../observer/json-rpc.ts'
 import { writtenKeys } from '../observer/workload/written-keys.ts'
 import type { CometbftCalls } from './calls.ts'
@@ -17,7 +18,7 @@ import {
   type StateReader,
 } from './transactions.ts'
 
-/** The keys that are written again and again. */
+/** The workload writes this many keys again and again. */
 const KEYS = 31
 const MAX_VALUE_BYTES = 32
 
@@ -27,7 +28,10 @@ const shortValue = (value: Buffer): string =>
     ? `${value.toString('latin1', 0, 20)}#${hash('sha256', value).slice(0, 12)}`
     : value.toString('latin1')
 
-/** These applications ignore the height of a request, and may answer with the state before the height that they name. */
+/**
+ * The built-in applications ignore the height of a request, and may answer with the state before the height that they
+ * name.
+ */
 const storeReader: StateReader = {
   request: ({ key }) => ({ data: Buffer.from(key).toHex() }),
   decode: ({ value }) => ({ value: value?.length ? shortValue(value) : null }),
@@ -80,11 +84,15 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     },
     cursors: async accounts => accounts.map(() => null),
     async send({ run, orders, payloadBytes }) {
-      // kvstore rewrites its other form, `key:value`, which then has another hash.
+      // A write is `key=value`. kvstore would rewrite the other form, `key:value`, which would change the transaction's
+      // hash.
       const writes = orders.map(({ serial }) =>
         Buffer.from(`${keyOf(serial)}=${`${run}-${serial}`.padEnd(payloadBytes, '.')}`),
       )
-      return (await broadcast(calls, writes)).map((sent, index) => ({ ...sent, changes: changesOf(writes[index]!) }))
+      return (await broadcast(calls, writes)).map((sent, index) => ({
+        ...sent,
+        changes: changesOf(required(writes[index], 'write', index)),
+      }))
     },
     async query(queries) {
       const reads = queries.some(({ kind }) => kind === 'read') && (await readApplication()).isReadable
@@ -99,10 +107,10 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
       if (results instanceof RpcError && results.message.includes('not persisting'))
         each = (await readApplication()).isStore ? transactions.map(() => ({ code: 0 })) : []
       if (each.length !== transactions.length) return null
-      const executions = each.map((result, index) => ({
-        ...cometbftExecution(transactions[index]!, result),
-        changes: result.code === 0 ? changesOf(transactions[index]!) : [],
-      }))
+      const executions = each.map((result, index) => {
+        const transaction = required(transactions[index], 'transaction', index)
+        return { ...cometbftExecution(transaction, result), changes: result.code === 0 ? changesOf(transaction) : [] }
+      })
       return { ...block, transactions: executions }
     },
   }

@@ -1,4 +1,5 @@
-// What users ask the modules of a Cosmos SDK application at a height (docs.cosmos.network, "gRPC queries").
+// Asks the modules of a Cosmos SDK application what users would ask at a height, so that a run can compare the answers
+// of all nodes. Source: docs.cosmos.network, "gRPC queries".
 
 import { BinaryReader, WireType } from 'cosmjs-types/binary'
 import { limits } from '../cometbft/rpc.ts'
@@ -6,7 +7,7 @@ import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { callTogether } from '../observer/json-rpc.ts'
 
-/** These take no parameters, and their answers follow from the state alone. */
+/** These queries take no parameters, and their answers follow from the state alone. */
 const paths = [
   '/cosmos.auth.v1beta1.Query/Accounts',
   '/cosmos.bank.v1beta1.Query/TotalSupply',
@@ -55,7 +56,7 @@ function decodeField(bytes: Uint8Array, depth: number): unknown {
   try {
     if (depth < MAX_DEPTH) return decodeMessage(bytes, depth + 1)
   } catch {
-    // They are no message.
+    // The bytes are not a message.
   }
   return `bytes ${Buffer.from(bytes).toHex()}`
 }

@@ -1,10 +1,11 @@
-// Asks a node of a Cosmos SDK chain: CometBFT's API, limited to what the application has executed. The transactions of a block
-// are those that succeeded.
+// Reads a node of a Cosmos SDK chain through CometBFT's API, but only as far as the application has executed the
+// blocks. Only the transactions that succeeded count as those of a block.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_PARAMETER_CHARS } from '../../api/observing/read-node.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { cometbftApi } from '../cometbft/api.ts'
 import { CometbftCalls } from '../cometbft/calls.ts'
 import { failedTransactions } from '../cometbft/rpc.ts'
@@ -15,7 +16,9 @@ import { deferredWallet } from './deferred-wallet.ts'
 import { bech32Address, type ChainFacts, cosmosPublicKey, FACTS_FILE, workloadKeys } from './preset/accounts.ts'
 import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
 
-/** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
+/**
+ * The failed transactions of this many blocks are cached, because the results of a full block are megabytes of events.
+ */
 const KEPT_RESULTS = 2_000
 
 /** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
@@ -25,14 +28,15 @@ const withStakeAdvice = (reason: string): string =>
     'no validator has enough tokens for one unit of power: raise `spec.chain.cosmos.stake`',
   )
 
+/** Returns the reader of a Cosmos SDK chain that Trellis has set up. given-accounts.ts reads any other. */
 export function cosmosApi(parts: ChainApiParts): ChainApi {
   const { client, dataDir, genesisHash } = parts.config
   const target = apiTargetOf(client)
   const comet = cometbftApi(parts)
-  // For the program's own commands: the folder has the operators' keys.
+  // The program's own commands need this folder, which has the operators' keys.
   const home = dataDir.length <= MAX_PARAMETER_CHARS && { nodeHome: dataDir }
   const failuresByHeight = new RecentMap<number, ReadonlySet<number>>(KEPT_RESULTS)
-  // The setup has written the file by the time that the client answers.
+  // The facts are read late, because the setup has written the file only by the time that the client answers.
   let facts: ChainFacts | undefined
   const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
   // CosmJS is large, so it is loaded only for a fault or a wallet.
@@ -58,7 +62,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       const { CosmosValidators } = await import('./validator-changes.ts')
       await new CosmosValidators(parts, target, readFacts()).change(request)
     },
-    surveys: [...comet.surveys!, cosmosAnswers(target)],
+    surveys: [...required(comet.surveys, "the list of CometBFT's surveys"), cosmosAnswers(target)],
     executed: async request => (await import('./stores.ts')).readExecutedWithStores(target, request),
     async head() {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()

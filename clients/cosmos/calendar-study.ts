@@ -1,4 +1,5 @@
-// The periods that `trellis init` reads from the modules of a Cosmos SDK chain. A module that the chain lacks has none.
+// Reads the periods of a Cosmos SDK chain from its modules, for `trellis init`. A module that the chain lacks is
+// skipped.
 
 import { QueryClientImpl as ConsensusQueries } from 'cosmjs-types/cosmos/consensus/v1/query'
 import { QueryClientImpl as EpochQueries } from 'cosmjs-types/cosmos/epochs/v1beta1/query'

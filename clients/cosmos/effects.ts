@@ -1,7 +1,8 @@
-// What a transaction in a block of a Cosmos SDK chain has done to the workload's accounts. Pure.
+// Works out what a transaction in a block of a Cosmos SDK chain has done to the workload's accounts. Pure.
 
 import { z } from 'zod'
 import type { BlockResults, StateChange } from '../../api/workload/operations.ts'
+import { required } from '../../foundation/required.ts'
 import type { CometbftTxResult } from '../cometbft/rpc.ts'
 import { decodeTransfer, isUnordered } from './transfer.ts'
 
@@ -12,13 +13,13 @@ const attribute = z.object({ key: z.string(), value: z.string().nullish() })
 export const eventsSchema = z.compile(z.array(z.object({ type: z.string(), attributes: z.array(attribute).nullish() })))
 export type ChainEvent = z.infer<typeof eventsSchema>[number]
 
-/** The balances that the workload follows. */
+/** The workload follows the balances of these addresses, in this denomination. */
 export interface FollowedBalances {
   readonly addresses: ReadonlySet<string>
   readonly denom: string
 }
 
-/** Begins the key of an account's sequence. */
+/** The key of an account's sequence is this prefix followed by the address. */
 export const SEQUENCE = 'sequence '
 
 const fieldOf = ({ attributes }: ChainEvent, name: string): string =>
@@ -50,9 +51,9 @@ export const changesBalances = (events: unknown, followed: FollowedBalances): bo
     .some(gain => gain !== 0n)
 
 /**
- * Returns the effects of a transaction. The amount of a transfer comes from its signed content, so a wrong execution
- * shows. Fees, refunds and the effects of other messages come from the events. One that failed before it paid its fee has
- * no events, and has not used its sequence.
+ * Returns the effects of a transaction. The amount of a transfer comes from its signed content, so that a wrong
+ * execution shows. Fees, refunds and the effects of other messages come from the events. A transaction that failed
+ * before it paid its fee has no events, and has not used its sequence.
  */
 export function cosmosEffects(
   transaction: Uint8Array,
@@ -66,7 +67,7 @@ export function cosmosEffects(
   const { fromAddress: from = '', toAddress: to = '', amount = [] } = transfer ?? {}
   const used = events
     .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
-    .filter(each => addresses.has(each.split('/')[0]!))
+    .filter(each => addresses.has(required(each.split('/')[0], 'the address of a signer')))
   const [spends] = used
   const paid = -(gains.get(spends?.split('/')[0] ?? from) ?? 0n)
   let contradiction: string | undefined

@@ -1,13 +1,17 @@
-// The fee of a transfer on a Cosmos SDK chain, from a gas price or from the words with which a node refuses it. Pure.
+// Computes the fee of a transfer on a Cosmos SDK chain, from a gas price or from the message with which a node refuses
+// it. Pure.
 
 import type { Coin } from '@cosmjs/proto-signing'
 import { COIN } from './spec.ts'
 
-/** The default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
+/** This is the default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
 export const TRANSFER_GAS_LIMIT = 200_000
 /** A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also offer twice as much. */
 const BASE_FEE_FACTOR = 2
-/** The list after `required: `, after `fee for this tx is: `, or in `minimum global fee (1stake < 500stake)`. */
+/**
+ * This matches the list of coins after `required: `, after `fee for this tx is: `, or in `minimum global fee (1stake <
+ * 500stake)`.
+ */
 const REQUIRED = /(?:required: ?|fee for this tx is: |fee \(\S* < )(\d\S*?)[:,;.)]*(?:\s|$)/
 /** A node does not execute a transfer before it is in a block, so only the fee can exceed the funds. */
 const ABOUT_FEE = /\bfees?\b|insufficient funds/
@@ -38,6 +42,8 @@ export function requiredFee(reason: string, funded: readonly string[], gas = TRA
   return coins.find(({ denom }) => funded.includes(denom)) ?? coins[0]
 }
 
-/** Returns the reason of a refusal. If it is about the fee, it begins with the field that sets it. */
+/**
+ * Returns the reason of a refusal. If the refusal is about the fee, the text begins with the field that sets the fee.
+ */
 export const withFeeAdvice = (reason: string): string =>
   ABOUT_FEE.test(reason) ? `set \`spec.chain.cosmos.gasPrice\`, because the fee is refused (${reason})` : reason

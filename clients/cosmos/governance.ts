@@ -18,11 +18,15 @@ import { Operators, queryTransport } from './operators.ts'
 import type { ChainFacts } from './preset/accounts.ts'
 
 const GAS_LIMIT = 2 * TRANSFER_GAS_LIMIT
-/** The time in which the program signs the proposal, and the blocks that it and its tally may have to wait for. */
+/**
+ * The upgrade height leaves this margin: the time in which the program signs the proposal, and the blocks for which the
+ * proposal and its tally may have to wait.
+ */
 const MARGIN = { ms: 3_000, blocks: 6 }
 const NEWEST_PROPOSALS = QueryProposalsRequest.fromPartial({ pagination: { limit: 20n, reverse: true } })
 const PERIOD_FIELD = '`voting` in `spec.chain.calendar`'
 
+/** Returns the `Governance` of a chain. It sends with the keys of the operators in the node's keyring. */
 export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts: ChainFacts): Governance {
   const { dataDir, genesis } = parts.config
   const governance = new GovernanceQueries(queryTransport(target))

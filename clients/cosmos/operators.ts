@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { REFUSED_FOR_NOW } from '../../api/control/governance.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
@@ -13,7 +14,10 @@ import { requiredFee } from './fee.ts'
 import type { ChainFacts } from './preset/accounts.ts'
 
 const COMMAND_WITHIN_MS = 12_000
-/** The codes for a bad signature, which a restarted node gives until its next block, a full mempool and a wrong sequence. */
+/**
+ * These refusals pass with time. They are the codes for a bad signature (which a restarted node gives until its next
+ * block), a full mempool and a wrong sequence.
+ */
 const PASSING_REFUSALS = [4, 20, 32]
 
 const sentSchema = z.object({ code: z.int(), txhash: z.string(), raw_log: z.string() })
@@ -27,12 +31,15 @@ export const queryTransport = (target: ApiTarget) => ({
   },
 })
 
-/** The keyring of a node. The key of each operator has the name of its validator's node. */
+/** Uses the keyring of a node, in which the key of each operator has the name of its validator's node. */
 export class Operators {
   readonly #parts: ChainApiParts
   readonly #target: ApiTarget
   readonly #facts: ChainFacts
-  /** A refusal may name another fee. It is kept, because each try starts the program, and votes have a deadline. */
+  /**
+   * These are the flags for the fee. A fee that a refusal names is kept, because each try starts the program, and votes
+   * have a deadline.
+   */
   #fee: readonly string[]
 
   constructor(parts: ChainApiParts, target: ApiTarget, facts: ChainFacts) {
@@ -45,11 +52,21 @@ export class Operators {
   /** Runs the chain's program with the keyring, and resolves with what it prints. */
   run(words: readonly string[], input?: string): Promise<string> {
     const { client, dataDir } = this.#parts.config
-    const command = [client.command![0]!, ...words, '--home', dataDir, '--keyring-backend', 'test']
+    const command = [
+      required(client.command?.[0], "the chain's program"),
+      ...words,
+      '--home',
+      dataDir,
+      '--keyring-backend',
+      'test',
+    ]
     return commandRunner(this.#parts, COMMAND_WITHIN_MS)(command, input)
   }
 
-  /** Returns the address of the node's operator. A new one's key follows from the node's name, so every keyring gets the same. */
+  /**
+   * Returns the address of the node's operator, and adds its key if the keyring lacks it. A new key follows from the
+   * node's name, so every keyring gets the same one.
+   */
   async accountOf(node: string): Promise<string> {
     const show = async () => (await this.run(['keys', 'show', node, '--address'])).trim()
     const known = await show().catch(() => undefined)
@@ -63,9 +80,9 @@ export class Operators {
   /** Runs `tx` with these words and the key of an operator, and returns the id of the transaction once the pool has it. */
   async send(from: string, words: readonly string[]): Promise<string> {
     const first = await this.#attempt(from, words)
-    const required = first.code === 0 ? undefined : requiredFee(first.raw_log, this.#facts.denoms)
-    if (required) this.#fee = ['--fees', `${required.amount}${required.denom}`]
-    const { code, txhash, raw_log } = required ? await this.#attempt(from, words) : first
+    const demandedFee = first.code === 0 ? undefined : requiredFee(first.raw_log, this.#facts.denoms)
+    if (demandedFee) this.#fee = ['--fees', `${demandedFee.amount}${demandedFee.denom}`]
+    const { code, txhash, raw_log } = demandedFee ? await this.#attempt(from, words) : first
     if (code === 0) return txhash
     const refusal = `the application answered code ${code}: ${raw_log}`
     throw new Error(PASSING_REFUSALS.includes(code) ? `${REFUSED_FOR_NOW}: ${refusal}` : refusal)

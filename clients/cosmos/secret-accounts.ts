@@ -7,7 +7,10 @@ import type { CosmosAccount } from './transfer.ts'
 
 const COSMOS_PATH = `${USER_PATH}/0`
 
-/** A chain with an EVM also has Ethereum's addresses, and its tools combine either path with either kind of address. */
+/**
+ * Returns the possible accounts of a secret. A chain with an EVM also has Ethereum's addresses, and its tools combine
+ * either derivation path with either kind of address.
+ */
 export function accountsOfSecret(secret: string, prefix: string, hasEvm: boolean): CosmosAccount[] {
   const paths = hasEvm ? [ethereumKeyPath(0), COSMOS_PATH] : [COSMOS_PATH]
   const accounts = new Map<string, string>()

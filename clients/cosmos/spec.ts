@@ -1,4 +1,5 @@
-// What a Testnet can say of a Cosmos SDK chain, and what follows from it (docs/guides/presets/cosmos.md).
+// Declares what a Testnet can say about a Cosmos SDK chain, and what such a chain promises
+// (docs/guides/presets/cosmos.md).
 
 import { z } from 'zod'
 import {
@@ -61,7 +62,7 @@ export const cosmosSettings = z
   .describe('Settings of `protocol: cosmos` (docs/guides/presets/cosmos.md).')
 export type CosmosSettings = z.infer<typeof cosmosSettings>
 
-/** The rules for an API server. */
+/** A Kubernetes API server checks these rules. */
 export const cosmosRules = [
   {
     path: 'spec.chain.cosmos',
@@ -83,11 +84,13 @@ export const USUAL_PARAMETERS = {
     downtime_jail_duration: '600s',
   },
 }
-/** Enough for the votes of some dozen validators, and for blocks that are several seconds apart. */
+/**
+ * This voting period is enough for the votes of some dozen validators, and for blocks that are several seconds apart.
+ */
 export const VOTING_SECONDS = 20
 const APP_CONFIG = 'config/app.toml'
 
-/** Returns the changes that a file makes to the genesis, the one that wins first. */
+/** Returns the changes that a file makes to the genesis, in the order of their precedence. */
 const genesisIn = ({ chain, client }: Pick<PeriodContext, 'chain' | 'client'>): unknown[] => [
   fieldAt(client, ['files', COMETBFT_GENESIS]),
   fieldAt(chain, ['cosmos', 'genesis']),
@@ -140,17 +143,20 @@ function numberIn(client: unknown, option: string): number | undefined {
   return written === undefined ? undefined : Number(written)
 }
 
-/** The SDK refuses snapshots beside this kind of pruning. */
+/**
+ * Returns the snapshot interval that the file sets. It is 0 with `pruning: everything`, beside which the SDK refuses
+ * snapshots.
+ */
 const snapshotIntervalIn = (client: unknown): number | undefined =>
   settingIn(client, 'pruning') === 'everything' ? 0 : numberIn(client, 'snapshot-interval')
 
-/** The SDK prunes at most so often, and does so with `pruning: everything`. */
+/** The SDK prunes at most every this many blocks, which is also the interval of `pruning: everything`. */
 const LEAST_PRUNING_INTERVAL = 10
 
 function pruningIntervalIn(client: unknown): number | undefined {
   const kind = settingIn(client, 'pruning')
   if (kind === undefined || kind === 'custom') return numberIn(client, 'pruning-interval')
-  // With `default` no state is old enough in a run.
+  // With `pruning: default`, no state gets old enough during a run.
   return kind === 'everything' ? LEAST_PRUNING_INTERVAL : 0
 }
 
@@ -189,11 +195,12 @@ const periods: PeriodSpecs = {
       name: 'pruning-interval',
       least: LEAST_PRUNING_INTERVAL,
       read: ({ client }) => pruningIntervalIn(client),
-      // Two states are the fewest that it keeps.
+      // The SDK keeps at least two states.
       write: blocks => ({ file: { pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': `${blocks}` } }),
     },
   },
-  // It has no short value, because a node cannot catch up when all its peers have deleted the blocks that it missed.
+  // This period has no short value, because a node cannot catch up when all its peers have deleted the blocks that it
+  // missed.
   'retained-blocks': {
     field: 'lasts',
     setting: {
@@ -209,7 +216,7 @@ export const cosmosProtocol = {
   ...cometbftConsensus,
   // Sequences prevent a second execution. An application may delete blocks whatever the settings of CometBFT say.
   promises: { ...cometbftConsensus.promises, repeatsTransactions: false, prunes: true },
-  // The SDK's default of `auth.params.max_memo_characters`.
+  // This is the SDK's default of `auth.params.max_memo_characters`.
   payload: { mostBytes: 256, why: 'the memo of a transfer can be' },
   snapshotInterval: client => snapshotIntervalIn(client) ?? USUAL_SNAPSHOT_INTERVAL,
   periods,

@@ -17,6 +17,7 @@ const provenSchema = z.object({
   response: z.object({ proofOps: z.object({ ops: z.array(z.object({ data: z.base64() })) }) }),
 })
 
+/** Returns what `readExecuted` does, with the roots of the stores if they can be read. */
 export async function readExecutedWithStores(target: ApiTarget, request: ExecutedRequest): Promise<ExecutedBlock[]> {
   const [block] = await readExecuted(target, request)
   if (!block) return []
@@ -24,7 +25,10 @@ export async function readExecutedWithStores(target: ApiTarget, request: Execute
   return [{ ...block, stores }]
 }
 
-/** An empty store has no proof, and neither has a state that was pruned. Returns undefined without any root. */
+/**
+ * Returns the root of each store, or undefined if none is known. An empty store has no proof, and neither has a state
+ * that was pruned.
+ */
 async function readStoreRoots(target: ApiTarget, height: number): Promise<ExecutedBlock['stores']> {
   const { response } = await askCometbft(target, 'abci_query', { path: '/cosmos.upgrade.v1beta1.Query/ModuleVersions' })
   const { moduleVersions } = QueryModuleVersionsResponse.decode(response.value ?? new Uint8Array())

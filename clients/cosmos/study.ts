@@ -1,4 +1,5 @@
-// What `trellis init` finds out through the API of CometBFT: whether the application is one of the SDK, and who can pay there.
+// Finds out for `trellis init` whether the application behind CometBFT's API is built with the Cosmos SDK, and which
+// accounts can pay there.
 
 import { Bech32PrefixResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
 import { QueryParamsResponse } from 'cosmjs-types/cosmos/staking/v1beta1/query'
@@ -12,7 +13,7 @@ import { accountsOfSecret } from './secret-accounts.ts'
 import { balanceIn, balanceRequest } from './wallet.ts'
 
 const PREFIX = { path: '/cosmos.auth.v1beta1.Query/Bech32Prefix' }
-/** The module of cosmos/evm, whose type of key the wallet can sign with. */
+/** This query shows whether the chain has the module of cosmos/evm, whose type of key the wallet can sign with. */
 const EVM_PARAMETERS = { path: '/cosmos.evm.vm.v1.Query/Params' }
 /** Each account sends one transaction after the other, so a few make a better workload than one. */
 const MAX_ACCOUNTS = 4

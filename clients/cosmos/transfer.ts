@@ -20,7 +20,7 @@ const keyTypes = [
 
 export interface CosmosAccount {
   readonly address: string
-  /** In hex. */
+  /** The key is in hex. */
   readonly privateKey: string
 }
 
@@ -91,7 +91,7 @@ export async function transferSigner(account: CosmosAccount): Promise<TransferSi
   }
 }
 
-/** Returns whether a transaction is unordered, so that it uses no sequence (Cosmos SDK, ADR 10). */
+/** Returns whether a transaction is unordered, so that it uses no sequence (Cosmos SDK, ADR 70). */
 export function isUnordered(transaction: Uint8Array): boolean {
   return decodeBody(transaction)?.unordered === true
 }

@@ -15,14 +15,18 @@ import { validatorKeyOf } from '../observer/known-nodes.ts'
 import { Operators, queryTransport } from './operators.ts'
 import { type ChainFacts, USUAL_STAKE } from './preset/accounts.ts'
 
-/** The program runs the transaction to find its gas, and so reports why the chain would reject it. */
+/**
+ * With these flags the program simulates the transaction to find its gas, and so reports why the chain would reject it.
+ */
 const SIMULATED_GAS = ['--gas', 'auto', '--gas-adjustment', '2']
-/** The errors of that run which a later block can end. */
+/** These errors of the simulation can go away with a later block. */
 const PASSING_ERRORS = /sequence mismatch|signature verification failed|still jailed/
-/** A new operator gets this part of another one's funds, which is twice the stake of the largest weight. */
+/**
+ * A new operator gets another operator's funds divided by this number, which is twice the stake of the largest weight.
+ */
 const FUNDS_DIVISOR = 500n
 const POLL_MS = 200
-/** The rates that `gentx` gives a validator. */
+/** These are the rates that `gentx` gives a validator. */
 const COMMISSION = { 'commission-rate': '0.1', 'commission-max-rate': '0.2', 'commission-max-change-rate': '0.01' }
 
 export class CosmosValidators {
@@ -90,7 +94,10 @@ export class CosmosValidators {
     }
   }
 
-  /** The genesis funds only its own operators. They take turns, so that several nodes can join in one block. */
+  /**
+   * Funds a new operator, because the genesis funds only its own. Those take turns to pay, so that several nodes can
+   * join in one block.
+   */
   async #fund(node: string, account: string): Promise<void> {
     const { nodes, genesis } = this.#config
     const keys = new Set(genesis.validators.map(({ publicKey }) => publicKey))

@@ -1,10 +1,12 @@
-// The wallet of a node of a Cosmos SDK chain: bank transfers between its accounts. A key is an address, whose value is
-// the balance in the staking denomination, or it names the sequence of an address. A cursor is `account number/sequence`.
+// The wallet of a node of a Cosmos SDK chain, which makes bank transfers between its accounts. The workload follows two
+// kinds of keys: an address, whose value is its balance in the staking denomination, and the sequence of an address. A
+// *cursor* says where an account's next transfer begins, as `account number/sequence`.
 
 import { QueryAccountInfoRequest, QueryAccountInfoResponse } from 'cosmjs-types/cosmos/auth/v1beta1/query'
 import { QueryBalanceRequest, QueryBalanceResponse } from 'cosmjs-types/cosmos/bank/v1beta1/query'
 import type { BlockRef } from '../../api/observing/observation.ts'
 import type { SendRequest, UnsentOrder, Wallet, WalletQuery, WalletTerms } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import type { CometbftCalls } from '../cometbft/calls.ts'
 import { answerQueries, broadcast, cometbftExecution, readExecutedBlock } from '../cometbft/transactions.ts'
 import { changesBalances, cosmosEffects, type FollowedBalances, SEQUENCE } from './effects.ts'
@@ -20,6 +22,7 @@ const accountRequest = (address: string) => ({
   data: QueryAccountInfoRequest.encode({ address }).finish().toHex(),
 })
 
+/** Returns the parameters of the `abci_query` for a balance. */
 export const balanceRequest = (address: string, denom: string) => ({
   path: '/cosmos.bank.v1beta1.Query/Balance',
   data: QueryBalanceRequest.encode({ address, denom }).finish().toHex(),
@@ -27,6 +30,7 @@ export const balanceRequest = (address: string, denom: string) => ({
 
 const sequenceIn = (answer: Uint8Array): string => String(QueryAccountInfoResponse.decode(answer).info?.sequence ?? 0)
 
+/** Reads the amount in the answer to a `balanceRequest`. */
 export const balanceIn = (answer: Uint8Array): string => QueryBalanceResponse.decode(answer).balance?.amount || '0'
 
 interface CosmosWalletParts {
@@ -45,7 +49,7 @@ class CosmosWallet implements Wallet {
   readonly #signers: readonly (TransferSigner | undefined)[]
   readonly #addresses: readonly string[]
   readonly #followed: FollowedBalances
-  /** It follows the node's refusals, because only they name the price of a fee module. */
+  /** The fee is corrected from the node's refusals, because only they name the price that a fee module demands. */
   #fee: ReturnType<typeof feeAtPrice>
 
   constructor(parts: CosmosWalletParts, signers: readonly (TransferSigner | undefined)[]) {
@@ -54,6 +58,10 @@ class CosmosWallet implements Wallet {
     this.#addresses = parts.accounts.map(({ address }) => address)
     this.#followed = { addresses: new Set(this.#addresses), denom: parts.facts.denoms[0] }
     this.#fee = feeAtPrice(parts.facts.gasPrice ?? '')
+  }
+
+  #addressAt(account: number): string {
+    return required(this.#addresses[account], 'the address of account', account)
   }
 
   async terms(): Promise<WalletTerms> {
@@ -70,7 +78,7 @@ class CosmosWallet implements Wallet {
   }
 
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
-    const requests = accounts.map(index => accountRequest(this.#addresses[index]!))
+    const requests = accounts.map(index => accountRequest(this.#addressAt(index)))
     return (await this.#parts.calls.each('abci_query', requests)).map(answer => {
       if (answer instanceof Error) throw answer
       const { code, log, value } = answer.response
@@ -85,11 +93,12 @@ class CosmosWallet implements Wallet {
     const signed = await this.#sign(request)
     const transactions = signed.map(({ bytes }) => bytes)
     const sent = (await broadcast(this.#parts.calls, transactions)).map((answer, index) => {
-      const result = { ...answer, ...signed[index]!.about }
-      if (answer.outcome !== 'failed') return result
-      const required = requiredFee(answer.reason!, this.#parts.facts.denoms)
-      this.#fee = required ?? this.#fee
-      return required ? result : { ...result, reason: withFeeAdvice(answer.reason!) }
+      const result = { ...answer, ...required(signed[index], 'signed transfer', index).about }
+      const { outcome, reason } = answer
+      if (outcome !== 'failed' || reason === undefined) return result
+      const demandedFee = requiredFee(reason, this.#parts.facts.denoms)
+      this.#fee = demandedFee ?? this.#fee
+      return demandedFee ? result : { ...result, reason: withFeeAdvice(reason) }
     })
     const unsent: UnsentOrder = { kind: 'unsent', reason: 'it would exceed the limit on spending' }
     return request.orders.map((_, index) => sent[index] ?? unsent)
@@ -110,22 +119,24 @@ class CosmosWallet implements Wallet {
     const cursors = new Map<number, string>()
     const signed = []
     let spent = 0n
-    for (const { serial, account = 0, cursor = cursors.get(account)! } of orders) {
+    for (const { serial, account = 0, cursor = cursors.get(account) } of orders) {
       const amount = BigInt(1 + (serial % MAX_AMOUNT))
       const cost = amount + BigInt(fee?.amount ?? 0)
       spent += cost
       if (budget !== undefined && spent > BigInt(budget)) break
-      const [accountNumber, sequence] = cursor.split('/').map(BigInt) as [bigint, bigint]
+      const parts = required(cursor, 'the cursor of account', account).split('/')
+      const [accountNumber, sequence] = parts.map(BigInt) as [bigint, bigint]
       const next = `${accountNumber}/${sequence + 1n}`
       cursors.set(account, next)
       const message = {
-        fromAddress: this.#addresses[account]!,
-        toAddress: this.#addresses[(account + 1 + (serial % Math.max(1, count - 1))) % count]!,
+        fromAddress: this.#addressAt(account),
+        toAddress: this.#addressAt((account + 1 + (serial % Math.max(1, count - 1))) % count),
         amount: [{ denom: this.#followed.denom, amount: String(amount) }],
       }
       // Without a memo, two equal transfers with one sequence would be one transaction.
       const memo = `${run}-${serial}`.padEnd(payloadBytes, '.')
-      const bytes = await this.#signers[account]!({ chainId, accountNumber, sequence, message, fee, memo })
+      const sign = required(this.#signers[account], 'the signer of account', account)
+      const bytes = await sign({ chainId, accountNumber, sequence, message, fee, memo })
       const changes = [
         { key: message.fromAddress, add: String(-amount) },
         { key: message.toAddress, add: String(amount) },
@@ -147,7 +158,7 @@ class CosmosWallet implements Wallet {
       }),
       decode: ({ value, height }, { key }) => ({
         value: (key.startsWith(SEQUENCE) ? sequenceIn : balanceIn)(value ?? new Uint8Array()),
-        height: height!,
+        height: required(height, 'the height of an answer'),
       }),
     })
   }
@@ -160,10 +171,10 @@ class CosmosWallet implements Wallet {
     if ((results?.length ?? 0) !== transactions.length) return null
     // No transaction explains a payment by the block itself, such as the end of an unbonding, so a replay must stop here.
     if (Object.values(blockEvents).some(events => changesBalances(events, this.#followed))) return null
-    const executions = transactions.map((bytes, index) => ({
-      ...cometbftExecution(bytes, results![index]!),
-      ...cosmosEffects(bytes, results![index]!, this.#followed),
-    }))
+    const executions = transactions.map((bytes, index) => {
+      const result = required(results?.[index], 'the result of transaction', index)
+      return { ...cometbftExecution(bytes, result), ...cosmosEffects(bytes, result, this.#followed) }
+    })
     return { ...block, transactions: executions }
   }
 }

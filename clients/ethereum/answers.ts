@@ -1,4 +1,5 @@
-// What users ask an Ethereum node about a block (github.com/ethereum/execution-apis).
+// Asks an Ethereum node what users would ask about a block, so that a run can compare the answers of all nodes. Source:
+// github.com/ethereum/execution-apis.
 
 import { z } from 'zod'
 import type { BlockRef } from '../../api/observing/observation.ts'
@@ -38,7 +39,9 @@ interface Receipt {
 
 type Send = (method: string, params: unknown[]) => Promise<unknown>
 
-/** The last parameter of these is a block. */
+/**
+ * These methods read the state at a block, which is their last parameter. Each function returns the name of the answer.
+ */
 const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
   eth_getBalance: ([address]) => `the balance of ${address}`,
   eth_getTransactionCount: ([address]) => `the nonce of ${address}`,
@@ -47,8 +50,11 @@ const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
   eth_call: ([call]) => `the result of the call ${Object(call).data}`,
 }
 
-/** Every client has these in every kind of answer, so one that lacks them has lost a value, and is not just brief. */
-const required = {
+/**
+ * Every client has these fields in every kind of answer. So an answer that lacks one has lost a value, and is not just
+ * brief.
+ */
+const standardFields = {
   receipt: nulls(
     'transactionHash',
     'transactionIndex',
@@ -63,7 +69,10 @@ const required = {
   header: nulls('hash', 'parentHash', 'number', 'timestamp', 'stateRoot'),
 }
 
-/** The fields of a header that may differ if its validators sign it, as with IBFT. Its hash covers the rest of `extraData`. */
+/**
+ * These fields of a header may differ between nodes if validators sign the header, as with IBFT. The block's hash
+ * covers the rest of `extraData`.
+ */
 const ofCommitSeals = {
   extraData: 'each node stores the signatures that it has collected, and the round in which it did',
   size: 'it counts those signatures',
@@ -75,29 +84,31 @@ function nulls(...names: string[]): Record<string, null> {
 
 const transactionPart = (id: string, transaction: Transaction, hash: string): ComparedPart => ({
   name: `transaction ${id}`,
-  value: { ...required.transaction, ...transaction },
+  value: { ...standardFields.transaction, ...transaction },
   hash,
 })
 
 const receiptPart = (id: string, receipt: Receipt): ComparedPart => ({
   name: `the receipt of ${id}`,
-  value: { ...required.receipt, ...receipt },
+  value: { ...standardFields.receipt, ...receipt },
 })
 
 const ZERO_ADDRESS = `0x${'0'.repeat(40)}`
-/** A wallet asks these before it sends. They are about no block, so only their errors are judged. */
+/** A wallet asks these methods before it sends. They are about no block, so only their errors are judged. */
 const WALLET_QUESTIONS = ['eth_chainId', 'eth_gasPrice', 'eth_maxPriorityFeePerGas']
 const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 64 * 1_024 * 1_024 }
 
 const isHash = (value: unknown): value is string => typeof value === 'string' && /^0x(?!0*$)[0-9a-f]{64}$/i.test(value)
-/** Returns undefined for a tag, such as `latest`. */
+/** Returns the height in a block parameter, or undefined for a tag such as `latest`. */
 const heightIn = (tag: unknown): number | undefined => (/^0x[0-9a-f]{1,13}$/.test(`${tag}`) ? Number(tag) : undefined)
 const idOf = (transaction: Transaction | string): string =>
   typeof transaction === 'string' ? transaction : transaction.hash
 
 export function ethereumAnswers(target: ApiTarget): ApiSurvey {
   const rpc = new BatchingRpc(target)
-  /** One call that hangs holds up its whole batch, so each is then sent by itself. */
+  /**
+   * Sends a call in a batch, and again by itself after a timeout, because one call that hangs holds up its whole batch.
+   */
   const send: Send = (method, params) =>
     rpc.ask(z.unknown(), method, ...params).catch(error => {
       if (error.name !== 'TimeoutError') throw error
@@ -137,14 +148,15 @@ export function ethereumAnswers(target: ApiTarget): ApiSurvey {
 function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: boolean): ComparedPart[] {
   const height = heightIn(asked) ?? Number(block.number)
   const hash = isHash(asked) ? asked : block.hash
-  // A client may show its newest block before it has the body, and the genesis is no block of the chain's making.
+  // The head and the genesis are not compared. A client may show its newest block before it has the body, and the chain
+  // has not made the genesis.
   if (height >= headHeight || height === 0) return []
   const variant = isFull ? ' (full)' : ''
   const { transactions, ...whole } = block
   const header = hasCommitSeals(block) ? (withoutFields(whole, ofCommitSeals) as object) : whole
   const bodies = transactions.filter(each => typeof each !== 'string')
   const parts = [
-    { name: 'the header', value: { ...required.header, ...header }, hash },
+    { name: 'the header', value: { ...standardFields.header, ...header }, hash },
     { name: 'the list of transactions', value: transactions.map(idOf), hash },
     ...bodies.map(each => transactionPart(each.hash, each, hash)),
   ]
@@ -154,7 +166,7 @@ function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: 
   ]
 }
 
-/** One that waits in the pool has no block. */
+/** Returns no parts for a transaction that waits in the pool, because it has no block. */
 const partsOfTransaction = (id: string, transaction: Transaction): ComparedPart[] =>
   isHash(transaction.blockHash) ? [transactionPart(id, transaction, transaction.blockHash)] : []
 
@@ -178,7 +190,10 @@ function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): Compared
 
 type LogFilter = Partial<Record<'address' | 'fromBlock' | 'toBlock' | 'blockHash', string>>
 
-/** A filter by address comes from the workload, whose newest blocks the node may not have indexed yet. */
+/**
+ * Returns the logs by block. A filter by address comes from the workload, whose newest blocks the node may not have
+ * indexed yet, so only blocks with logs count for it.
+ */
 function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonly Receipt[]): ComparedPart[] {
   if (blockHash) return [{ name: 'the logs (by block hash)', value: logs, hash: blockHash }]
   const ranges = address ? Map.groupBy(logs, log => Number(log.blockNumber)) : new Map([[Number(fromBlock), logs]])
@@ -211,7 +226,10 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
     ...WALLET_QUESTIONS.map(method => askRecent(method)),
   ])
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
-  /** An answer by id belongs to the block that it names, so that name is compared by itself. */
+  /**
+   * Asks by a transaction's id. The answer is compared only with others that name the same block, so the name of that
+   * block is compared separately.
+   */
   async function askById(kind: string, id: string): Promise<void> {
     const answer = await survey.ask({ kind, isKept: true, isById: true }, () => send(kind, [id]))
     const part = { name: `the block that ${kind} names for ${id}`, value: Object(answer).blockHash ?? null, height }

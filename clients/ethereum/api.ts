@@ -1,4 +1,5 @@
-// Asks any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace `eth`.
+// Reads any client with the JSON-RPC API of Ethereum (github.com/ethereum/execution-apis). It needs only the namespace
+// `eth`.
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
@@ -29,13 +30,16 @@ const blockSchema = z.object({
 })
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
 type Block = z.infer<typeof blockSchema> & { readonly raw: RawBlock }
-/** Each validator of a sealed chain has one vote, and so has one that Trellis knows only from its group. */
+/**
+ * Each validator of a chain with signed headers has one vote, and so has a validator that Trellis knows only from its
+ * group.
+ */
 const VOTE_WEIGHT = builtInSettings.weight
 
 export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const { client, genesisHash } = config
   const rpc = new EthereumRpc(config)
-  /** Validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
+  /** This also finds validators by the addresses of `{validator.key.secp256k1}` and `{key.secp256k1}`. */
   const findValidator = validatorFinder(config, (...keys) =>
     keys.filter(key => PUBLIC_KEY.test(key)).map(derivedAddress),
   )
@@ -45,9 +49,12 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   let showsPool = true
 
   const validators = new EthereumValidators(rpc)
-  /** The set of the newest head that had one, and the hash of the last head. */
+  /** `set` is the validator set of the newest head that had one, and `hash` is that of the last head that was read. */
   let known: { readonly set: ValidatorSet | undefined; readonly hash: string } | undefined
-  /** Until a set has had all validators of the file, or only such, Trellis cannot tell which node is which, and the file's weights count. */
+  /**
+   * Trellis cannot tell which node is which validator until it has seen a set with all validators of the file, or with
+   * only such validators. Until then, the weights in the file count.
+   */
   let areKeysOurs = false
 
   async function blockAt(at: number | 'latest' | 'finalized'): Promise<Block | null> {
@@ -62,7 +69,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     return latest
   }
 
-  async function shown(block: Block): Promise<ClientBlock> {
+  async function toClientBlock(block: Block): Promise<ClientBlock> {
     const producer = await validators.producerOf(block.raw)
     return {
       hash: block.hash,
@@ -92,7 +99,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     hasOwnNotation: true,
     findValidator,
     async head() {
-      // Before the head, so that it is one of its ancestors.
+      // The finalized block is read before the head, so that it is one of the head's ancestors.
       const tagged =
         client.finality === 'none' || client.finality === 'instant' ? null : await unlessRefused(blockAt('finalized'))
       const latest = await latestBlock()
@@ -117,7 +124,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
       const blocks = await Promise.all(heights.map(height => blockAt(height).catch(unlessPruned)))
       return await Array.fromAsync(
         blocks.filter(block => block !== null),
-        shown,
+        toClientBlock,
       )
     },
     validators: () => (areKeysOurs ? known?.set : undefined),
@@ -148,7 +155,10 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   }
 }
 
-/** A client that has pruned a block answers with null, or with the error of EIP-4444. */
+/**
+ * Turns the error for a pruned block into null, and throws any other. A client that has pruned a block answers with
+ * null, or with the error of EIP-4444.
+ */
 function unlessPruned(error: unknown): null {
   if (!(error instanceof EthereumError && /pruned/i.test(error.message))) throw error
   return null

@@ -1,4 +1,5 @@
-// What users ask a beacon node about a block (github.com/ethereum/beacon-APIs).
+// Asks a beacon node what users would ask about a block, so that a run can compare the answers of all nodes. Source:
+// github.com/ethereum/beacon-APIs.
 
 import { z } from 'zod'
 import { type ApiSurvey, withoutFields } from '../observer/api-survey.ts'
@@ -9,7 +10,7 @@ const varying = {
   finalized: 'it changes when the block becomes final',
   canonical: "it changes with the node's fork choice",
 }
-/** The paths by the names of their answers. */
+/** This maps the name of each answer to its path. */
 const paths = { 'the block': 'v2/beacon/blocks', 'the header': 'v1/beacon/headers' }
 const answerSchema = z.looseObject({ data: z.looseObject({}) })
 

@@ -1,7 +1,9 @@
-// Asks a consensus client of Ethereum over the Beacon API. Slots can be empty, and the API has no heights: the height of a block is
-// the number of its ancestors, which the sidecar counts.
+// Reads a consensus client of Ethereum over the Beacon API. The API has no heights, and slots can be empty. So the
+// sidecar takes the number of a block's ancestors as its height, and counts them itself.
+
 import { z } from 'zod'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from '../generic/counted-blocks.ts'
 import type { ApiClient } from '../observer/api-target.ts'
@@ -16,11 +18,14 @@ export interface BeaconApiParts extends Pick<ChainApiParts, 'peerAt'> {
   readonly config: Pick<ObservedNode, 'dataDir' | 'genesis' | 'genesisHash'> & { readonly client: ApiClient }
 }
 
-/** The work of the validators is read for this many of the blocks that are new in one poll. A client that syncs has thousands. */
+/**
+ * The work of the validators is read for at most this many of the blocks that are new in one poll. A client that syncs
+ * has thousands of new blocks.
+ */
 const EXAMINED_BLOCKS = 64
 
 const genesisSchema = withData(z.object({ genesis_time: decimal }))
-/** The second name replaces the first. */
+/** `SLOT_DURATION_MS` is the newer field, and replaces `SECONDS_PER_SLOT`. */
 const specSchema = withData(
   z.object({ SECONDS_PER_SLOT: decimal.default(0), SLOT_DURATION_MS: decimal.optional(), SLOTS_PER_EPOCH: decimal }),
 )
@@ -52,7 +57,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const ask = beaconRequests(config.client)
   const work = new Map<string, ValidatorWork>()
-  /** These three are set at the first answer, which comes after a wipe. */
+  /** These three are set at the first answer and not before, so that a wipe of the data comes first. */
   let facts: BeaconFacts
   let known: CountedBlocks
   let validators: BeaconValidators
@@ -85,7 +90,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
     dropOldest(work, 2 * EXAMINED_BLOCKS)
   }
 
-  const shown = ({ hash, parent, height, slot, proposer }: CountedBlock): ClientBlock => ({
+  const toClientBlock = ({ hash, parent, height, slot, proposer }: CountedBlock): ClientBlock => ({
     hash,
     parent,
     height,
@@ -107,7 +112,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
       known ??= new CountedBlocks(config.dataDir)
       validators ??= new BeaconValidators(ask, facts, known)
       const syncing = await ask(syncingSchema, 'v1/node/syncing')
-      // Before the head, so that it is one of its ancestors.
+      // The checkpoints are read before the head, so that the finalized block is one of the head's ancestors.
       const checkpoints = await ask(checkpointsSchema, 'v1/beacon/states/head/finality_checkpoints')
       const { data, execution_optimistic } = await ask(headerSchema, 'v1/beacon/headers/head')
       await examine(await countUpTo(data, onAnswer), onAnswer)
@@ -128,15 +133,18 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
     async blocks(from, to) {
       const blocks: ClientBlock[] = []
       for (let block = head; block && block.height >= from; block = known.get(block.parent))
-        if (block.height <= to) blocks.push(shown(block))
+        if (block.height <= to) blocks.push(toClientBlock(block))
       return blocks.reverse()
     },
     async reread({ hash, height }) {
-      const answer = await ask(headerOrNoneSchema, `v1/beacon/headers/${known.get(hash)!.slot}`)
+      const answer = await ask(
+        headerOrNoneSchema,
+        `v1/beacon/headers/${required(known.get(hash), 'counted block', hash).slot}`,
+      )
       if (!('data' in answer)) return undefined
       const { root, header } = answer.data
       const { slot, proposer_index: proposer, parent_root } = header.message
-      return shown({ hash: root, parent: height === 1 ? genesisHash : parent_root, height, slot, proposer })
+      return toClientBlock({ hash: root, parent: height === 1 ? genesisHash : parent_root, height, slot, proposer })
     },
     async peers() {
       const { data } = await ask(peersSchema, 'v1/node/peers?state=connected')
@@ -164,7 +172,10 @@ async function readFacts(ask: AskBeacon, genesis: ObservedNode['genesis']): Prom
   }
 }
 
-/** The verdict takes slots and epochs from the testnet's file, and would be wrong about another chain. */
+/**
+ * Returns how the chain differs from the Testnet, if it does. The verdict takes slots and epochs from the Testnet, and
+ * would be wrong about another chain.
+ */
 function mismatchOf({ slotMs, slotsPerEpoch }: BeaconFacts, genesis: ObservedNode['genesis']): string | undefined {
   if (slotMs !== genesis.blockIntervalMs)
     return `its slots take ${slotMs} ms: write \`blockInterval: ${slotMs / 1_000}s\` in spec.chain`
@@ -173,7 +184,7 @@ function mismatchOf({ slotMs, slotsPerEpoch }: BeaconFacts, genesis: ObservedNod
   return undefined
 }
 
-/** In these states a beacon node gives its validators no duties. */
+/** Returns why the node is behind, if it is. In these states a beacon node gives its validators no duties. */
 function lagOf(syncing: z.infer<typeof syncingSchema>['data'], isOptimistic: boolean): string | undefined {
   if (isOptimistic) return 'its head is optimistic: its execution client has not validated it'
   return syncing.is_syncing ? `it is syncing, ${plural(syncing.sync_distance, 'slot')} behind` : undefined

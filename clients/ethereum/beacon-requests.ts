@@ -1,14 +1,17 @@
-// Requests to the Beacon API (github.com/ethereum/beacon-APIs), and the forms that several answers share.
+// Sends requests to the Beacon API (github.com/ethereum/beacon-APIs), and has the schemas that several answers share.
 import { z } from 'zod'
 import { type ApiClient, apiTargetOf, targetBelow } from '../observer/api-target.ts'
 import { getJson } from '../observer/json-request.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 
-/** A block with its transactions, or a state: with the mainnet preset that has 6 MB, and 500 bytes for each validator. */
+/**
+ * The largest answers are a block with its transactions, and a state. With the mainnet preset, a state has 6 MB plus
+ * 500 bytes for each validator.
+ */
 const MAX_ANSWER_BYTES = 32 * 1_024 * 1_024
 const MAX_SHOWN_CHARS = 200
 
-/** 64 hex digits; the client writes `0x` before them. */
+/** Parses a hash with `0x` into its 64 hex digits. */
 export const prefixedHash = z
   .string()
   .regex(/^0x[0-9a-f]{64}$/)
@@ -19,6 +22,7 @@ export const decimal = z
   .regex(/^\d{1,15}$/)
   .transform(Number)
 
+/** Wraps a schema in the envelope that the answers of the Beacon API have. */
 export const withData = <S extends z.ZodType>(data: S) =>
   z.object({ data, execution_optimistic: z.boolean().nullish() })
 
@@ -36,7 +40,10 @@ export const headerSchema = withData(
   }),
 )
 
-/** `path` begins after `/eth/`. @throws Error when the client does not answer, or with something else */
+/**
+ * Makes a GET request. `path` begins after `/eth/`.
+ * @throws Error when the client does not answer, or its answer does not fit the schema
+ */
 export type AskBeacon = <S extends z.ZodType>(schema: S, path: string) => Promise<z.infer<S>>
 
 export function beaconRequests(client: ApiClient): AskBeacon {

@@ -1,5 +1,5 @@
-// What the validators of a beacon chain did: who missed a slot, who voted, and who was slashed. What a client does not say stays
-// absent, so that no verdict takes it for "nobody".
+// Reads what the validators of a beacon chain did: who missed a slot, who voted, and who was slashed. What a client
+// does not say stays absent, so that no verdict takes it for "nobody".
 import { z } from 'zod'
 import type { Genesis } from '../../api/configs/node-config.ts'
 import type { MissedSlot, Participation } from '../../api/observing/observation.ts'
@@ -8,9 +8,9 @@ import type { CountedBlock, CountedBlocks } from '../generic/counted-blocks.ts'
 import type { ClientBlock } from '../observer/chain-api.ts'
 import { type AskBeacon, decimal, headerSchema, prefixedHash, withData } from './beacon-requests.ts'
 
-/** Lists of proposers that are kept: a few epochs of a few branches. */
+/** This many lists of proposers are kept, which covers a few epochs of a few branches. */
 const MAX_DUTY_LISTS = 16
-/** The flag of a validator that voted in time for the right checkpoint (consensus-specs, altair/beacon-chain.md). */
+/** A validator has this flag if it voted in time for the right checkpoint (consensus-specs, altair/beacon-chain.md). */
 const TIMELY_TARGET = 0b010
 
 const dutiesSchema = z.object({
@@ -30,7 +30,7 @@ const bodySchema = withData(
     }),
   }),
 )
-/** "Never" is the largest number of 64 bits. */
+/** The API writes "never" as the largest number of 64 bits. */
 const epochOrNever = z.string().regex(/^\d+$/).transform(Number)
 const stateSchema = withData(
   z.object({
@@ -44,7 +44,10 @@ const stateSchema = withData(
 /** Returns the public key of the node that has a validator; undefined when that is not known. */
 export type OwnerOf = (index: number) => string | undefined
 
-/** The API does not say where a validator runs. If the weights add up to the validators, each node has as many, in order. */
+/**
+ * Returns a function that maps validators to nodes, because the API does not say where a validator runs. If the weights
+ * add up to the number of validators, each node is taken to have as many as its weight, in order.
+ */
 export function ownersOf(nodes: Genesis['validators'], validators: number): OwnerOf {
   let end = 0
   const ranges = nodes.map(({ publicKey, weight }) => {
@@ -67,7 +70,10 @@ export class BeaconValidators {
   readonly #ask: AskBeacon
   readonly #chain: BeaconChain
   readonly #known: Pick<CountedBlocks, 'get'>
-  /** Proposers by slot, under `#dutyKey`. Clients serve them only for the present. */
+  /**
+   * This has the proposers by slot for each `#dutyKey`. They must be kept, because clients serve them only for the
+   * present.
+   */
   readonly #duties = new Map<string, ReadonlyMap<number, number>>()
 
   constructor(ask: AskBeacon, chain: BeaconChain, known: Pick<CountedBlocks, 'get'>) {
@@ -108,7 +114,10 @@ export class BeaconValidators {
     return Math.floor(slot / this.#chain.slotsPerEpoch)
   }
 
-  /** The proposers of an epoch depend on the last block before it, so each branch has its own. */
+  /**
+   * Returns the key of an epoch's proposers on one branch. They depend on the last block before the epoch, so each
+   * branch has its own.
+   */
   #dutyKey(epoch: number, descendant: CountedBlock): string | undefined {
     let block: CountedBlock | undefined = descendant
     while (block && this.#epochOf(block.slot) >= epoch) block = this.#known.get(block.parent)
@@ -144,7 +153,10 @@ export class BeaconValidators {
     return [...producers].map(producer => ({ producer, height }))
   }
 
-  /** Blocks take the votes of an epoch until the next one ends. So the first block after that completes the count. */
+  /**
+   * Returns the participation in an epoch if this block completes its count. Blocks take the votes of an epoch until
+   * the next epoch ends, so the first block after that does.
+   */
   async #participationAt(block: CountedBlock): Promise<Participation | undefined> {
     const { slotsPerEpoch, timeOf, ownerOf } = this.#chain
     const parent = this.#known.get(block.parent)
@@ -157,8 +169,8 @@ export class BeaconValidators {
       return activation_epoch <= epoch && epoch < exit_epoch ? [{ owner: ownerOf(index), stake, hasVoted }] : []
     })
     const voters = active.filter(({ hasVoted }) => hasVoted)
-    const stakeOf = (some: typeof active): number => some.reduce((sum, { stake }) => sum + stake, 0)
-    const ownersAmong = (some: typeof active) => new Set(some.flatMap(({ owner }) => owner ?? []))
+    const stakeOf = (validatorList: typeof active): number => validatorList.reduce((sum, { stake }) => sum + stake, 0)
+    const ownersAmong = (validatorList: typeof active) => new Set(validatorList.flatMap(({ owner }) => owner ?? []))
     const owners = ownersAmong(active)
     return {
       epoch,

@@ -1,4 +1,4 @@
-// The epochs and forks that `trellis init` reads from the chain config of an Ethereum client, and from the spec of a beacon node.
+// Reads epochs and forks for `trellis init`, from the chain config of an Ethereum client or the spec of a beacon node.
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
@@ -14,7 +14,7 @@ import {
 import { beaconRequests, decimal, withData } from './beacon-requests.ts'
 import { EthereumRpc, ethereumBlock, ethereumNumber, unlessRefused } from './rpc.ts'
 
-/** A genesis that is younger than this was made by the start of the project, and the next start makes another. */
+/** A genesis that is younger than this is assumed to be made anew at each start of the user's project. */
 const FRESH_GENESIS_MS = 3_600_000
 /** The sections of a chain config that have an epoch. */
 const ENGINES = ['clique', 'qbft', 'ibft2', 'ibft', 'istanbul']
@@ -25,14 +25,14 @@ const genesisSchema = z.object({ config: configSchema })
 /** GoQuorum lists the config under the name of its consensus. */
 const nodeInfoSchema = z.object({ protocols: z.record(z.string(), genesisSchema.optional().catch(undefined)) })
 
-/** Where the forks that are still ahead begin. With a `time` of Infinity, those at a time are left out. */
+/** Only the forks after this point are listed. With a `time` of Infinity, forks at a time are left out. */
 interface Present {
   readonly height: number
-  /** Milliseconds since 1970. */
+  /** The time in milliseconds since 1970. */
   readonly time: number
 }
 
-/** Returns the epoch of a chain config and its forks after that point, by their paths below `spec.chain`. */
+/** Returns the epoch of a chain config and its forks after `present`, by their paths below `spec.chain`. */
 function entriesIn(config: ChainConfig, present: Present): [string, object][] {
   const [epoch] = ENGINES.flatMap(engine => Object.entries(configSchema.safeParse(config[engine]).data ?? {})).filter(
     ([field]) => /^epoch(length)?$/i.test(field),
@@ -77,7 +77,9 @@ export const ethereumCalendar: CalendarStudy = async (node, terms) => {
 
 const beaconGenesisSchema = withData(z.object({ genesis_time: decimal }))
 
-/** Heights do not count empty slots, so epochs and forks are times. */
+/**
+ * Reads the calendar of a beacon chain. Epochs and forks are given as times, because heights do not count empty slots.
+ */
 export const beaconCalendar: CalendarStudy = async ({ client }, { startsAnew }) => {
   const ask = beaconRequests(client)
   const { data: spec } = await ask(withData(configSchema), 'v1/config/spec')

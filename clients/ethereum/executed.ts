@@ -1,4 +1,5 @@
-// Reads what an Ethereum client made of a block. A block that it has refused has no receipts, so the client traces that one.
+// Reads the results of a block's transactions from an Ethereum client. A block that the client has refused has no
+// receipts, so the client is asked to trace it instead.
 
 import { z } from 'zod'
 import { type ExecutedBlock, type ExecutedRequest, MAX_EXECUTED_BLOCKS } from '../../api/observing/executed-block.ts'
@@ -28,17 +29,21 @@ const frameSchema = z.object({
 const tracesSchema = z.array(z.object({ txHash: ethereumHash, result: frameSchema }))
 const TRACER = { tracer: 'callTracer', tracerConfig: { withLog: true } }
 
+/**
+ * Returns the accepted block and the refused blocks of one height. Without a height in the request, it takes that of
+ * the lowest refused block, or else the head.
+ */
 export async function readExecutedPayloads(rpc: EthereumRpc, request: ExecutedRequest): Promise<ExecutedBlock[]> {
   // A client may lack this method, or have another form of it.
   const bad = await rpc.ask(z.array(z.object({ block: headerSchema })), 'debug_getBadBlocks').catch(() => [])
   const refused = bad.map(({ block }) => block)
-  // Each later block of a refused branch is refused too.
+  // The lowest refused block is the one of interest, because each later block of its branch is refused too.
   const height = request.height ?? refused.map(({ number }) => number).sort((a, b) => a - b)[0]
   const tag = height === undefined ? 'latest' : quantity(height)
-  const own = await rpc.ask(headerSchema.nullable(), 'eth_getBlockByNumber', tag, false)
-  const others = refused.filter(({ number, hash }) => number === height && hash !== own?.hash)
+  const accepted = await rpc.ask(headerSchema.nullable(), 'eth_getBlockByNumber', tag, false)
+  const others = refused.filter(({ number, hash }) => number === height && hash !== accepted?.hash)
   return await Promise.all([
-    ...(own ? [readAccepted(rpc, own)] : []),
+    ...(accepted ? [readAccepted(rpc, accepted)] : []),
     ...others.slice(0, MAX_EXECUTED_BLOCKS - 1).map(header => readRefused(rpc, header)),
   ])
 }

@@ -11,7 +11,7 @@ import { prefixedHash } from './beacon-requests.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
 const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
-/** geth makes it at its first start, below `--datadir`. */
+/** geth makes this file at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
 
 export const ZERO_HASH = `0x${'0'.repeat(64)}`
@@ -21,22 +21,25 @@ export const ethereumNumber = z
   .string()
   .regex(/^0x[0-9a-f]{1,13}$/)
   .transform(Number)
-/** With its `0x`. */
+/** This hash keeps its `0x`. */
 export const ethereumHash = z.string().regex(/^0x[0-9a-f]{64}$/)
 export const ethereumBlock = z.object({
   hash: prefixedHash,
   number: ethereumNumber,
-  /** Seconds since the epoch. */
+  /** The time is in seconds since the epoch. */
   timestamp: ethereumNumber,
 })
 
-/** Server error, timeout and internal error. They say nothing about a block, so they count as no answer. */
+/**
+ * These are the codes for a server error, a timeout and an internal error. They say nothing about a block, so they
+ * count as no answer.
+ */
 const OWN_FAILURES = new Set([-32000, -32002, -32603])
 
 /** The client answered with an error. */
 export class EthereumError extends Error {}
 
-/** Resolves with undefined when the client refuses the call, as one does that lacks the method or the tag. */
+/** Resolves with undefined if the client refuses the call, as it does when it lacks the method or the tag. */
 export const unlessRefused = <T>(call: Promise<T>): Promise<T | undefined> =>
   call.catch(error => {
     if (!(error instanceof EthereumError)) throw error
@@ -47,13 +50,16 @@ export class EthereumRpc {
   readonly #config: Pick<ObservedNode, 'client' | 'dataDir'>
   readonly #clientTime: () => number
 
-  /** `clientTime`: what the client's clock shows. It refuses tokens of another time. */
+  /** `clientTime` returns what the client's clock shows, because the client refuses tokens with another time. */
   constructor(config: Pick<ObservedNode, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
     this.#config = config
     this.#clientTime = clientTime
   }
 
-  /** @throws EthereumError for an error that the client answers with, Error when it does not answer */
+  /**
+   * Makes a call, on the engine port if the method needs that.
+   * @throws EthereumError for an error that the client answers with, Error when it does not answer
+   */
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const { client } = this.#config
     const isEngine = method.startsWith('engine_')
@@ -68,13 +74,16 @@ export class EthereumRpc {
     }
   }
 
-  /** Lets geth make a new secret if a power loss has emptied the file. It never syncs that, and would not start. */
+  /**
+   * Lets geth make a new secret if a power loss has emptied the file. geth never syncs that file, and would not start
+   * with an empty one.
+   */
   removeEmptySecret(): void {
     const file = join(this.#config.dataDir, SECRET_FILE)
     if (statSync(file, { throwIfNoEntry: false })?.size === 0) rmSync(file)
   }
 
-  /** A JSON Web Token that is valid for a minute (execution-apis, engine/authentication.md). */
+  /** Returns a JSON Web Token that is valid for a minute (execution-apis, engine/authentication.md). */
   #token(): string {
     const secret = readFileSync(join(this.#config.dataDir, SECRET_FILE), 'utf8').trim().replace(/^0x/, '')
     const [head, claims] = [{ alg: 'HS256', typ: 'JWT' }, { iat: Math.floor(this.#clientTime() / 1_000) }].map(part =>

@@ -9,9 +9,9 @@ import { keccak } from './wallet/trie-root.ts'
 const VANITY_BYTES = 32
 const ADDRESS_BYTES = 20
 const SEAL_BYTES = 65
-/** A header with a thousand validators and their signatures is smaller. */
+/** This bounds `extraData`. Even a thousand validators with their signatures take less. */
 const MAX_EXTRA_BYTES = 256 * 1_024
-/** The `mixHash` of IBFT and QBFT, which is the end of the words "practical byzantine fault tolerance". */
+/** IBFT and QBFT have this `mixHash`, which is the end of the words "practical byzantine fault tolerance". */
 const ISTANBUL_DIGEST = '0x63746963616c2062797a616e74696e65206661756c7420746f6c6572616e6365'
 const POLYBFT_DIGEST = '0xadce6e5230abe012342a44e4e9b6d05997d6f015387ae0e59be924afc7ec70c1'
 
@@ -50,9 +50,12 @@ type Header = z.infer<typeof headerSchema>
 /** All addresses are in lower case, with their `0x`. */
 export interface BlockSeal {
   readonly consensus: 'Clique' | 'IBFT' | 'IBFT 2.0' | 'QBFT' | 'PolyBFT'
-  /** Absent for the genesis. */
+  /** The genesis has no producer. */
   readonly producer: string | undefined
-  /** Empty where the header lists none, as between the checkpoints of Clique, or when a contract keeps the list. */
+  /**
+   * The list is empty where the header has none, as between the checkpoints of Clique, or when a contract keeps the
+   * list.
+   */
   readonly validators: readonly string[]
 }
 
@@ -129,7 +132,10 @@ export function addressInKeyFile(text: string): string | undefined {
 const addressText = (address: Uint8Array): string => `0x${address.toHex()}`
 const isSameAs = (one: string | undefined) => (other: string) => one === other
 
-/** With BLS keys, Polygon Edge lists each validator as a pair of its address and its key. */
+/**
+ * Returns the addresses in a list of validators. With BLS keys, Polygon Edge lists each validator as a pair of its
+ * address and its key.
+ */
 const addressesIn = (validators: readonly Decoded[]): string[] =>
   validators.flatMap(each => {
     const address = Array.isArray(each) ? each[0] : each
@@ -138,7 +144,7 @@ const addressesIn = (validators: readonly Decoded[]): string[] =>
 
 type Decoded = Uint8Array | Decoded[]
 
-/** Returns no items for bytes that are no list. */
+/** Decodes an RLP list. It returns no items for bytes that are not a list. */
 function decodeList(encoded: Uint8Array): Decoded[] {
   try {
     const decoded = RLP.decode(encoded) as Decoded
@@ -153,7 +159,10 @@ function hashOf({ hash: _, ...fields }: Header): Uint8Array {
   return keccak(RLP.encode(signed as RLPInput))
 }
 
-/** The seal has r, s and the recovery bit. Returns undefined if it is no signature, as in a genesis. */
+/**
+ * Returns the address that has signed a digest. The seal has r, s and the recovery bit. Returns undefined if it is not
+ * a signature, as in a genesis.
+ */
 function recoverSigner(seal: Uint8Array, digest: Uint8Array): string | undefined {
   try {
     const signature = secp256k1.Signature.fromBytes(

@@ -1,4 +1,4 @@
-// What `trellis init` finds out through the JSON-RPC API of Ethereum.
+// Finds out for `trellis init` which consensus an Ethereum chain has, and which account can pay there.
 
 import { z } from 'zod'
 import type { ObservedNode } from '../observer/observed-node.ts'
@@ -12,9 +12,12 @@ import { addressInKeyFile } from './seals.ts'
 import { EthereumValidators } from './validators.ts'
 import { ethereumAmount } from './wallet/batches.ts'
 
-/** A thousandth of an ether. With less, an account only has what others have left. */
+/** An account needs a thousandth of an ether to count as funded. With less, it has only what others have left over. */
 const LEAST_BALANCE_WEI = 10n ** 15n
-/** Chains that seal their blocks use the difficulty for small numbers, such as 1 and 2. Work needs more. */
+/**
+ * Chains that seal their blocks use the difficulty for small numbers, such as 1 and 2. Proof of work has at least this
+ * difficulty.
+ */
 const LEAST_WORK = 100n
 const MAX_UNLOCKED = 16
 
@@ -46,7 +49,7 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const validators = new EthereumValidators(rpc)
   const blockAt = (tag: string) => rpc.ask(blockSchema, 'eth_getBlockByNumber', tag, false)
   const head = await blockAt('latest')
-  // This comes right after the head, so that it is lower if finality lags, and only then.
+  // The final block is read right after the head, so that it is lower only if finality lags.
   const final = await unlessRefused(rpc.ask(blockSchema.nullable(), 'eth_getBlockByNumber', 'finalized', false))
   const height = Number(head.number)
   const heights = Array.from({ length: Math.min(count, height) }, (_, index) => height - index).reverse()
@@ -54,7 +57,7 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const seen = { producers, validators: await validators.listAtOrBefore(head) }
   const { consensus } = (await validators.sealOf(head)) ?? {}
   const certain = { ...seen, evidence: `the headers are those of ${consensus}`, isCertain: true }
-  // The quorum of these two is ceil(2n/3). The clients of the first IBFT differ in that.
+  // The quorum of these two is ceil(2n/3). The clients of the first IBFT differ from each other in that.
   const acceptsTwoThirds = consensus === 'QBFT' || consensus === 'IBFT 2.0'
   if (consensus && consensus !== 'Clique') return { ...certain, kind: 'bft', acceptsTwoThirds }
   // Some chains seal their blocks as Clique does, and have their own rule for finality.

@@ -11,7 +11,7 @@ const addressSchema = z
   .transform(text => text.toLowerCase())
 const nodeInfoSchema = z.object({ enode: z.string() })
 
-/** The methods that list the validators for the hash of a block, for headers that list none. */
+/** These methods list the validators at a block hash. They are used for headers that list none. */
 const listingMethods: Readonly<Record<BlockSeal['consensus'], readonly string[]>> = {
   Clique: ['clique_getSignersAtHash'],
   IBFT: ['istanbul_getValidatorsAtHash'],
@@ -26,7 +26,10 @@ export interface RawBlock {
   readonly miner?: string | null | undefined
 }
 
-/** All addresses are in lower case. Every method rejects when the client does not answer. */
+/**
+ * Reads the validators from headers and from the API. All addresses are in lower case. Every method rejects when the
+ * client does not answer.
+ */
 export class EthereumValidators {
   readonly #rpc: EthereumRpc
   /** The methods that the client lacks. */
@@ -84,7 +87,7 @@ export class EthereumValidators {
 
   /**
    * Returns the address with which the node signs, as far as its API shows it, and whether that is a validator at this
-   * block. `fromFile` is the address of its key file, which goes before what the API says.
+   * block. `fromFile` is the address in its key file, which takes precedence over the API.
    */
   async identify(block: RawBlock, fromFile?: string): Promise<{ address: string; isValidator?: boolean } | undefined> {
     const seal = await this.sealOf(block)
@@ -117,7 +120,10 @@ export class EthereumValidators {
     return (await unlessRefused(this.#rpc.ask(schema, 'eth_getBlockByNumber', number, false))) ?? undefined
   }
 
-  /** Returns undefined for an error or an answer of another form, and does not ask again for a method that is missing. */
+  /**
+   * Calls a method, and returns undefined for an error or an answer of another form. A method that the client lacks is
+   * not called again.
+   */
   async #askIfServed<Value>(
     schema: z.ZodType<Value>,
     method: string,

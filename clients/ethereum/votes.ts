@@ -12,7 +12,7 @@ import type { BlockSeal } from './seals.ts'
 type Methods = readonly [propose: string, discard: string]
 
 const istanbul: Methods = ['istanbul_propose', 'istanbul_discard']
-/** The methods of each consensus, as different clients name them. */
+/** These are the methods of each consensus, under the names that different clients use. */
 const votingMethods: Readonly<Record<BlockSeal['consensus'], readonly Methods[]>> = {
   Clique: [['clique_propose', 'clique_discard']],
   IBFT: [istanbul],

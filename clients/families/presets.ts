@@ -1,3 +1,4 @@
+// The table of the presets of all families, and the Go modules from which their releases are built.
 import type { ClientName, ReleasedProgram } from '../../api/testnet/protocols.ts'
 import { btcd } from '../bitcoin/preset/btcd.ts'
 import { cometbft, cometbftModule } from '../cometbft/preset/cometbft.ts'
@@ -5,7 +6,7 @@ import { cosmos } from '../cosmos/preset/cosmos.ts'
 import { geth } from '../ethereum/preset/geth.ts'
 import type { GoPreset } from '../presets/client.ts'
 
-/** The presets that are code. `trellis fetch` builds their programs. */
+/** These presets are written in code, and not in YAML. `trellis fetch` builds their programs. */
 export const clients = { cometbft, cosmos, btcd, geth } as const satisfies Record<ClientName, GoPreset>
 
 const modules = {

@@ -1,13 +1,13 @@
-// How `trellis init` recognizes an API. No request changes anything.
+// Lists the requests by which `trellis init` recognizes an API. None of them changes anything.
 import type { StandardApi } from '../../api/client/client-api.ts'
 import type { ValueRequest } from '../../api/client/user-request.ts'
 
 export interface ApiProbe {
   readonly title: string
-  /** The nodes are read through this API, or else as this preset says. */
+  /** The nodes are read through this standard API, or else as `preset` says. */
   readonly standard?: StandardApi
   readonly preset?: string
-  /** The first must have a value. The values together are the `ProbedNode`. */
+  /** The first request must give a value. The values together make the `ProbedNode`. */
   readonly requests: readonly [ValueRequest, ...ValueRequest[]]
   /** At these ports, a refusal for lack of credentials suggests this API. They are also tried in a pod that declares none. */
   readonly usualPorts: readonly number[]
@@ -17,7 +17,10 @@ export interface ApiProbe {
   readonly settings?: Readonly<Record<string, { readonly value: unknown; readonly why: string }>>
 }
 
-/** A consensus client comes before its execution client, because blocks travel over its links. */
+/**
+ * The probes are in the order of their precedence. A consensus client comes before its execution client, because blocks
+ * travel over its links.
+ */
 export const apiProbes: readonly ApiProbe[] = [
   {
     title: 'CometBFT',

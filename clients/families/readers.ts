@@ -1,5 +1,6 @@
 // Chooses the reader of a client by its API. A sidecar loads the libraries of its own reader only.
 
+import { required } from '../../foundation/required.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import type { ChainApiFactory } from '../observer/chain-api.ts'
 import type { ObservedClient } from '../observer/observed-node.ts'
@@ -44,7 +45,7 @@ export async function loadApi({
   const reader = status || watch ? 'commands' : speaks && (speaks.standard ?? 'mapping')
   if (!reader) throw new ConfigError(`${name} is an execution client: run it with execution.js`)
   const read = await loaders[reader](accounts)
-  // Its sidecar builds the blocks of btcd, also where the file says how to read them.
+  // The sidecar builds the blocks of btcd even where the file says how to read them.
   const builder = name === 'btcd' && reader !== 'btcd' ? await loaders.btcd() : undefined
   const replacing =
     speaks?.standard &&
@@ -62,8 +63,8 @@ export async function loadApi({
       ...(built && {
         seedsChain: true,
         start: built.start,
-        produce: built.produce!,
-        untilProducing: built.untilProducing!,
+        produce: required(built.produce, "btcd's `produce`"),
+        untilProducing: required(built.untilProducing, "btcd's `untilProducing`"),
       }),
       ...(mapping && { wallet: load => mapping.mappedWallet(parts, load !== undefined, api.wallet?.(load)) }),
       ...(listing && { surveys: [...(api.surveys ?? []), listing.listedAnswers(parts.config.client)] }),

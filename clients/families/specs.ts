@@ -1,4 +1,5 @@
-// The families by the names that a Testnet uses. Code outside clients/ asks for their properties, never for a name.
+// Lists the families of clients by the names that a Testnet uses. Code outside clients/ asks for their properties, and
+// never compares a name.
 
 import { bitcoinApiSpec, bitcoinProtocol, btcdApiSpec, btcdPorts } from '../bitcoin/spec.ts'
 import { cometbftApiSpec, cometbftPorts, cometbftProtocol } from '../cometbft/spec.ts'
@@ -27,7 +28,7 @@ export const clientSpecs = {
   geth: { protocol: 'trellis', ports: gethPorts },
 } as const
 
-/** The presets that are files in clients/presets/, each with its program and where to get that. */
+/** These presets are YAML files in clients/presets/. Each has its program, and where to get that. */
 export const presetFileSpecs = {
   bitcoind: { program: 'bitcoind', source: 'Bitcoin Core (https://bitcoincore.org/en/download)' },
   etcd: {
@@ -37,7 +38,7 @@ export const presetFileSpecs = {
   monero: { program: 'monerod', source: 'the Debian package monero' },
 }
 
-/** The programs of which Trellis can build any release. */
+/** Trellis can build any release of these programs. */
 export const releasedPrograms = ['cometbft', 'btcd', 'geth', 'etcd'] as const
 
 /** The values of `api.standard`. */
@@ -47,7 +48,7 @@ export const standardApiSpecs = {
   cometbft: cometbftApiSpec,
   beacon: beaconApiSpec,
 }
-/** The same with the APIs that only a preset names. */
+/** This adds the APIs that only a preset can name. */
 export const apiSpecs = { ...standardApiSpecs, cosmos: cosmosApiSpec, btcd: btcdApiSpec }
 
 /** The fields of `spec.chain` that apply only to the protocol of the same name. */
@@ -55,19 +56,21 @@ export const familyFields = { cosmos: cosmosSettings.optional() }
 export type FamilySettings = { readonly cosmos?: CosmosSettings }
 export const familyRules = cosmosRules
 
-/** Returns those of the fields that are set. */
+/** Returns those of the `familyFields` that are set. */
 export const pickFamilySettings = ({ cosmos }: FamilySettings): FamilySettings => ({ ...(cosmos && { cosmos }) })
 
 /** Returns the path of the user's file with which the chain begins, if there is one. */
 export const findGenesisFile = ({ cosmos }: FamilySettings): string | undefined => cosmos?.genesisFile
 
-/** What the accounts for applications have only in some families. */
+/** The accounts for applications have these fields only in some families. */
 export interface FamilyAccount {
-  /** On a Cosmos SDK chain with an EVM, where `address` is that of Ethereum: the same account with the chain's prefix. */
+  /**
+   * On a Cosmos SDK chain with an EVM, `address` is that of Ethereum. This is the same account with the chain's prefix.
+   */
   readonly cosmosAddress?: string
 }
 
-/** The fixes for values that users expect, in the form of api/check/testnet.ts. */
+/** These are the fixes for values that users expect to work, in the form of api/check/testnet.ts. */
 export const familyHints = [
   [
     'spec.chain.protocol=ethereum',
@@ -75,7 +78,7 @@ export const familyHints = [
   ],
 ] as const
 
-/** Returns the properties of a protocol. `trellis` and `exec` have none. */
+/** Returns the properties of a protocol. The object is empty for `trellis` and `exec`. */
 export const describeProtocol = (name = 'trellis'): ProtocolSpec =>
   (protocolSpecs as Record<string, ProtocolSpec>)[name] ?? {}
 
@@ -88,7 +91,7 @@ export const describePeriods = ({
   readonly execution?: keyof typeof executionSpecs | undefined
 }): PeriodSpecs => describeProtocol(protocol).periods ?? (execution ? executionSpecs[execution].periods : {})
 
-/** Returns the properties of an API. One that the file maps itself has no name, and none. */
+/** Returns the properties of an API. An API that the file maps itself has no name, and gets an empty object. */
 export const describeApi = (name: keyof typeof apiSpecs | undefined): ApiSpec => (name ? apiSpecs[name] : {})
 
 /** Returns the names of a table, in its order. */

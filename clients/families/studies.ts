@@ -8,7 +8,7 @@ const loaders: Readonly<Partial<Record<StandardApi, () => Promise<ApiStudy>>>> =
   cometbft: async () => (await import('../cosmos/study.ts')).cosmosStudy,
 }
 
-/** Returns undefined for an API whose reader shows all that `init` can use. */
+/** Loads the study of an API. Returns undefined for an API whose reader already shows all that `init` can use. */
 export const loadStudy = async (api: StandardApi): Promise<ApiStudy | undefined> => await loaders[api]?.()
 
 const calendarLoaders: Readonly<Partial<Record<StandardApi, () => Promise<CalendarStudy>>>> = {
@@ -17,6 +17,6 @@ const calendarLoaders: Readonly<Partial<Record<StandardApi, () => Promise<Calend
   cometbft: async () => (await import('../cosmos/calendar-study.ts')).cosmosCalendar,
 }
 
-/** Returns undefined for an API that shows no periods. */
+/** Loads the study that reads a chain's calendar. Returns undefined for an API that shows no periods. */
 export const loadCalendarStudy = async (api: StandardApi): Promise<CalendarStudy | undefined> =>
   await calendarLoaders[api]?.()

@@ -32,24 +32,34 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     text => text ?? [],
   )
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
-  const { accounts, closedMethods, endpoints: given = {} } = exec
-  // Through these the processes of a node control each other, as through an engine port or that of a signer.
-  const inner = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
-  const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
-  const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
-  const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
+  const { accounts, closedMethods, endpoints: fileEndpoints = {} } = exec
+  // The processes of a node control each other through these ports, as through an engine port or that of a signer.
+  const innerPorts = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
+  const takenPorts = [
+    ...Object.keys(base.ports),
+    ...udp,
+    ...peerPorts,
+    ...innerPorts,
+    ...Object.values(fileEndpoints).flatMap(portsIn),
+  ]
+  const furtherEndpoints = ports.flatMap(({ name }) =>
+    takenPorts.includes(name) ? [] : [[name, usualEndpoint(name)] as const],
+  )
+  const presetEndpoints = Object.entries(base.endpoints).filter(
+    ([, url]) => !portsIn(url).some(port => udp.includes(port)),
+  )
   const { url: apiUrl = '' } = apiSettingsOf(exec.api)
   const usesTls = (url: string): boolean => apiUrl.startsWith('https:') && portsIn(url)[0] === portsIn(apiUrl)[0]
-  const defaults = [...usual, ...further].map(
+  const defaults = [...presetEndpoints, ...furtherEndpoints].map(
     ([name, url]) => [name, usesTls(url) ? url.replace(/^(http|ws):/, '$1s:') : url] as const,
   )
-  const endpoints = { ...Object.fromEntries(defaults), ...given }
+  const endpoints = { ...Object.fromEntries(defaults), ...fileEndpoints }
   const hasCoins = apiSettingsOf(exec.api).startingBlocks
   return {
     ...rest,
     ...(hasOtherApplication && !sendsTransactions(exec) && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
-    // Only another member changes such a set.
+    // An absent validator stays in such a set, because only another member can change it.
     ...(exec.validators?.rejoinArgs && { keepsAbsentValidators: () => true }),
     ...(exec.produce && { isTriggered: true }),
     ...(hasCoins && { chainId: regtestCoins.chainId, accounts: regtestCoins.accounts }),

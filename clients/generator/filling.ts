@@ -1,29 +1,41 @@
 // Keeps a node supplied with filler: transactions that do nothing but take room (ADR 22).
 //
-// Filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
+// The filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
 // ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
 
 import type { FillerReport, FillerRequest } from '../../api/workload/generator.ts'
 import type { SendResult } from '../../api/workload/operations.ts'
 
-/** So many blocks of heavy transactions wait. That is also about how long the chain needs to drain. */
+/**
+ * For each target, this many blocks' worth of heavy transactions are kept waiting. That is also about how long the
+ * chain needs to drain them.
+ */
 const BACKLOG_BLOCKS = { blocks: 3, mempool: 15 }
-/** A family makes its heavy transactions so large that about so many fill a block, where it can. */
+/** Where it can, a family makes its heavy transactions so large that about this many fill a block. */
 export const HEAVY_PER_BLOCK = 8
-/** So many wait until a block has shown how many it takes. */
+/** This many heavy transactions wait until a block has shown how many it takes. */
 const FIRST_BACKLOG = 5 * HEAVY_PER_BLOCK
 const MAX_WAITING_HEAVY = 512
-/** A mempool without a limit counts as full with so many. By default CometBFT's takes 5,000, and geth's 5,120. */
+/**
+ * A mempool without a limit counts as full with this many transactions. By default CometBFT's takes 5,000, and geth's
+ * 5,120.
+ */
 const MAX_WAITING = 6_000
-/** After so many blocks without any of the filler, the node may have lost it, and gets all of it again. */
+/** After this many blocks without any filler, the node may have lost it, and is sent all of it again. */
 const STALL_BLOCKS = 3
-/** The same process observes the node, and signing a batch holds that up for some 30 ms. */
+/** Batches are small, because the same process observes the node, and signing a batch holds that up for some 30 ms. */
 const BATCH = { light: 64, heavy: 16 }
-/** A call begins no batch of one weight after this time, so that the filler ends soon after its fault. */
+/**
+ * A call spends this time on the heavy batches and as much on the light ones, so that the filler stops soon after its
+ * fault has ended.
+ */
 const TURN_MS = 600
 const IS_KNOWN = /already|\bknown/i
 
-/** Where the sequence stands at a node. A position is a nonce, a sequence number or a place in a chain of payments. */
+/**
+ * Says where the sequence stands at a node. A *position* is a nonce, a sequence number or a place in a chain of
+ * payments.
+ */
 export interface FillerState {
   readonly height: number
   /** The first position that the chain has not executed. */
@@ -32,29 +44,35 @@ export interface FillerState {
   readonly nextInPool?: number
 }
 
-/** How a family of chains makes and sends filler. */
+/** Each family of chains implements this to make and send its filler. */
 export interface Filler {
   read(): Promise<FillerState>
   sign(position: number, isHeavy: boolean): Promise<string>
-  /** Returns one result for each. */
+  /** Sends the transactions, and returns one result for each. */
   submit(raw: readonly string[]): Promise<readonly Pick<SendResult, 'outcome' | 'reason' | 'isPoolFull'>[]>
 }
 
 interface WaitingFiller {
   readonly raw: string
   readonly isHeavy: boolean
-  /** The height at which the node has taken it. */
+  /**
+   * The height at which the node has accepted the transaction. It is undefined while the transaction still has to be
+   * sent.
+   */
   takenAt?: number | undefined
 }
 
+/**
+ * Keeps the filler that the chain has not executed yet. Each call of `fill` tops it up, and sends what the node lacks.
+ */
 export class FillerBacklog {
   readonly #filler: Filler
-  /** From the position `next` on. */
+  /** These are the signed transactions from the position `next` on. */
   #waiting: WaitingFiller[] = []
   #state: FillerState | undefined
   /** The height at which the filler last advanced, or was offered again. */
   #movedAt = 0
-  /** The most heavy transactions that a block has taken. */
+  /** This is the largest number of heavy transactions that a block has taken. */
   #heavyPerBlock = 0
 
   constructor(filler: Filler) {
@@ -89,8 +107,8 @@ export class FillerBacklog {
   }
 
   /**
-   * Returns whether the node still has this one, which it shows by refusing it a second time. A mempool may evict what it has
-   * accepted, and the node then gets all of the filler again.
+   * Returns whether the node still has this transaction, which it shows by refusing it a second time. A mempool may
+   * evict what it has accepted, and the node is then sent all of the filler again.
    */
   async #confirmHeld(filler: WaitingFiller | undefined): Promise<boolean> {
     if (!filler) return false
@@ -116,7 +134,8 @@ export class FillerBacklog {
     if (executed.length > 0 || isStalled) this.#movedAt = state.height
     const kept = isStalled ? 0 : Math.max(0, (state.nextInPool ?? Infinity) - state.next)
     for (const lost of this.#waiting.slice(kept)) lost.takenAt = undefined
-    // One that came during the last block may not have reached the producer in time.
+    // A transaction that came during the last block does not count, because it may not have reached the producer in
+    // time.
     const hasLeftSome = executed.length > 0 && (this.#waiting[0]?.takenAt ?? Infinity) < state.height - 1
     return { executed: executed.length, ...(hasLeftSome && { hasLeftSome }) }
   }
@@ -126,13 +145,13 @@ export class FillerBacklog {
     return wanted - this.#waiting.filter(({ isHeavy }) => isHeavy).length
   }
 
-  /** Light ones pile up only behind full blocks. */
+  /** Returns how many light transactions are missing. They pile up only behind full blocks. */
   #countMissingLight(target: FillerRequest['target']): number {
     const areBlocksFull = this.#heavyPerBlock > 0 && this.#countMissingHeavy('blocks') <= 0
     return target === 'mempool' && areBlocksFull ? MAX_WAITING - this.#waiting.length : 0
   }
 
-  /** Adds at most one batch to the backlog, and returns that. */
+  /** Signs at most one batch, adds it to the backlog, and returns it. */
   async #signMore({ next }: FillerState, isHeavy: boolean, wanted: number): Promise<WaitingFiller[]> {
     const count = Math.min(wanted, isHeavy ? BATCH.heavy : BATCH.light)
     const added: WaitingFiller[] = []
@@ -150,7 +169,7 @@ export class FillerBacklog {
       if (outcome === 'ok' || IS_KNOWN.test(reason)) filler.takenAt = height
       else if (fullPool) return fullPool
       else {
-        // It is signed anew, because the refusal may have named another fee.
+        // A refused transaction and those after it are signed anew, because the refusal may have named another fee.
         if (outcome === 'failed') this.#waiting.length = this.#waiting.indexOf(filler)
         return { refusal: reason }
       }

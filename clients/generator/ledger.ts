@@ -1,11 +1,13 @@
-// Follows the drafts of one run: which of them wait for a block, which sequences those hold, and what the others showed.
+// Follows the drafts of one run. A *draft* is a generated transaction before it is signed, or a query. The ledger knows
+// which drafts wait for a block, which nonces they hold, and which values the finished ones *showed* in their events or
+// answers. It fills those values into the placeholders of later drafts.
 import { type DraftPlaceholder, labelsNeededBy, replacePlaceholders } from '../../api/workload/draft-placeholders.ts'
 import type { Draft, DraftOutcome, DraftStep, OutcomeRequest } from '../../api/workload/generator.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 
-/** Further drafts wait until some of these have an outcome. */
+/** With this many pending drafts, further ones wait until some have an outcome. */
 const MAX_PENDING = 2_000
-/** The drafts whose values can be referred to. The least recently used one makes room. */
+/** The values of this many drafts can be referred to. Those of the least recently used draft are dropped first. */
 const MAX_SHOWING = 10_000
 const MAX_SHOWN_VALUES = 64
 
@@ -17,18 +19,18 @@ export class ImpossibleDraft extends Error {
   override readonly name = 'ImpossibleDraft'
 }
 
-/** What the placeholders stand for at this moment. */
+/** This says what the placeholders stand for at this moment. */
 export interface ChainMoment {
-  /** `account`, `validator`, and any other list of the family. */
+  /** The lists for placeholders such as `{account.2}`: `account`, `validator`, and any other list of the family. */
   readonly lists: Readonly<Record<string, readonly string[]>>
   readonly height: number
   /** The chain's time, such as that of its newest block, in milliseconds since the epoch. */
   readonly nowMs: number
-  /** Default: RFC 3339. */
+  /** Formats the time for a placeholder. The default is RFC 3339. */
   readonly formatTime?: (ms: number) => string
 }
 
-/** What a family has made of a draft. `detail` is whatever it wants to have back with the outcome. */
+/** What a family has made of a draft. `detail` is whatever the family wants to get back with the outcome. */
 export type DraftAttempt<Detail> =
   | {
       readonly kind: 'signed'
@@ -42,7 +44,7 @@ export type DraftAttempt<Detail> =
   | Extract<DraftStep, { kind: 'waiting' | 'impossible' }>
 
 export interface PendingDraft<Detail> {
-  /** With its placeholders. */
+  /** The draft still has its placeholders. */
   readonly draft: Draft
   readonly id: string
   readonly sequence: number | undefined
@@ -51,12 +53,13 @@ export interface PendingDraft<Detail> {
   readonly detail: Detail
 }
 
+/** Keeps the pending drafts of a run. `Detail` is what a family stores with each of them. */
 export class DraftLedger<Detail = undefined> {
   readonly #pending = new Map<number, PendingDraft<Detail>>()
   readonly #shown = new RecentMap<number, ShownValues>(MAX_SHOWING)
   #waiting = new Set<number>()
 
-  /** The signed drafts without an outcome, the oldest first. */
+  /** Returns the signed drafts without an outcome, the oldest first. */
   get pending(): PendingDraft<Detail>[] {
     return [...this.#pending.values()]
   }
@@ -155,7 +158,10 @@ export class DraftLedger<Detail = undefined> {
     if (values.length > 0) this.#shown.set(label, Object.fromEntries(values))
   }
 
-  /** @throws ImpossibleDraft */
+  /**
+   * Returns the text for which a placeholder stands.
+   * @throws ImpossibleDraft if it names something that does not exist
+   */
   #valueOf(placeholder: DraftPlaceholder, text: string, moment: ChainMoment): string {
     const { lists, height, nowMs, formatTime = (ms: number) => new Date(ms).toISOString() } = moment
     switch (placeholder.kind) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { GeneratorOptions } from '../../api/workload/generator.ts'
-import { explainUnmatched, givenValues, selectTypes } from './options.ts'
+import { configuredValues, explainUnmatched, selectTypes } from './options.ts'
 
 const known = [
   { name: 'bank.v1.MsgSend' },
@@ -22,9 +22,9 @@ test.each<[GeneratorOptions, string[]]>([
 
 test('the values for the field of one type win over those for any', () => {
   const options = { values: { denom: ['any'], 'MsgSend.denom': ['own'] } }
-  expect(givenValues(options, 'bank.v1.MsgSend', 'denom')).toEqual(['own'])
-  expect(givenValues(options, 'bank.v1.MsgBurn', 'denom')).toEqual(['any'])
-  expect(givenValues(options, 'bank.v1.MsgSend', 'fee_denom')).toBeUndefined()
+  expect(configuredValues(options, 'bank.v1.MsgSend', 'denom')).toEqual(['own'])
+  expect(configuredValues(options, 'bank.v1.MsgBurn', 'denom')).toEqual(['any'])
+  expect(configuredValues(options, 'bank.v1.MsgSend', 'fee_denom')).toBeUndefined()
 })
 
 test.each<[GeneratorOptions, string | undefined]>([

@@ -1,11 +1,11 @@
-// Applies what a file says about the generated transactions.
+// Applies `include`, `exclude` and `values` of `spec.load.generator` to the types that a generator knows.
 import { didYouMean, nearestNames } from '../../api/parsing/explain.ts'
 import type { DraftValue, GeneratorOptions, TransactionType } from '../../api/workload/generator.ts'
 import { matchesWildcards } from '../../foundation/text/wildcard.ts'
 
 const MAX_SUGGESTIONS = 3
 
-/** A type that a generator knows. Its name contains no `/`, which `*` would not match. */
+/** A type that a generator knows. Its name must not contain `/`, which `*` would not match. */
 export interface KnownType extends TransactionType {
   /** Whether `include` overrides `whyLeftOut`. Otherwise the generator cannot make it at all. */
   readonly canBeIncluded?: boolean | undefined
@@ -29,7 +29,11 @@ export function selectTypes(known: readonly KnownType[], options: GeneratorOptio
 }
 
 /** Returns the values that the file gives for a field of a type. The longest key that matches wins. */
-export function givenValues(options: GeneratorOptions, type: string, field: string): readonly DraftValue[] | undefined {
+export function configuredValues(
+  options: GeneratorOptions,
+  type: string,
+  field: string,
+): readonly DraftValue[] | undefined {
   const matching = Object.entries(options.values ?? {}).filter(([key]) => matchesName(key, `${type}.${field}`))
   return matching.toSorted(([a], [b]) => b.length - a.length)[0]?.[1]
 }

@@ -1,9 +1,10 @@
+// Spreads the drafts of a run over the types of transactions. Pure.
 import type { TransactionType } from '../../api/workload/generator.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 
-/** How much more often a new type is chosen than one that has succeeded. */
+/** A type that has not succeeded yet is at first chosen this many times as often as one that has. */
 const NEW_TYPE_WEIGHT = 8
-/** After so many tries without a success the preference is halved, so that hopeless types do not use up the run. */
+/** After this many tries without a success, the preference is halved, so that hopeless types do not use up the run. */
 const PATIENCE = 20
 
 /** Chooses the type of the next draft. It prefers those that have not succeeded yet. */

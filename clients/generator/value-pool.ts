@@ -1,13 +1,14 @@
+// A bounded memory for the values that a generator has seen on the chain. Pure.
 import { dropOldest, RecentMap } from '../../foundation/bounded-map.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 
 const MAX_KEYS = 2_000
-/** Few enough that the newest values, which are the most likely to be still valid, are often chosen. */
+/** A key keeps few values, so that the newest ones, which are the most likely to be still valid, are often chosen. */
 const MAX_VALUES_PER_KEY = 32
 
 /**
- * The values that a generator has learned, by a key such as the name of a field. The oldest make room. Where a value
- * differs between runs, add its placeholder instead, such as `{12.order_id}`.
+ * Stores the values that a generator has learned, by a key such as the name of a field. The oldest values are dropped
+ * first. Where a value differs between runs, add its placeholder instead, such as `{12.order_id}`.
  */
 export class ValuePool<Value = string> {
   readonly #values = new RecentMap<string, Set<Value>>(MAX_KEYS)

@@ -1,4 +1,5 @@
-// Translates the answers of docs/guides/own-client.md into the values of a reader.
+// Translates the answer in which a user's command or mapping describes a chain (docs/guides/own-client.md) into the
+// types of `ChainApi`.
 import { isDeepStrictEqual } from 'node:util'
 import type { ConsensusRound, ValidatorSet } from '../../api/observing/observation.ts'
 import type { ClientAnswer } from '../observer/answer.ts'
@@ -19,7 +20,7 @@ export class AnswerFields {
     this.#find = find
   }
 
-  /** Returns the key of a validator. One that is not of the testnet keeps its text. */
+  /** Returns Trellis' key for a validator, or the text itself if the validator is not part of the testnet. */
   readonly keyOf = (validator: string): string => this.#find(validator) ?? validator
 
   head(answer: ClientAnswer): ClientHead {
@@ -42,7 +43,7 @@ export class AnswerFields {
 
   block(block: ClientAnswer['blocks'][number]): ClientBlock {
     const { hash, parent, height, time, producer, nextProposer, transactions, signers, doubleSigners } = block
-    const all = () =>
+    const allValidators = () =>
       new Set([
         ...this.#parts.config.nodes.flatMap(({ validator }) => validator ?? []),
         ...(this.validators?.members.map(({ key }) => key) ?? []),
@@ -56,7 +57,7 @@ export class AnswerFields {
       ...(!producer && { isAnonymous: true }),
       ...(nextProposer && { nextProposer: this.keyOf(nextProposer) }),
       transactionCount: transactions.length,
-      ...(signers && { unsigned: [...all().difference(new Set(signers.map(this.keyOf)))] }),
+      ...(signers && { unsigned: [...allValidators().difference(new Set(signers.map(this.keyOf)))] }),
       equivocations: doubleSigners.map(signer => ({ producer: this.keyOf(signer), height })),
     }
   }
@@ -66,14 +67,17 @@ export class AnswerFields {
     return consensus && { ...consensus, height: consensus.height ?? height + 1, missing }
   }
 
-  /** Returns the peers that the answer lists by name, identity or address, or else the connections. */
+  /**
+   * Returns the peers that the answer lists by name, identity or address. Without such a list, it returns the
+   * connections that the sidecar sees.
+   */
   peers(answer: ClientAnswer | undefined): readonly ClientPeer[] | undefined {
     const { config, connections, peerAt } = this.#parts
-    const carried = connections()
+    const seenConnections = connections()
     const peerOf = (text: string): ClientPeer => {
       const id = findPeer(config, text) ?? peerAt(text) ?? text
-      return carried?.find(peer => peer.id === id) ?? { id, address: text, direction: 'outbound' }
+      return seenConnections?.find(peer => peer.id === id) ?? { id, address: text, direction: 'outbound' }
     }
-    return answer?.peers?.map(peerOf) ?? carried
+    return answer?.peers?.map(peerOf) ?? seenConnections
   }
 }

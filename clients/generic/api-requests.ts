@@ -12,7 +12,7 @@ import { type Evaluation, evaluate, type RequestFunctions, type Variables, wrong
 
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
 const NOT_FOUND = 404
-/** These say that the request is wrong, and not the moment. */
+/** These HTTP statuses and JSON-RPC codes say that the request is wrong, so a retry would not help. */
 const WRONG_STATUSES: readonly number[] = [NOT_FOUND, 405, 415]
 const WRONG_CALLS: readonly unknown[] = [-32600, METHOD_NOT_FOUND, -32602]
 
@@ -29,7 +29,7 @@ export class ClientRefusal extends Error {
 export class AbsentItem extends Error {}
 
 export interface Reply {
-  /** What was sent, so that a user can repeat it: the method or the path, and the parameters or the body. */
+  /** This is what was sent, so that a user can repeat it: the method or the path, and the parameters or the body. */
   readonly request: string
   /** The body, or the `result` of a call. */
   readonly value: unknown
@@ -43,7 +43,10 @@ export interface Reply {
 export interface SendOptions {
   readonly variables?: Variables
   readonly withinMs?: number
-  /** Where the item may be missing: the file's expression `absent`, if any. It also applies to inner requests. */
+  /**
+   * This is set if the requested item may be missing. `absent` is the file's expression that tests for that, if it has
+   * one. It also applies to the requests that expressions send.
+   */
   readonly missing?: { readonly absent: string | undefined }
 }
 
@@ -53,7 +56,10 @@ export class ApiRequests {
   readonly #aheadMs: ApiClient['aheadMs']
   readonly #notReady: string | undefined
 
-  /** `notReady`: the test of every answer. That of a standard API fits only one of its requests. */
+  /**
+   * `notReady` is the expression that tests every answer. It has no default for a standard API, because there it fits
+   * only one of the requests.
+   */
   constructor(client: ApiClient, notReady = client.speaks?.standard ? undefined : client.speaks?.notReady) {
     this.#target = apiTargetOf(client)
     this.#pathPrefix = client.pathPrefix ?? ''
@@ -108,7 +114,8 @@ export class ApiRequests {
     const { missing, variables, withinMs = QUERY_WITHIN_MS } = options
     const url = mappedUrl(this.#target.url, this.#pathPrefix, get ?? post ?? '')
     const sent = rpc === undefined ? body : { jsonrpc: '2.0', id: 1, method: rpc, params }
-    const text = get !== undefined ? undefined : typeof sent === 'string' ? sent : JSON.stringify(sent)
+    const payload = typeof sent === 'string' ? sent : JSON.stringify(sent)
+    const text = get === undefined ? payload : undefined
     const answer = await exchangeText({ ...this.#target, url }, text, { withinMs, maxBytes: MAX_ANSWER_BYTES })
     const { status } = answer
     const json = tryParseJson(answer.text, parseExactJson)
@@ -127,11 +134,8 @@ export class ApiRequests {
     if (this.#notReady && (await holds('api.notReady', this.#notReady))) throw new Error(`not ready: ${answered()}`)
     if (missing) {
       const { absent } = missing
-      const isAbsent = absent
-        ? await holds(`${field}.absent`, absent)
-        : hasFailed
-          ? status === NOT_FOUND
-          : value === null
+      const looksAbsent = hasFailed ? status === NOT_FOUND : value === null
+      const isAbsent = absent ? await holds(`${field}.absent`, absent) : looksAbsent
       if (isAbsent) throw new AbsentItem(answered())
     }
     // A client may add its routes only when it has loaded its chain, so this is no ContractError.
@@ -152,7 +156,10 @@ export class ApiRequests {
 export const requestErrorText = (error: unknown): string =>
   (error as Error).message.replace(/^exec\./, '').replace(/; (correct the request|write the credentials).*$/s, '')
 
-/** The answer to a request in a test of answers would have to be tested again, without an end. */
+/**
+ * An expression that tests answers must not send requests, because their answers would have to be tested again, without
+ * end.
+ */
 const refuse = async (): Promise<never> => {
   throw new ContractError('`notReady` and `absent` cannot send requests', 'api')
 }

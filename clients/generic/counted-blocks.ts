@@ -1,10 +1,11 @@
-// The blocks whose heights a sidecar has counted, in a file with one block a line: counting again after a restart would take
-// one request for each block. The height of a block never changes, so the file stays true whatever the client does.
+// Stores the blocks whose heights a sidecar has counted, in a file with one block per line. Counting them again after a
+// restart would take one request for each block. The height of a block never changes, so the file stays true whatever
+// the client does.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 
-/** Blocks that are kept, and the most that are counted at once: a week of slots of 12 s. */
+/** This many blocks are kept, and at most as many are counted at once. It is a week of slots of 12 s. */
 export const MAX_COUNTED_BLOCKS = 50_000
 
 /** A line that a crash cut off does not match. */
@@ -15,7 +16,7 @@ const lineOf = ({ height, slot, proposer, hash, parent }: CountedBlock): string 
 export interface CountedBlock {
   readonly height: number
   readonly slot: number
-  /** The index of the validator. */
+  /** The index of the validator that proposed the block. */
   readonly proposer: number
   readonly hash: string
   readonly parent: string
@@ -30,20 +31,18 @@ export class CountedBlocks {
     this.#file = join(folder, 'counted-blocks.txt')
     const text = existsSync(this.#file) ? readFileSync(this.#file, 'utf8') : ''
     for (const [, height, slot, proposer, hash, parent] of text.matchAll(LINE))
-      this.#keep({
-        height: Number(height),
-        slot: Number(slot),
-        proposer: Number(proposer),
-        hash: hash!,
-        parent: parent!,
-      })
+      if (hash && parent)
+        this.#keep({ height: Number(height), slot: Number(slot), proposer: Number(proposer), hash, parent })
   }
 
   get(hash: string): CountedBlock | undefined {
     return this.#blocks.get(hash)
   }
 
-  /** Returns the block. @throws the system's error for the file */
+  /**
+   * Stores a block and returns it.
+   * @throws the system's error if the file cannot be written
+   */
   add(block: CountedBlock): CountedBlock {
     appendFileSync(this.#file, lineOf(block))
     this.#keep(block)

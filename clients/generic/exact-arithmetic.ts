@@ -43,7 +43,7 @@ function readOperand(value: unknown): unknown {
   return number
 }
 
-/** JavaScript compares a bigint with a double exactly. */
+/** Returns a number that can be compared with any other. JavaScript compares a bigint with a double exactly. */
 function toComparable(value: unknown): bigint | number {
   if (isLargeInteger(value)) return BigInt(value.rawJSON)
   if (typeof value === 'number') return value
@@ -67,7 +67,7 @@ function compare(first: unknown, second: unknown): number {
 const ofWholeNumbers = (compute: (a: bigint, b: bigint) => bigint) => (a: unknown, b: unknown) =>
   exactInteger(compute(toWhole(a), toWhole(b)))
 
-/** These take the place of the operators. */
+/** These functions take the place of JSONata's operators. */
 const operations = {
   add: ofWholeNumbers((a, b) => a + b),
   subtract: ofWholeNumbers((a, b) => a - b),
@@ -82,7 +82,7 @@ function mayPassSafeRange(list: readonly unknown[]): boolean {
   return list.some(isLargeInteger) || sizes.reduce((a, b) => a + b, 0) > Number.MAX_SAFE_INTEGER
 }
 
-/** Also a sum of safe integers needs bigints, because it may pass 2^53 on its way. */
+/** Adds a list exactly. Even a sum of safe integers needs bigints, because it may pass 2^53 on the way. */
 function sum(list: readonly unknown[]): unknown {
   if (!list.every(isWhole) && !mayPassSafeRange(list)) return builtIn('$sum($a)', list)
   return exactInteger(list.map(toWhole).reduce((a, b) => a + b, 0n))
@@ -112,7 +112,10 @@ function sort(list: unknown, isAfter: unknown): unknown {
   return Array.isArray(list) && list.some(isLargeInteger) ? list.toSorted(compare) : builtIn('$sort($a)', list)
 }
 
-/** JSONata moves the point before it rounds, which can take a safe integer above 2^53. */
+/**
+ * Rounds a number, but leaves whole numbers alone. JSONata moves the point before it rounds, which can take a safe
+ * integer above 2^53.
+ */
 const round = (value: unknown, digits: unknown): unknown =>
   isWhole(value) && Number(digits ?? 0) >= 0 ? value : builtIn('$round($a, $b)', value, digits)
 

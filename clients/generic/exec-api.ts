@@ -1,7 +1,9 @@
-// Asks a program that Trellis does not know, through the commands or the mapping of the testnet's file (docs/guides/own-client.md).
+// Reads a client that Trellis does not know, through the commands or the mapping in the Testnet
+// (docs/guides/own-client.md).
 
 import { fill } from '../../api/client/placeholders.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { type ClientTime, stepOf } from '../observer/client-times.ts'
@@ -11,13 +13,16 @@ import { AnswerFields } from './answer-fields.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
 import { ListedResults } from './listed-results.ts'
 
-/** Where the answers of docs/guides/own-client.md come from. */
+/** A source of the answers that docs/guides/own-client.md describes: a command, or a mapping of a JSON API. */
 export interface AnswerSource {
-  /** How errors name it. */
+  /** Errors call the source by this name. */
   readonly name: string
   /** Returns the answer with the first blocks from `from` on. It may leave out those above `to`. */
   ask(from: number, to?: number): Promise<unknown>
-  /** Returns a reason while blocks without transactions may as well be a mistake of the source. */
+  /**
+   * Returns a reason for doubt as long as the source has never listed a transaction, because empty blocks may then be
+   * its mistake.
+   */
   whyNoTransactions(): string | undefined
 }
 
@@ -26,7 +31,9 @@ export function commandSource(parts: ChainApiParts): AnswerSource {
   const { status, watch } = parts.config.client
   const name = `the command \`${watch ? 'watch' : 'status'}\``
   const run = commandRunner(parts)
-  const query = watch ? lineRunner(parts, watch) : (from: string) => run(fill(status!, { from }))
+  const query = watch
+    ? lineRunner(parts, watch)
+    : (from: string) => run(fill(required(status, 'the command `status`'), { from }))
   let hasListedTransactions = false
   return {
     name,
@@ -39,6 +46,7 @@ export function commandSource(parts: ChainApiParts): AnswerSource {
   }
 }
 
+/** Returns a reader that gets everything from the answers of one source. */
 export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransactions }: AnswerSource): ChainApi {
   const { client, name } = parts.config
   const fields = new AnswerFields(parts)
@@ -46,17 +54,22 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
   const mapping = client.speaks?.block ?? client.speaks?.blocks
   let latest: ClientAnswer = { height: 0, version: '', blocks: [] }
   const ownKey = fields.keyOf(name)
-  /** When the command was started that printed `latest`. */
+  /** This is when the request began whose answer is `latest`. */
   let latestAt = 0
   /** `latest` lists every block from this height up to its last one. */
   let latestFrom = Number.POSITIVE_INFINITY
-  /** The newest time from the client's clock, until it is taken. */
+  /** This is the newest time from the client's clock. `time` clears it. */
   let shownTime: ClientTime | undefined
 
-  /** Trellis sends an unknown program no request of its own, so this is `now` of an answer, or the time of a new block of its validator. */
+  /**
+   * Returns what an answer shows of the client's clock: its `now`, or the time of a new block of its own validator.
+   * Trellis sends an unknown program no request of its own.
+   */
   function timeIn({ now, blocks }: ClientAnswer, askedAt: number): ClientTime | undefined {
-    const own = blocks.findLast(({ height, producer }) => height > latest.height && fields.keyOf(producer) === ownKey)
-    const time = now ?? (client.blockTimes === 'other' ? undefined : own?.time)
+    const ownBlock = blocks.findLast(
+      ({ height, producer }) => height > latest.height && fields.keyOf(producer) === ownKey,
+    )
+    const time = now ?? (client.blockTimes === 'other' ? undefined : ownBlock?.time)
     if (time === undefined) return undefined
     return { time, stepMs: stepOf(time), from: now === undefined ? latestAt : askedAt, to: Date.now() }
   }
@@ -85,7 +98,7 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
     async blocks(from, to) {
       const isListed = latestFrom <= from && (latest.blocks.at(-1)?.height ?? 0) >= to
       const answer = isListed ? latest : await read(from, to)
-      // Older blocks may be pruned.
+      // Only a missing head is a mistake, because older blocks may be pruned.
       if (answer.blocks.length === 0 && from === answer.height)
         throw new ContractError(`${source} gave no block from height ${from} on: list the head in \`blocks\``, 'blocks')
       return blocksOf(answer, from, to)
@@ -120,7 +133,10 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
 
 const shown = (text: string): string => JSON.stringify(text.slice(0, MAX_SHOWN_CHARS))
 
-/** @throws ContractError, or Error when the command printed nothing, as a pipeline does whose request has failed */
+/**
+ * Parses what a command has printed.
+ * @throws ContractError if it is no JSON, or Error if it is empty, as it is for a pipeline whose request has failed
+ */
 function jsonOf(printed: string, source: string): unknown {
   if (printed.trim() === '') throw new Error(`${source} printed nothing`)
   const json = tryParseJson(printed)

@@ -3,6 +3,7 @@
 import pLimit from 'p-limit'
 import { endText } from '../../foundation/process/process-end.ts'
 import { type CommandOutcome, RunningCommand } from '../../foundation/process/running-command.ts'
+import { required } from '../../foundation/required.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import { replaceUrlSecrets } from '../../foundation/secrets/secret-fields.ts'
 import { asChainCommand } from '../../runtime/host/native.ts'
@@ -11,9 +12,9 @@ import { ContractError } from '../observer/contract-error.ts'
 import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { clientEnvironment } from '../presets/environment.ts'
 
-/** A command that keeps running loads its libraries first. */
+/** The first answer gets more time, because a command that keeps running loads its libraries first. */
 const FIRST_ANSWER_WITHIN_MS = 10_000
-/** The end of its errors is enough for the reason and a stack trace below it. */
+/** Only the end of stderr is kept, which is enough for the reason and a stack trace below it. */
 const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
 export const MAX_SHOWN_CHARS = 200
 
@@ -42,15 +43,18 @@ function start(
   child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
   function failure({ code, signal, error }: CommandOutcome): Error {
     if (command.stdout.isCut) return new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
-    // No wait for the client helps here.
+    // This is a mistake in the file, so waiting for the client would not help.
     if (error?.message.includes('ENOENT'))
       return new ContractError(`the program ${words[0]} or its interpreter was not found (ENOENT)`)
     return error ?? new Error(`${name} ${endText(code, signal, command.stderr.text)}`)
   }
-  return { name, command, input: child.stdin!, failure }
+  return { name, command, input: required(child.stdin, 'the input of a command'), failure }
 }
 
-/** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
+/**
+ * Returns a function that runs a command and resolves with what it prints. After a timeout, the function rejects until
+ * that command has ended.
+ */
 export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS) {
   let late: string | undefined
   return async (words: readonly string[], text = ''): Promise<string> => {
@@ -69,8 +73,9 @@ export function commandRunner(place: Place, withinMs = QUERY_WITHIN_MS) {
 }
 
 /**
- * Returns a function that writes a line to a command that keeps running, and resolves with the line that it prints. A command that
- * has ended, or was too slow, is started again for the next line, so that no answer is taken for that of another question.
+ * Returns a function that writes a line to a command that keeps running, and resolves with the line that it prints. A
+ * command that has ended or was too slow is started again for the next line, so that a late answer is not taken for
+ * that of another question.
  */
 export function lineRunner(place: Place, words: readonly string[]): (line: string) => Promise<string> {
   let running: ReturnType<typeof start> | undefined

@@ -1,7 +1,9 @@
 // Makes a block through `exec.produce`, a command or a request.
+
 import type { ProduceRequest } from '../../api/client/client-api.ts'
 import { fill } from '../../api/client/placeholders.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { hashSchema } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts } from '../observer/chain-api.ts'
 import { ContractError } from '../observer/contract-error.ts'
@@ -10,18 +12,21 @@ import { ApiRequests, ClientRefusal } from './api-requests.ts'
 import { commandRunner } from './exec-commands.ts'
 import { wrongExpression } from './expressions.ts'
 
-/** Monero takes seconds of CPU time for its first block. */
+/** The limit is long because Monero takes seconds of CPU time for its first block. */
 const PRODUCE_WITHIN_MS = 30_000
 
 type Produce = NonNullable<ChainApi['produce']>
 
 /** Returns the function that calls `exec.produce`. */
 export function execProduce(parts: ChainApiParts): Produce {
-  const action = parts.config.client.produce!
+  const action = required(parts.config.client.produce, '`exec.produce`')
   return Array.isArray(action) ? byCommand(parts, action) : byRequest(parts, action)
 }
 
-/** Returns the hash in a value that is one, or a list with one. Another text does no harm, because no block has it. */
+/**
+ * Returns the hash in a value that is a hash, or a list that ends with one. Any other text does no harm, because no
+ * block has it as its hash.
+ */
 const hashIn = (value: unknown): string | undefined => hashSchema.safeParse([value].flat().at(-1)).data
 
 /** The mark has the form that clients/bitcoin/preset/blocks.ts reads in a coinbase. */

@@ -6,11 +6,15 @@ import { QUERY_WITHIN_MS } from '../observer/query-limit.ts'
 import { ApiRequests } from './api-requests.ts'
 import { commandRunner } from './exec-commands.ts'
 
-/** Returns the function that makes the changes which the file describes, and leaves the others to the client's family. */
+/**
+ * Returns a function that makes the changes which the file describes, and leaves the others to `usual`, the function of
+ * the client's family.
+ */
 export function execValidators(parts: ChainApiParts, usual: ChainApi['changeValidator']): ChainApi['changeValidator'] {
   const { client } = parts.config
   const requests = new ApiRequests(client)
-  // A member never answers a request that it has passed to a leader which is gone. Such requests are repeated.
+  // A member never answers a request that it has passed to a leader which is gone. So the limit is short, and the
+  // request is repeated.
   const withinMs = client.validators?.rejoinArgs ? QUERY_WITHIN_MS : CHANGE_WITHIN_MS
   return async request => {
     const { change, weight, node: target } = request

@@ -11,7 +11,7 @@ import { registerExactFunctions } from './exact-arithmetic.ts'
 import { type ExpressionError, explainExpressionError, guardAgainstRounding } from './rounding-guard.ts'
 
 const bounds = { timeout: 3_000, stack: 200, sequence: 100_000 }
-/** JSONata's code for an evaluation that took too long. */
+/** JSONata gives this code to an evaluation that took too long. */
 const TOO_SLOW = 'D1012'
 const MAX_EXPRESSION_CHARS = 200
 const encodings: readonly unknown[] = ['utf8', 'hex', 'base64']
@@ -25,7 +25,7 @@ export interface Evaluation {
   /** The path of the expression below `exec`, such as `api.head.height`. */
   readonly field: string
   readonly text: string
-  /** The client's answer, or a part of it. Absent in a request. */
+  /** The input is the client's answer, or a part of it. An expression in a request has none. */
   readonly input?: unknown
   readonly variables: Variables
 }
@@ -47,14 +47,14 @@ const conversions = {
   json: parseExactJson,
 }
 
-/** Parsed expressions by their text. Only the file adds to them. */
+/** This caches the parsed expressions by their text. It needs no bound, because only the file adds to it. */
 const parsed = new Map<string, Expression>()
 
 function parse(text: string): Expression {
   const expression = loadJsonata()(text, bounds)
   registerExactFunctions(expression)
   guardAgainstRounding(expression)
-  // Like JSONata's own functions, these give nothing for nothing.
+  // Like JSONata's own functions, these return undefined for an undefined argument.
   for (const [name, convert] of Object.entries<(value: never, from?: string, to?: string) => unknown>(conversions))
     expression.assign(name, (value: never, from?: string, to?: string) =>
       value === undefined ? undefined : convert(value, from, to),
@@ -72,7 +72,7 @@ export function needsAnswer(text: string): boolean {
   return syntaxNodesOf(parsed.getOrInsertComputed(text, parse)).some(reads)
 }
 
-/** Returns `$millis` and `$now` for a chain whose time is so far ahead. */
+/** Returns the functions `$millis` and `$now` for a chain whose time is `aheadMs` ahead. */
 function clockFunctions(aheadMs: number) {
   const time = Date.now() + aheadMs
   return {
@@ -85,7 +85,7 @@ function clockFunctions(aheadMs: number) {
 }
 
 /**
- * Returns the value of an expression. `aheadMs`: how far the chain's time has jumped.
+ * Returns the value of an expression. `aheadMs` says how far the chain's time has jumped.
  * @throws ContractError when it fails, or the error of a request that it sends
  */
 export async function evaluate(evaluation: Evaluation, requests: RequestFunctions, aheadMs = 0): Promise<unknown> {
@@ -110,7 +110,7 @@ export async function evaluate(evaluation: Evaluation, requests: RequestFunction
   }
 }
 
-/** Returns the error for an expression of which `what` is true, such as "gave nothing". */
+/** Returns the error for a wrong expression. `what` says what it did, such as "gave nothing". */
 export function wrongExpression({ field, text, input }: Evaluation, what: string, mayPass = false): ContractError {
   const answer = input === undefined ? '' : `; the client's answer is ${shownJson(input)}`
   const expression = truncated(text.trim(), MAX_EXPRESSION_CHARS)

@@ -1,4 +1,4 @@
-// The results of blocks, for a client whose answers list the transactions (docs/guides/own-client.md).
+// Keeps the results of recent blocks, for a client whose answers list the transactions (docs/guides/own-client.md).
 import pLimit from 'p-limit'
 import type { BlockRef } from '../../api/observing/observation.ts'
 import type { BlockResults } from '../../api/workload/operations.ts'
@@ -8,13 +8,16 @@ type ListedBlock = ClientAnswer['blocks'][number]
 
 const KEPT_BLOCKS = 2_000
 const KEPT_TRANSACTIONS = 100_000
-/** For so long, the client's answer to the observer saves a second request, which may cost a process. */
+/** An answer that the observer got is reused for this time, because a second request may have to start a process. */
 const FRESH_MS = 3_000
 
 export class ListedResults {
   readonly #known = new Map<string, { readonly block: ListedBlock; readonly at: number }>()
   readonly #ask: (block: BlockRef) => Promise<readonly ListedBlock[]>
-  /** The observer shares the command `watch`, and so waits for one of these questions at most. */
+  /**
+   * The questions are asked one at a time, so the observer, which shares the command `watch`, waits for at most one of
+   * them.
+   */
   readonly #inTurn = pLimit(1)
 
   /** `ask` reads the blocks of the main chain from that height on. */
@@ -35,7 +38,10 @@ export class ListedResults {
     }
   }
 
-  /** Returns the results of a block. Those of a reverted one are from memory, because a client is asked by height. */
+  /**
+   * Returns the results of a block, or null if it is unknown. Those of a reverted block come from memory, because a
+   * client is asked by height.
+   */
   async of(wanted: BlockRef): Promise<BlockResults | null> {
     const isFresh = (): boolean => Date.now() - (this.#known.get(wanted.hash)?.at ?? 0) < FRESH_MS
     if (!isFresh()) await this.#inTurn(async () => isFresh() || this.add(await this.#ask(wanted)))

@@ -1,6 +1,9 @@
-// Makes the answer of docs/guides/own-client.md from the requests and expressions in `exec.api` (docs/guides/json-apis.md).
+// Reads any JSON API through the requests and expressions in `exec.api` (docs/guides/json-apis.md). It builds the same
+// answer that a user's command would print (docs/guides/own-client.md).
+
 import { type ApiSettings, blockFieldNames, headFieldNames } from '../../api/client/client-api.ts'
 import { withLargeAsText } from '../../foundation/json/exact-json.ts'
+import { required } from '../../foundation/required.ts'
 import type { ApiClient } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { shownJson } from '../observer/json-request.ts'
@@ -8,9 +11,11 @@ import { AbsentItem, ApiRequests } from './api-requests.ts'
 import type { AnswerSource } from './exec-api.ts'
 import { type Evaluation, type Variables, wrongExpression } from './expressions.ts'
 
-/** The heights that are read together, with a request for each and with one for all. */
+/**
+ * This many heights are read together: with `api.block` by one request for each, and with `api.blocks` by one for all.
+ */
 const PAGE = { block: 16, blocks: 100 }
-/** After so many pages without a block, the heights count as pruned and not as skipped. */
+/** After this many pages without a block, the heights count as pruned and not as skipped. */
 const MAX_EMPTY_PAGES = 32
 /** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
 const LEAST_TIME_MS = 1e11
@@ -21,7 +26,7 @@ interface Ref {
   readonly hash?: string
 }
 
-/** `read` returns the value as the answer has it, or undefined when it is not of this form. */
+/** The form that a field must have. `read` converts a value to that form, and returns undefined if it does not fit. */
 interface Form {
   readonly expected: string
   readonly read: (value: unknown) => unknown
@@ -36,6 +41,10 @@ const textOf = (value: unknown) => (typeof value === 'string' || typeof value ==
 const objectOf = (value: unknown) =>
   typeof value === 'object' && !Array.isArray(value) ? { ...(value as Record<string, unknown>) } : undefined
 
+/**
+ * Reads a safe integer that is not negative, from a number or from a text in decimal or hex. Returns undefined for
+ * anything else.
+ */
 export function wholeNumberOf(value: unknown): number | undefined {
   const height = numberOf(value) ?? -1
   return Number.isSafeInteger(height) && height >= 0 ? height : undefined
@@ -43,7 +52,7 @@ export function wholeNumberOf(value: unknown): number | undefined {
 
 const ZONE = /:\d\d(\.\d+)?\s*(Z|[+-]\d)|\s[+-]\d{4}\b|\b(GMT|UTC?|[ECMP][SD]T)\b/i
 
-/** A date without a zone is in UTC, whatever the zone of this machine. */
+/** Parses a date. One without a zone is in UTC, whatever the zone of this machine. */
 const parseDate = (date: string): number =>
   Date.parse(ZONE.test(date) ? date : `${date}${/\dT\d/i.test(date) ? 'Z' : ' UTC'}`)
 
@@ -62,7 +71,7 @@ function refOf(value: unknown): Ref | undefined {
   return height === undefined ? undefined : { height, ...(hash && { hash }) }
 }
 
-/** JSONata gives a list of one item as that item. */
+/** Reads a list of texts. JSONata gives a list of one item as that item. */
 function textsOf(value: unknown): string[] | undefined {
   const texts = [value].flat().map(textOf)
   return texts.every(each => each !== undefined) ? texts : undefined
@@ -127,10 +136,10 @@ export function readMappedField(name: FieldName, evaluation: Evaluation, value: 
 
 /** Returns the source of the answers of a client whose `api` has `head`, and `block` or `blocks`. */
 export function mappedSource(client: ApiClient): AnswerSource {
-  const api = client.speaks!
+  const api = required(client.speaks, '`exec.api`')
   const requests = new ApiRequests(client)
   const kind = api.block ? 'block' : 'blocks'
-  const mapping: NonNullable<ApiSettings['blocks']> = api[kind]!
+  const mapping: ApiSettings['blocks'] = api[kind]
   const blockFields = { height: api.block ? '$height' : 'height', hash: 'hash', parent: 'parent', time: 'time ?? null' }
   const place = `api.${kind}`
 
@@ -143,7 +152,7 @@ export function mappedSource(client: ApiClient): AnswerSource {
   }
 
   async function readHead(): Promise<Ref & { readonly finalized?: Ref }> {
-    const { value: input, date } = await requests.send('api.head', api.head!)
+    const { value: input, date } = await requests.send('api.head', required(api.head, '`api.head`'))
     const texts = { height: 'height', ...api.head }
     const head: Record<string, unknown> = { now: millisecondsOf(date) }
     for (const name of headFieldNames) {
@@ -161,15 +170,19 @@ export function mappedSource(client: ApiClient): AnswerSource {
     return text && readField(name, { field: `${place}.${name}`, text, input, variables }, isRequired)
   }
 
-  /** Why the last request for blocks brought none. */
+  /** This says why the last request for blocks brought none. */
   let absence = ''
 
   /** Returns the client's objects for the blocks that one request asks for. */
   async function itemsOf(variables: Variables): Promise<unknown[]> {
     try {
-      const { value: input } = await requests.send(place, mapping, { variables, missing: { absent: mapping.absent } })
+      const blockRequest = required(mapping, 'the mapping', place)
+      const { value: input } = await requests.send(place, blockRequest, {
+        variables,
+        missing: { absent: blockRequest.absent },
+      })
       if (api.block) return [input]
-      const evaluation = { field: `${place}.each`, text: mapping.each ?? '$', input, variables }
+      const evaluation = { field: `${place}.each`, text: blockRequest.each ?? '$', input, variables }
       const items = [(await requests.evaluate(evaluation)) ?? []].flat()
       absence = `\`${evaluation.text}\` found no such block in ${shownJson(input)}`
       return items

@@ -1,8 +1,10 @@
 // The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and `exec.read` (docs/guides/workload.md).
+
 import type { LookupRequest, ReadRequest } from '../../api/client/client-api.ts'
 import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
 import type { Wallet, WalletQuery } from '../../api/workload/wallet.ts'
 import { withLargeAsText } from '../../foundation/json/exact-json.ts'
+import { required } from '../../foundation/required.ts'
 import type { ChainApiParts } from '../observer/chain-api.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { idleWallet, withParts } from '../observer/workload/lasting-wallet.ts'
@@ -12,13 +14,13 @@ import { wrongExpression } from './expressions.ts'
 import { readMappedField } from './mapped-api.ts'
 import { transactionSender } from './transaction-sender.ts'
 
-/** Few enough that each is soon written again, which makes a stale value visible. */
+/** The workload writes few keys, so that each is soon written again, which makes a stale value visible. */
 const KEYS = 7
-/** The requests of a call are sent together, so each must get a connection. */
+/** A batch is small, because its requests are sent together, and each must get a connection. */
 const BATCH = 4
-/** The usual rate where each transaction starts a process. */
+/** This is the default rate where each transaction starts a process. */
 const COMMANDS_A_SECOND = 2
-/** A longer value cannot be one of the workload's, and its beginning shows that. */
+/** Values are cut to this length. A longer one cannot be the workload's, and its beginning is enough to show that. */
 const MAX_VALUE_CHARS = 256
 
 /** Returns the wallet of the client's API with the parts that the file replaces. A load writes other keys than a run. */
@@ -32,7 +34,7 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
     try {
       if (query.kind === 'lookup' && lookup) return await findTransaction(requests, lookup, query.id)
       if (query.kind === 'read' && read) return await readKey(requests, read, query.key)
-      return (await base.query([query]))[0]!
+      return required((await base.query([query]))[0], 'the answer to a query')
     } catch (error) {
       return { ...query, ...unknownAfter(error) }
     }

@@ -3,6 +3,7 @@
 import { type ApiRequest, blockFieldNames, hasRequest, headFieldNames } from '../../api/client/client-api.ts'
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { hashKey } from '../../api/values/hash.ts'
+import { required } from '../../foundation/required.ts'
 import { describeApi } from '../families/specs.ts'
 import { type ClientAnswer, parseAnswer } from '../observer/answer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
@@ -17,9 +18,10 @@ const SOURCE = '`exec.api`'
 /** Returns the standard API with the fields that the file maps. Each costs a further request. */
 export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainApi {
   const { client } = parts.config
-  const { standard, notReady, head = {}, block = {} } = client.speaks!
+  const { standard, notReady, head = {}, block = {} } = required(client.speaks, '`exec.api`')
   const requests = new ApiRequests(client)
   const fields = new AnswerFields(parts, api.findValidator)
+  const reread = api.reread?.bind(api)
   let latest: ClientAnswer | undefined
 
   /** Returns the values of the mapped fields for a block. */
@@ -29,7 +31,9 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
     if (names.length === 0) return {}
     const variables = { height, hash }
     const values = {} as Record<string, unknown>
-    const request = hasRequest(mapping) ? mapping : describeApi(standard).blockRequest!
+    const request = hasRequest(mapping)
+      ? mapping
+      : required(describeApi(standard).blockRequest, 'the request for a block of the API', standard)
     const { value: input } = await requests.send(`api.${kind}`, request, { variables })
     if (input === null) throw new Error(`it no longer serves its block ${height}`)
     for (const name of names) {
@@ -41,10 +45,13 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
 
   async function readBlock({ height, hash }: BlockRef): Promise<ClientAnswer['blocks'][number]> {
     const blocks = [{ height, hash, parent: hash, ...(await read('block', { height, hash })) }]
-    return parseAnswer({ height, hash, blocks }, SOURCE).blocks[0]!
+    return required(parseAnswer({ height, hash, blocks }, SOURCE).blocks[0], 'the parsed block')
   }
 
-  /** Returns the wallet with the file's list of transactions. Its lookups would expect other ids, and its reads receipts. */
+  /**
+   * Returns the wallet with the file's list of transactions. It offers no queries, because its lookups would expect
+   * other ids, and its reads would need receipts.
+   */
   const withListed = (usual = idleWallet) =>
     withParts(usual, {
       terms: async () => ({ ...(await usual.terms()), keys: [], queries: [] }),
@@ -65,15 +72,21 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
     if (height === 0) return undefined
     const [found] = height === top.height ? [top] : await api.blocks(height, height)
     const isOther = named.hash && height === named.height && hashKey(named.hash) !== hashKey(found?.hash ?? '')
-    if (!isOther && !found) throw new Error(`it serves no block at its final height ${height}`)
-    return { height, hash: isOther ? named.hash! : found!.hash }
+    if (isOther && named.hash) return { height, hash: named.hash }
+    if (!found) throw new Error(`it serves no block at its final height ${height}`)
+    return { height, hash: found.hash }
   }
 
   return {
     ...api,
     async head(onAnswer) {
-      // First, because the head of a client that has only just become ready could be one from before.
-      if (notReady) await new ApiRequests(client, notReady).send('api.head', describeApi(standard).statusRequest!)
+      // Readiness is checked first, because a client that has only just become ready could still have shown an old
+      // head.
+      if (notReady)
+        await new ApiRequests(client, notReady).send(
+          'api.head',
+          required(describeApi(standard).statusRequest, 'the request for the status of the API', standard),
+        )
       const usual = await api.head(onAnswer)
       const { height, hash } = usual
       if (hash === undefined) return usual
@@ -88,7 +101,7 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
       return replace(usual, fields.head(latest), head)
     },
     blocks: async (from, to) => await Promise.all((await api.blocks(from, to)).map(replaceIn)),
-    ...(api.reread && { reread: each => api.reread!(each).then(found => found && replaceIn(found)) }),
+    ...(reread && { reread: each => reread(each).then(found => found && replaceIn(found)) }),
     ...(block.transactions && {
       transactions: async each => (await readBlock(each)).transactions.map(({ id }) => id),
       wallet: load => withListed(api.wallet?.(load)),
@@ -106,7 +119,7 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
   }
 }
 
-/** The names that fields of the file have in a reader's head and blocks, where they differ. */
+/** This maps the names of fields in the file to their names in a `ClientHead` or `ClientBlock`, where they differ. */
 const readerNames: Readonly<Record<string, string | string[]>> = {
   producer: ['producer', 'isAnonymous'],
   chainId: 'parameters',
@@ -117,7 +130,9 @@ const readerNames: Readonly<Record<string, string | string[]>> = {
   doubleSigners: 'equivocations',
 }
 
-/** Returns the usual value, in which each field of the mapping is that of the mapped value, or absent. */
+/**
+ * Returns `usual` with each field that the mapping names taken from `mapped`. A field that `mapped` lacks is removed.
+ */
 function replace<T extends object>(usual: T, mapped: T, mapping: object): T {
   const names = Object.keys(mapping).flatMap(name => readerNames[name] ?? name)
   const kept = Object.entries(usual).filter(([name]) => !names.includes(name))

@@ -5,7 +5,7 @@ import { type SyntaxNode, syntaxNodesOf } from '../../foundation/json/jsonata-sy
 
 /** JSONata calls the function of this name with the result of each part of an expression. */
 const AFTER_EACH_PART = Symbol.for('jsonata.__evaluate_exit')
-/** JSONata's code for a key of `^( )` that is neither a number nor a text. Its error names no operator. */
+/** JSONata gives this code to a key of `^( )` that is neither a number nor a text. Its error names no operator. */
 const UNSORTABLE = 'T2008'
 
 const replacements: ReadonlyMap<unknown, string> = new Map([
@@ -34,7 +34,7 @@ const containsLarge = (value: unknown): boolean =>
 const isOrLists = (value: unknown, test: (item: unknown) => boolean): boolean =>
   Array.isArray(value) ? value.some(item => isOrLists(item, test)) : test(value)
 
-/** Tells whether a node names or calls a function that reads the fields of its first argument. */
+/** Returns whether a syntax node names or calls a function that reads the fields of its first argument. */
 const readsFields = (node: SyntaxNode = {}): boolean =>
   ['keys', 'spread', 'merge', 'each', 'sift'].includes(String((node.procedure ?? node).value))
 
@@ -81,7 +81,10 @@ export interface ExpressionError {
   readonly error?: ExpressionError
 }
 
-/** Returns the message of an error of JSONata. If that has refused a large integer, the message says what to use. */
+/**
+ * Returns the message of an error of JSONata. If JSONata has refused a large integer, the message says what to use
+ * instead.
+ */
 export function explainExpressionError({ message, code, token, value, error }: ExpressionError): string {
   if (error) return explainExpressionError(error)
   return isOrLists(value, isLargeInteger) ? refusalOf(code === UNSORTABLE ? code : token) : message

@@ -16,15 +16,16 @@ import { readMappedField } from './mapped-api.ts'
 const MAX_RUNNING_COMMANDS = 8
 /** A wallet's command starts, decrypts its key and asks for fees before it sends, so it takes longer than one request. */
 const COMMAND_WITHIN_MS = 10_000
-/** By these statuses a server says that it has not acted. Any other error may follow the execution. */
+/** With these statuses a server says that it has not acted. Any other error may come after the execution. */
 const REFUSING_STATUSES: readonly number[] = [400, 413, 422, 429]
-/** Some servers give every error the status 400. */
+/** An error with these words is not a definite refusal, because some servers give every error the status 400. */
 const DOUBTFUL = /time[d ]*out|deadline|cancel|already/i
 const POOL_FULL = /pool (is )?full/i
 
-/** Never rejects. */
+/** Sends one transaction, and never rejects. */
 type Send = (variables: Readonly<Record<string, string>>) => Promise<SentTransaction | UnsentOrder>
 
+/** Returns a function that sends one transaction. It takes the values for the placeholders of `exec.submit`. */
 export const transactionSender = (parts: ChainApiParts, submit: string[] | SubmitRequest): Send =>
   Array.isArray(submit) ? byCommand(parts, submit) : byRequest(parts, submit)
 
@@ -34,7 +35,10 @@ const unknownSend = (error: unknown): SentTransaction => ({
   ...(error instanceof ContractError && { isMistake: true }),
 })
 
-/** A command that fails may have sent its transaction first, so it is never a definite refusal. */
+/**
+ * Returns a sender that runs a command. A command that fails may have sent its transaction first, so its failure is
+ * never a definite refusal.
+ */
 function byCommand(parts: ChainApiParts, command: readonly string[]): Send {
   const run = commandRunner(parts, COMMAND_WITHIN_MS)
   let running = 0

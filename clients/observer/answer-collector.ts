@@ -19,13 +19,19 @@ import type { ClientWatch } from './client-watch.ts'
 import type { ObservedClient } from './observed-node.ts'
 import { servedBlocks } from './served-blocks.ts'
 
-/** It stops collecting when no runner has called for so long. */
+/** The collector stops when no runner has called for this time. */
 const WANTED_MS = 60_000
 /** A call begins no further block after this time, so that it ends within the runner's limit. */
 const SURVEY_MS = 2_000
-/** Room that was not needed is saved up to this size, for the many lookups after a heal. A response must hold three times as much. */
+/**
+ * Unused room for answers is saved up to this size, for the many lookups after a heal. A response must hold three times
+ * as much.
+ */
 const SAVED_CHARS = 3 * 1_024 * 1_024
-/** A reorg of so many blocks does not go unseen, and the judge compares nothing at a height that had two blocks. */
+/**
+ * A block this far below the head counts as settled. A reorg of this depth does not go unseen, and the judge compares
+ * nothing at a height that had two blocks.
+ */
 const DEEP_BLOCKS = 5
 const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/
 
@@ -35,12 +41,15 @@ export interface AnswerCollectorParts {
   readonly watch: () => Pick<ClientWatch, 'head' | 'finalized' | 'recent' | 'version'>
 }
 
-/** A block that is being asked about. What is said about its height counts if the node still has it afterwards. */
+/**
+ * The block that is being asked about. The answers about its height count only if the node still has the block
+ * afterwards.
+ */
 interface OpenBlock extends BlockRef {
   readonly answers: CollectedAnswer[]
 }
 
-/** What was known when a request began. */
+/** This is what was known when a request began. */
 interface Moment {
   readonly open: OpenBlock | undefined
   readonly finalHeight: number
@@ -61,7 +70,7 @@ export class AnswerCollector {
     this.#parts = parts
   }
 
-  /** Gets every JSON-RPC call to the client. */
+  /** This listener gets every JSON-RPC call to the client, and collects the parts of its result. */
   readonly onCall: CallListener = call => {
     if (Date.now() > this.#wantedUntil) return undefined
     const { api } = this.#parts
@@ -96,7 +105,10 @@ export class AnswerCollector {
     return result
   }
 
-  /** Returns undefined unless the node has had one block at this height, from before the questions until after them. */
+  /**
+   * Asks about the block at a height, and returns the questions. Returns undefined unless the node had the same block
+   * there before and after them.
+   */
   async #askAbout(height: number): Promise<SurveyQuestion[] | undefined> {
     const hash = await this.#hashAt(height)
     if (hash === undefined || this.#open) return undefined
@@ -126,7 +138,10 @@ export class AnswerCollector {
     return questions
   }
 
-  /** Returns the hash of the node's block at a height below its head. A client may answer for its head beyond that. */
+  /**
+   * Returns the hash of the node's block at a height below its head. Higher blocks are not asked for, because a client
+   * may answer for its head instead.
+   */
   async #hashAt(height: number): Promise<string | undefined> {
     const { api, watch } = this.#parts
     if (height >= (watch().head?.height ?? 0)) return undefined
@@ -146,12 +161,13 @@ export class AnswerCollector {
   #add(kind: string, request: () => string, part: ComparedPart, moment: Moment): void {
     const place = this.#placeOf(part, moment)
     if (!place) return
-    // What is said about the block in question may overdraw the room, so that a flood of lookups cannot displace it.
+    // Answers about the open block may exceed the room, so that a flood of lookups cannot displace them.
     if (this.#roomChars <= (moment.open ? -SAVED_CHARS : 0)) return void this.#omitted++
     const whole = JSON.stringify(part.value) ?? 'null'
     const isLarge = whole.length > MAX_ANSWER_CHARS
     const json = isLarge ? JSON.stringify({ sha256: digest('sha256', whole) }) : whole
-    // A digest hides whether a difference is only one of notation.
+    // A digest is compared only within one build and kind of request, because it hides whether a difference is only one
+    // of notation.
     const named = isLarge ? `${part.name}, as ${this.#build()} gives it for ${kind}` : part.name
     const { open, ...subject } = place
     const answer = {
@@ -170,7 +186,7 @@ export class AnswerCollector {
   /** Returns the block that a part is about; undefined if it names only a height whose block may have changed. */
   #placeOf({ hash, height: named }: ComparedPart, moment: Moment) {
     // A faulty node may give any number.
-    const height = Number.isSafeInteger(named) && named! > 0 ? named : undefined
+    const height = named !== undefined && Number.isSafeInteger(named) && named > 0 ? named : undefined
     if (hash !== undefined) return { block: hashKey(`${hash}`), height, open: undefined }
     if (named === undefined) return { height, open: undefined }
     if (this.#parts.client.finality === 'instant') return height ? { height, open: undefined } : undefined
@@ -180,7 +196,10 @@ export class AnswerCollector {
     return height && height + DEEP_BLOCKS <= moment.headHeight ? { height, open: undefined } : undefined
   }
 
-  /** Builds may report the same version, so the sizes of the program and of its script tell them apart too. */
+  /**
+   * Returns a name for the client's build. Builds may report the same version, so it includes the sizes of the program
+   * and of its script.
+   */
   #build(): string {
     const { client, watch } = this.#parts
     const [program = '', argument = ''] = client.command ?? []

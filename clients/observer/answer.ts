@@ -1,23 +1,29 @@
-// The answer in which a program that Trellis does not know states its chain (docs/guides/own-client.md), whatever its source is.
+// Defines and checks the answer in which a user's command or mapping describes the chain of a client that Trellis does
+// not know (docs/guides/own-client.md).
+
 import { z } from 'zod'
 import { consensusRoundSchema } from '../../api/observing/read-node.ts'
 import { didYouMean, valueAt } from '../../api/parsing/explain.ts'
 import { fieldsAt } from '../../api/parsing/schema-walk.ts'
 import { MAX_HASH_CHARS } from '../../api/values/hash.ts'
+import { required } from '../../foundation/required.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { ContractError } from './contract-error.ts'
 
 const MAX_VALIDATORS = 4_096
 const MAX_PEERS = 5_000
 const MAX_QUOTED_CHARS = 80
-/** As milliseconds this is in 1973, and as seconds in the year 5138. */
+/** A smaller time must be in seconds: as milliseconds this number is in 1973, and as seconds in the year 5138. */
 const LEAST_TIME_MS = 1e11
-/** The same for microseconds. */
+/** A larger time must be in microseconds or nanoseconds. */
 const MOST_TIME_MS = 1e14
 
 const height = z.int({ error: 'expected a whole number' }).min(0, 'expected a whole number')
 const NO_HASH = `expected a text of 1 to ${MAX_HASH_CHARS} characters without spaces, or a whole number below 2^53`
-/** The hash of a block or the id of a transaction. It stays as the client writes it, so that a user finds it in the client's log. */
+/**
+ * This parses the hash of a block or the id of a transaction. It stays as the client writes it, so that a user finds it
+ * in the client's log.
+ */
 export const hashSchema = z
   .union([z.string(), z.int({ error: NO_HASH }).transform(String)], { error: NO_HASH })
   .pipe(z.string().regex(new RegExp(`^[!-~]{1,${MAX_HASH_CHARS}}$`), NO_HASH))
@@ -32,10 +38,10 @@ const time = z.union(
   ],
   { error: NO_TIME },
 )
-/** Its name or public key. */
+/** A validator is given by its name or its public key. */
 const validator = z.string().max(256)
 const word = z.string().max(512)
-/** An id, or an object that also says why it failed or what it wrote. */
+/** A transaction is an id, or an object that also says why it failed or what it wrote. */
 const transactionSchema = z.union(
   [
     hashSchema.transform(id => ({ id })),
@@ -56,10 +62,10 @@ const blockSchema = z.strictObject({
   parent: hashSchema,
   time: time.optional(),
   producer: validator.default(''),
-  /** Whose turn it is after this block. */
+  /** The validator whose turn it is after this block. */
   nextProposer: validator.optional(),
   transactions: z.array(transactionSchema).default([]),
-  /** The validators that signed it, and those against which it contains a proof of double signing. */
+  /** `signers` have signed the block, and it contains a proof of double signing against each of the `doubleSigners`. */
   signers: z.array(validator).max(MAX_VALIDATORS).optional(),
   doubleSigners: z.array(validator).max(MAX_VALIDATORS).default([]),
 })
@@ -67,7 +73,7 @@ const answerSchema = z.strictObject({
   height,
   hash: hashSchema.optional(),
   version: z.string().max(256).default(''),
-  /** Why it does not work. Null and an empty text mean that it does. */
+  /** This says why the client does not work. Null and an empty text mean that it works. */
   problem: z.string().nullish(),
   chainId: z.union([z.string().max(256), z.int().transform(String)]).optional(),
   finalized: z.strictObject({ height, hash: hashSchema }).optional(),
@@ -77,9 +83,11 @@ const answerSchema = z.strictObject({
   stateRoot: z.string().max(256).optional(),
   /** The weight of each validator of that block. */
   validators: z.record(validator, z.number().min(0)).optional(),
-  /** How far it has come with the next block. */
+  /** This says how far the client has come with the next block. */
   consensus: z.strictObject({ ...consensusRoundSchema.shape, height: height.optional() }).optional(),
-  /** Names, identities or addresses; without them the connections count. */
+  /**
+   * Peers are given by names, identities or addresses. Without this field, the connections that the sidecar sees count.
+   */
   peers: z.array(z.string().max(256)).max(MAX_PEERS).optional(),
   /** The blocks of the main chain, lowest first. */
   blocks: z.array(blockSchema),
@@ -94,7 +102,9 @@ export function parseAnswer(json: unknown, source: string): ClientAnswer {
   const { success, data, error } = answerSchema.safeParse(json)
   if (!success) {
     // A misspelt field also causes a missing one, and explains it.
-    const issue = error.issues.find(({ code }) => code === 'unrecognized_keys') ?? error.issues[0]!
+    const issue =
+      error.issues.find(({ code }) => code === 'unrecognized_keys') ??
+      required(error.issues[0], 'the first issue of an invalid answer')
     throw mistakeOf(issue, json, source)
   }
   for (const [index, { height }] of data.blocks.entries()) {
@@ -122,7 +132,7 @@ export function parseAnswer(json: unknown, source: string): ClientAnswer {
 function mistakeOf(issue: z.core.$ZodIssue, json: unknown, source: string): ContractError {
   const path = issue.path.map(part => (typeof part === 'number' ? part : String(part)))
   if (issue.code === 'unrecognized_keys') {
-    const name = truncated(issue.keys[0]!, MAX_QUOTED_CHARS)
+    const name = truncated(required(issue.keys[0], 'the first unknown field'), MAX_QUOTED_CHARS)
     const field = [...path, name].join('.')
     const known = fieldsAt(answerSchema, path)
     const fix = didYouMean(name, known) ?? `remove it, or write one of ${known.join(', ')}`

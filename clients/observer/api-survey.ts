@@ -3,33 +3,36 @@
 import type { SurveyQuestion } from '../../api/observing/answers.ts'
 import type { BlockRef } from '../../api/observing/observation.ts'
 
-/** A call of JSON-RPC. */
+/** One JSON-RPC call. */
 export interface RpcCall {
   readonly method: string
   readonly params: unknown
 }
 
-/** Gets a call when it begins. It returns a function for the result, if it wants that. */
+/** A listener gets a call when it begins. If it wants the result, it returns a function that takes it. */
 export type CallListener = (call: RpcCall) => ((result: unknown) => void) | undefined
 
 /** A part of an answer that must be the same on all nodes and at all times. */
 export interface ComparedPart {
-  /** Says what it is within its block, such as `the receipt of 0x12ab…`. */
+  /** This names the part within its block, such as `the receipt of 0x12ab…`. */
   readonly name: string
   readonly value: unknown
   /** The hash of its block, where the request or the answer names it. */
   readonly hash?: string
   /** Without a hash, the part counts only if the block of this height is final, deep or being asked about. */
   readonly height?: number
-  /** Tells apart requests of one method that may write the part differently. */
+  /** This tells apart requests of one method that may write the part differently. */
   readonly variant?: string
-  /** It depends on the settings of a node, and is compared only with the answers of the same process. */
+  /** Such a part depends on the settings of a node, and is compared only with the answers of the same process. */
   readonly isPerNode?: true
 }
 
 /** The questions about one block. */
 export interface BlockSurvey {
-  /** Sends a request, and notes whether the node has answered. Returns undefined after an error, and null is one. */
+  /**
+   * Sends a request, and notes whether the node has answered. Returns undefined after an error. An answer of null
+   * counts as an error.
+   */
   ask(question: Omit<SurveyQuestion, 'error'>, send: () => Promise<unknown>): Promise<unknown>
   /** Adds an answer that did not come by JSON-RPC. */
   add(kind: string, request: string, part: ComparedPart): void
@@ -45,7 +48,10 @@ export interface ApiSurvey {
   partsOf?(call: RpcCall, result: unknown, headHeight: number): readonly ComparedPart[]
 }
 
-/** Returns a value without these fields at any depth. Each has the reason why sound nodes differ in it. */
+/**
+ * Returns a value without the fields named in `reasons`, at any depth. Each field there has the reason why sound nodes
+ * differ in it.
+ */
 export function withoutFields(value: unknown, reasons: Readonly<Record<string, string>>): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(item => withoutFields(item, reasons))

@@ -1,8 +1,10 @@
-// Where a client's API is, and the credentials that it demands.
+// Says where a client's API is, and reads the credentials that it demands.
+
 import { readFileSync } from 'node:fs'
 import type { ConnectionOptions } from 'node:tls'
 import { type ApiSettings, mappedUrl } from '../../api/client/client-api.ts'
 import { pathPrefixOf } from '../../api/testnet/attached.ts'
+import { required } from '../../foundation/required.ts'
 import type { CallListener } from './api-survey.ts'
 import type { ObservedClient } from './observed-node.ts'
 
@@ -11,9 +13,9 @@ export type ApiClient = Pick<
   'host' | 'api' | 'speaks' | 'pathPrefix' | 'direct' | 'inPod' | 'isSelected' | 'onCall' | 'aheadMs'
 >
 
-/** The paths of its files are absolute. */
+/** The address and credentials of an API. The paths of its files are absolute. */
 export interface ApiTarget extends Pick<ApiSettings, 'headers' | 'tls' | 'cookieFile'> {
-  /** It may contain a user and a password. */
+  /** The URL may contain a user and a password. */
   readonly url: string
   /** Whether Trellis has started or found the server, at an address that no certificate can name beforehand. */
   readonly isOurs?: boolean
@@ -30,7 +32,7 @@ export function apiTargetOf({ host, api, speaks = {}, direct, inPod, isSelected,
   if (!place || !LOOPBACK_HOSTS.includes(place.hostname)) return target
   // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/network/loopback.ts).
   const written = place.host
-  place.hostname = host!
+  place.hostname = required(host, "the client's host")
   return { ...target, url: place.href, headers: { host: written, ...headers } }
 }
 
@@ -57,7 +59,10 @@ export function readCredentials({ url, headers, cookieFile, tls = {}, isOurs }: 
   return { ...plain, tls: options }
 }
 
-/** The context keeps these connections apart in an agent's pool, so that no request which demands a name reuses one. */
+/**
+ * These options accept any name in the certificate. The context keeps such connections apart in an agent's pool, so
+ * that no request which demands a name reuses one.
+ */
 const anyName: ConnectionOptions = { checkServerIdentity: () => undefined, sessionIdContext: 'any name' }
 
 function readApiFile(field: string, path: string): string {

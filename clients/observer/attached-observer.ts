@@ -1,11 +1,14 @@
-// Observes a node that somebody else has started. No supervisor reports its ends, so they are read from its API.
+// Observes an *attached* node, which somebody else has started. No supervisor reports when it ends, so that is inferred
+// from its API.
 import { pause } from '../../foundation/async/pause.ts'
 import { Lateness } from '../../runtime/observe/lateness.ts'
 import { NodeObserver, type NodeObserverParts } from './node-observer.ts'
 
-/** A node that runs answers within this time. A slower one that is taken for silent shows up in the next samples. */
+/**
+ * A running node answers within this time. A slower one is taken for silent, but shows up again in the next samples.
+ */
 const ANSWERS_WITHIN_MS = 1_500
-/** A command may return before the node has ended. */
+/** The node gets this time to fall silent, because a command may return before the node has ended. */
 const SILENT_WITHIN_MS = 5_000
 const RETRY_MS = 100
 

@@ -1,5 +1,6 @@
-// The interface between the observer and a client: what it asks, whatever the protocol. Every call rejects when
-// the client does not answer in time or answers with an error, and with a ContractError when its answer cannot be right.
+// `ChainApi` is the interface through which the observer reads a client, whatever its protocol. Every call rejects when
+// the client does not answer in time or answers with an error. It rejects with a ContractError when the answer cannot
+// be right.
 
 import type { ChainParameters } from '../../api/access.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
@@ -23,19 +24,27 @@ import type { ValidatorFinder } from './known-nodes.ts'
 import type { ObservedNode } from './observed-node.ts'
 
 export interface ClientHead {
-  /** As the client writes it; absent before the first block. */
+  /** The hash is in the client's notation. It is absent before the first block. */
   readonly hash?: string
-  /** 0 before the first block. */
+  /** The height is 0 before the first block. */
   readonly height: number
-  /** Version of the client. */
+  /** The version of the client. */
   readonly version: string
   /** The newest final block, where there is one. */
   readonly finalized?: BlockRef
-  /** The root of the state after the block of this height. Without `hash`, that block cannot be replaced. */
+  /**
+   * The root of the state after the block of this height. `hash` may be left out only if that block cannot be replaced.
+   */
   readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
-  /** Why it does not work although it answers. The node is then not ready; its figures still count for the verdict. */
+  /**
+   * This says why the client does not work although it answers. The node is then not ready, but its figures still count
+   * for the verdict.
+   */
   readonly problem?: string
-  /** The problem ends when it has caught up, however long that takes, so a command that waits for the node goes on waiting. */
+  /**
+   * This is set if the problem ends once the client has caught up, however long that takes. A command that waits for
+   * the node then goes on waiting.
+   */
   readonly isCatchingUp?: true
   /** At most 16 values for applications, which `trellis env` prints. */
   readonly parameters?: ChainParameters
@@ -45,11 +54,20 @@ export interface ClientBlock extends ValidatorReports {
   readonly hash: string
   readonly parent: string
   readonly height: number
-  /** When it became a block, by the clocks of the validators, in milliseconds since the epoch; undefined when it does not say. */
+  /**
+   * When the block was made, by the clocks of the validators, in milliseconds since the epoch. It is undefined if the
+   * client does not say.
+   */
   readonly timestamp: number | undefined
-  /** The time in its header, where that is another one. Unlike an estimate, it is the same in every reading. */
+  /**
+   * The time in the block's header, if that differs from `timestamp`. Unlike an estimate, it is the same each time it
+   * is read.
+   */
   readonly headerTime?: number
-  /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
+  /**
+   * The public key of the validator that proposed the block, in hex. It is empty if that validator is not part of the
+   * testnet.
+   */
   readonly producer: string
   readonly transactionCount: number
   /** Proofs in the block that a validator signed twice at a height. */
@@ -59,7 +77,7 @@ export interface ClientBlock extends ValidatorReports {
 interface ClientIdentity {
   readonly peerId: string
   readonly validator: string
-  /** 0 unless it is a validator; absent where the chain does not list its validators. */
+  /** The weight is 0 unless the node is a validator. It is absent where the chain does not list its validators. */
   readonly weight?: number
 }
 
@@ -78,7 +96,9 @@ export interface Governance {
 }
 
 export interface ChainApi {
-  /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
+  /**
+   * Whether `start` calls `onBlock` soon after each new block. Otherwise the time at which a block arrived is unknown.
+   */
   readonly reportsBlocks: boolean
   /** Whether `start` gives the client its first blocks, and must be done before the client has peers. */
   readonly seedsChain?: boolean
@@ -86,26 +106,41 @@ export interface ChainApi {
   readonly maySkipHeights?: true
   /** Whether hashes and ids may have any notation. Otherwise they have 64 lowercase hex digits. */
   readonly hasOwnNotation?: true
-  /** Where this takes many requests, it calls `onAnswer` after each. */
+  /** Returns the client's head. If that takes many requests, it calls `onAnswer` after each. */
   head(onAnswer?: () => void): Promise<ClientHead>
-  /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. It may give only the first ones. */
+  /**
+   * Returns the blocks of the main chain in a range, lowest first, without those that the client has pruned or does not
+   * have yet. It may return only the first ones.
+   */
   blocks(from: number, to: number): Promise<readonly ClientBlock[]>
-  /** Where `blocks` answers from memory: asks the client what it now has in the place of this block; undefined when it has none. */
+  /**
+   * Asks the client which block it now has in the place of this one, and returns undefined if it has none. It is needed
+   * where `blocks` answers from memory.
+   */
   reread?(block: ClientBlock): Promise<ClientBlock | undefined>
-  /** Ids of the transactions of a block. Where reorgs occur, also of a reverted block. */
+  /** Returns the ids of a block's transactions. On a chain with reorgs, it also works for a reverted block. */
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
-  /** The validators of the next block, or else of the newest one that was read; absent where the client does not say. */
+  /**
+   * Returns the validators of the next block, or else of the newest one that was read. It is absent where the client
+   * does not say.
+   */
   validators?(): ValidatorSet | undefined
-  /** Present where it also knows validators by their addresses. */
+  /** This is present where the reader also knows validators by their addresses. */
   readonly findValidator?: ValidatorFinder
-  /** Asks a node that Trellis gave no keys who it is; undefined if it does not say. `keyFile`: the text of its file in `containers.keyFiles`. */
+  /**
+   * Asks a node to which Trellis gave no keys who it is, and returns undefined if it does not say. `keyFile` is the
+   * text of its file in `containers.keyFiles`.
+   */
   identity?(keyFile?: string): Promise<ClientIdentity | undefined>
-  /** What keeps the client from its next block. It is called only while the head stands still. */
+  /**
+   * Returns the consensus round, which shows what keeps the client from its next block. It is called only while the
+   * head stands still.
+   */
   consensus?(): Promise<ConsensusRound | undefined>
-  /** Undefined when they are unknown. */
+  /** Returns the client's peers, or undefined if they are unknown. */
   peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
-  /** What to ask about blocks, and how to read the answers as a whole. */
+  /** These say what to ask about blocks, and which parts of the answers to compare between nodes. */
   readonly surveys?: readonly ApiSurvey[]
   /** Returns what the client made of the blocks of one height, which explains a disagreement. */
   executed?(request: ExecutedRequest): Promise<readonly ExecutedBlock[]>
@@ -117,30 +152,39 @@ export interface ChainApi {
    */
   readonly generator?: () => Promise<TransactionGenerator>
   /**
-   * Adds a block to the head, and returns its hash if that is known, or null if it was not its turn. Absent where the client makes blocks by itself.
+   * Adds a block on top of the head. Returns its hash if that is known, or null if it was not this node's turn. It is
+   * absent where the client makes blocks by itself.
    * @throws ContractError when the client refuses
    */
   produce?(block: {
     readonly height: number
     readonly producer: string
-    /** In the chain's time. */
+    /** The time is chain time, in milliseconds since the epoch. */
     readonly madeAt: number
   }): Promise<string | undefined | null>
-  /** Absent where Trellis knows no way to propose an upgrade. */
+  /** This is absent where Trellis knows no way to propose an upgrade. */
   readonly governance?: () => Promise<Governance>
-  /** Resolves when the client has accepted the change, which its set may show much later. Absent where Trellis knows no way. */
+  /**
+   * Changes the validator set, and resolves when the client has accepted the change. The set may show it much later. It
+   * is absent where Trellis knows no way to do that.
+   */
   readonly changeValidator?: (request: ChangeRequest) => Promise<void>
   /** Resolves when the first block may be made. */
   untilProducing?(signal: AbortSignal): Promise<void>
-  /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */
+  /**
+   * Returns what the client's own clock shows, which is the evidence of a clock fault. Returns undefined if the client
+   * does not say.
+   */
   time?(): Promise<ClientTime | undefined>
-  /** Returns what is wrong when this line of the client's output says that it has crashed, although its process lives on. */
+  /**
+   * Returns what is wrong if this line of the client's output says that it has crashed although its process lives on.
+   */
   crashIn?(line: string): string | undefined
   /** Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there is one. */
   withAdvice?(reason: string): string
   /**
-   * Until the signal aborts: calls `onBlock` soon after each new block (best effort), and does what the client does not do by
-   * itself, such as making blocks. Resolves when the client is set up.
+   * Resolves when the client is set up. Until the signal aborts, it tries to call `onBlock` soon after each new block.
+   * It also does what the client does not do by itself, such as making blocks.
    */
   start(onBlock: () => void, signal: AbortSignal): Promise<void>
 }
@@ -152,9 +196,12 @@ export interface ChainApiParts {
   readonly log: Log
   /** Ends the client and starts it again. */
   readonly restart: () => Promise<void>
-  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress; undefined when unknown. */
+  /**
+   * Returns the identity of the peer at an address that the client reports, as `host:port` or a multiaddress, or
+   * undefined if it is unknown.
+   */
   readonly peerAt: (address: string) => string | undefined
-  /** The connections that the sidecar sees, one for each peer; undefined when it cannot see them. */
+  /** Returns the connections that the sidecar sees, one for each peer, or undefined if it cannot see them. */
   readonly connections: () => readonly ClientPeer[] | undefined
 }
 

@@ -1,12 +1,12 @@
-// Decides which clock a time that a client reports shows. Pure.
+// Decides whether a time that a client reports comes from a skewed clock or from the true one. Pure.
 
-/** A time may be so much older than the moment at which it was read: a block has the time of its slot. */
+/** A time may be this much older than the moment at which it was read, because a block has the time of its slot. */
 const MAX_AGE_MS = 2_000
 
 /** A time that the client wrote. It read its clock between `from` and `to`, which are true times, or a little earlier. */
 export interface ClientTime {
   readonly time: number
-  /** The fraction that it left out was below this. */
+  /** The precision of the time: the fraction that the client left out is below this. */
   readonly stepMs: number
   readonly from: number
   readonly to: number

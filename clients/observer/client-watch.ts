@@ -1,5 +1,5 @@
-// Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
-// second without one.
+// Polls a client for its chain, peers and mempool, keeps what it reports, and turns changes into events. It polls at
+// every new block, and every second if no block comes.
 
 import { type TimeJumps, trueTimeOf } from '../../api/control/time-jumps.ts'
 import {
@@ -14,6 +14,7 @@ import { unsignedField } from '../../api/observing/signers.ts'
 import { firstWhere } from '../../foundation/async/first-where.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { ConsensusWatch } from './consensus-watch.ts'
@@ -23,53 +24,75 @@ import { QUERY_WITHIN_MS } from './query-limit.ts'
 import { SetChanges } from './set-changes.ts'
 
 const POLL_EVERY_MS = 1_000
-/** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
+/**
+ * A poll comes up to this much earlier, at random. If the polls were in step with the blocks, two sidecars might never
+ * see the same head.
+ */
 const POLL_JITTER_MS = 300
-/** For so long after its start, a client is asked more often for its first answer. */
+/** For this time after its start, a client is polled more often, so that its first answer is seen early. */
 const FIRST_ANSWER_MS = 5_000
 const FIRST_POLL_EVERY_MS = 200
-/** After a reported block the next one usually causes the next poll, also when it is a little late. */
+/**
+ * After a reported block, the next poll waits this long. So the next block usually causes it, even if that block is a
+ * little late.
+ */
 const POLL_AFTER_BLOCK_MS = 1_500
-/** For so long after a `refresh`, a client is asked so often. */
+/** After a `refresh`, a client is polled every `everyMs` for `lastsMs`. */
 const CLOSE_WATCH = { lastsMs: 1_000, everyMs: 40 }
-/** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
+/**
+ * The list of peers is the longest answer. While it agrees with the connections that the sidecar sees, it is requested
+ * only at this interval.
+ */
 const PEERS_EVERY_MS = 5_000
-/** Blocks that the status lists. */
+/** The status lists this many recent blocks. */
 const LISTED_BLOCKS = 64
-/** Blocks of one question: a client that catches up answers several, and its height in between is right. */
+/**
+ * One request asks for at most this many blocks. A client that catches up is asked several times, and its height is
+ * right in between.
+ */
 const BLOCKS_AT_ONCE = 40
 /**
- * Blocks that are kept, and the most that one poll reports: a client that synchronises a long chain commits thousands in a second.
- * A deeper reorganisation is reported with this depth.
+ * This many blocks are kept, and one poll reports at most as many, because a client that syncs a long chain commits
+ * thousands in a second. A deeper reorg is reported with this depth.
  */
 const KEPT_BLOCKS = 2_000
-/** A block that the client still lacked at this age was synchronised, not gossiped. */
+/** A block that the client still lacked at this age counts as synced, and not as gossiped. */
 const FRESH_MS = 4_000
-/** Failed polls in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
+/**
+ * After this many failed polls in a row, only a complete poll counts as an answer. A reorg or a pause can make a single
+ * one fail.
+ */
 const MAX_FAILED_POLLS = 3
-/** The client counts as silent after this. */
+/** The client counts as silent after this time without an answer. */
 const SILENT_AFTER_MS = 4_000
-/** ... and as unable to run after this, which is longer than the delays of a busy machine. */
+/**
+ * The client counts as unable to run after this time without an answer, which is longer than the delays of a busy
+ * machine.
+ */
 const FAILED_AFTER_MS = 15_000
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
-  /** Present where the sidecar asks the client for blocks. */
+  /** This is present where the sidecar asks the client to produce blocks. */
   readonly production?: Pick<Production, 'madeAt' | 'settled'> | undefined
   readonly now: () => number
-  /** Blocks state the chain's time, which these have moved ahead. */
+  /**
+   * Returns the jumps of the chain time. They are needed because blocks state the chain time, and not the true time.
+   */
   readonly jumps?: () => TimeJumps
   readonly blockIntervalMs: number
   /** With `other`, a block is dated by when it is first seen, like one without a time. */
   readonly blockTimes?: 'other' | undefined
-  /** The time until its first answer. */
+  /** The client has this time for its first answer. */
   readonly startTimeoutMs: number
   /** The positions of the validators in the genesis, by key. */
   readonly validators?: ReadonlyMap<string, number>
-  /** Name of the node with this identity; empty when it is not one of the testnet. */
+  /** Returns the name of the node with this identity, or an empty text if it is not part of the testnet. */
   readonly nameOf: (peerId: string) => string
-  /** Called when a client that had answered seems to have ended: its port is closed, or its chain stays shorter. */
+  /**
+   * This is called when a client that had answered seems to have ended: its port is closed, or its chain stays shorter.
+   */
   readonly onGone?: (() => void) | undefined
 }
 
@@ -84,18 +107,35 @@ const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractE
     'parent',
   )
 
+/** Returns the first block of a list that is not the child of the one before it. */
+function findStray(blocks: readonly ClientBlock[]): { block: ClientBlock; below: ClientBlock } | undefined {
+  for (const [index, block] of blocks.entries()) {
+    const below = blocks[index - 1]
+    if (below && block.parent !== below.hash) return { block, below }
+  }
+  return undefined
+}
+
+const firstOf = (blocks: readonly ClientBlock[]): ClientBlock => required(blocks[0], 'the first block of a batch')
+const lastOf = (blocks: readonly ClientBlock[]): ClientBlock => required(blocks.at(-1), 'the last block of a batch')
+
+/** The client's head is lower than the one that it had before. */
 class ShorterChain extends Error {}
 
+/** Watches one start of a client. After the client has ended, `NodeObserver` makes a new watch. */
 export class ClientWatch {
   readonly #parts: ClientWatchParts
   readonly #consensus: ConsensusWatch
-  /** When the client was started; undefined before that. */
+  /** This is when the client was started. It is undefined before that. */
   #startedAt: number | undefined
   readonly #ended = new AbortController()
   readonly #firstAnswer = Promise.withResolvers<void>()
-  /** Ends the wait for the next poll. Not a signal: each abort would build two errors with their stacks. */
+  /**
+   * Ends the wait for the next poll. It is not an AbortSignal, because each abort would build two errors with their
+   * stacks.
+   */
   #wake = (): void => {}
-  /** Resolves at the end of the next poll that begins. */
+  /** This resolves at the end of the next poll that begins. */
   #nextPoll = Promise.withResolvers<void>()
   #watchesCloselyUntil = 0
   #answeredAt: number | undefined
@@ -104,29 +144,32 @@ export class ClientWatch {
   /** When the poll began that brought this answer. */
   #askedAt: number | undefined
   #error = 'no answer yet'
-  /** The last error, and since when the polls have failed like this, while the answers break the contract. */
+  /** This is set while the answers break the contract. It has the last such error, and the time of the first. */
   #mistake: { readonly error: ContractError; readonly since: number } | undefined
   #failedPolls = 0
   #peersAt = 0
   #isDue = false
-  /** Undefined while they are unknown. */
+  /** This is undefined while the peers are unknown. */
   #peers: Map<string, Peer> | undefined = new Map()
   /** The newest blocks of the main chain, newest first. */
   #chain: readonly DatedBlock[] = []
-  /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
+  /**
+   * These are the hashes of the blocks that were reported. A client that returns to a branch does not import its blocks
+   * again, so they are not reported twice.
+   */
   readonly #seen = new Set<string>()
   readonly #setChanges = new SetChanges()
   /** When the head was first seen. */
   headSince = 0
   firstAnsweredAt: number | undefined
   version = ''
-  /** The newest final block; undefined before there is one. */
+  /** This is the newest final block, or undefined before there is one. */
   finalized: BlockRef | undefined
   state: NodeStatus['state']
   parameters: NodeStatus['parameters']
-  /** What the client says is wrong, and since when it has reported any problem besides catching up. */
+  /** This is what the client says is wrong, and since when it has reported any problem besides catching up. */
   problem: { readonly text: string; readonly since: number } | undefined
-  /** What the client had at its first answer; a block is absent where that is the genesis. */
+  /** This is what the client had at its first answer. A block is undefined where it was the genesis. */
   startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
   pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
 
@@ -159,13 +202,15 @@ export class ClientWatch {
     this.#answeredAt &&= Math.min(this.#answeredAt, this.#parts.now() - SILENT_AFTER_MS - 1)
   }
 
-  /** Asks again now. */
+  /** Polls the client again without waiting. */
   pollNow(): void {
     this.#isDue = true
     this.#wake()
   }
 
-  /** Resolves after a new poll, and keeps polling quickly for a moment, in which the client is going to be killed. */
+  /**
+   * Resolves after a new poll, and keeps polling quickly for a moment. It is called just before the client is killed.
+   */
   async refresh(): Promise<void> {
     if (this.silence !== undefined) return
     this.#watchesCloselyUntil = this.#parts.now() + CLOSE_WATCH.lastsMs
@@ -173,7 +218,7 @@ export class ClientWatch {
     await this.#nextPoll.promise
   }
 
-  /** Undefined before the first block. */
+  /** Returns the head, or undefined before the first block. */
   get head(): DatedBlock | undefined {
     return this.#chain[0]
   }
@@ -190,12 +235,15 @@ export class ClientWatch {
     return this.#parts.observer.reorgs
   }
 
-  /** Undefined when they are unknown. */
+  /** Returns the peers, or undefined if they are unknown. */
   get peers(): readonly Peer[] | undefined {
     return this.#peers && [...this.#peers.values()]
   }
 
-  /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a poll, until one is overdue. */
+  /**
+   * Returns the age of the information about the head. For a client that reports its blocks, it is 0 until a poll is
+   * overdue, because each block causes a poll.
+   */
   get ageMs(): number {
     const { api, now } = this.#parts
     if (this.#headAt === undefined) return 0
@@ -208,7 +256,7 @@ export class ClientWatch {
     return this.#answeredAt !== undefined
   }
 
-  /** Why the figures are out of date; undefined while the client answers. */
+  /** Returns why the figures are out of date, or undefined while the client answers. */
   get silence(): string | undefined {
     if (this.#ended.signal.aborted) return 'it is shutting down'
     const since = this.#answeredAt
@@ -216,23 +264,33 @@ export class ClientWatch {
     return isSilent ? this.#error : undefined
   }
 
-  /** The same, when it has lasted for too long. */
+  /** Returns the `silence` once it has lasted for too long. */
   get failure(): string | undefined {
     const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt || this.#ended.signal.aborted ? undefined : this.silence
   }
 
-  /** Why the figures are out of date, where the reason is a mistake in the answers. */
+  /** Returns why the figures are out of date, if the reason is a mistake in the client's answers. */
   get mistake(): ContractError | undefined {
     return this.silence === undefined ? undefined : this.#mistake?.error
   }
 
-  /** The same, once nobody should wait for it to pass. */
+  /** Returns the message of the `mistake` once it is not going to pass by itself. */
   get lastingMistake(): string | undefined {
     const { mistake } = this
-    if (!mistake || mistake.mayPass) return undefined
-    return this.#parts.now() - this.#mistake!.since >= SILENT_AFTER_MS ? mistake.message : undefined
+    if (!mistake || !this.#mistake || mistake.mayPass) return undefined
+    return this.#parts.now() - this.#mistake.since >= SILENT_AFTER_MS ? mistake.message : undefined
+  }
+
+  /** Returns the head where a block has been taken before. */
+  get #knownHead(): DatedBlock {
+    return required(this.head, 'the head')
+  }
+
+  /** Returns when the client was started. Polls begin only after that. */
+  get #knownStart(): number {
+    return required(this.#startedAt, 'the time of the start')
   }
 
   async #run(): Promise<void> {
@@ -274,8 +332,11 @@ export class ClientWatch {
     }
   }
 
-  /** A poll has advanced. That does not count before the first one is complete, or while all fail at a later question. */
-  #heard(): void {
+  /**
+   * Notes that a poll has got an answer. That does not count before the first poll is complete, or while all polls fail
+   * at a later request.
+   */
+  #noteAnswer(): void {
     if (this.hasAnswered && this.#failedPolls < MAX_FAILED_POLLS) this.#answeredAt = this.#parts.now()
   }
 
@@ -283,11 +344,11 @@ export class ClientWatch {
     const { api, now } = this.#parts
     const askedAt = now()
     const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
-      this.#heard(),
+      this.#noteAnswer(),
     )
     this.#ended.signal.throwIfAborted()
     const headAt = now()
-    this.#heard()
+    this.#noteAnswer()
     this.version = version
     this.parameters = parameters
     const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
@@ -297,7 +358,7 @@ export class ClientWatch {
     this.startedWith ??= { head, finalized }
     this.firstAnsweredAt ??= headAt
     this.#firstAnswer.resolve()
-    // A step back shows at once, also if the rest of the poll fails.
+    // A lower finalized block is stored immediately, so that it shows even if the rest of the poll fails.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
     // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
     const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
@@ -324,8 +385,8 @@ export class ClientWatch {
   #arePeersDue(): boolean {
     const { api, connections, now } = this.#parts
     if (!api.reportsBlocks || now() - this.#peersAt >= PEERS_EVERY_MS) return true
-    const carried = connections()
-    return carried?.length !== this.#peers?.size || !carried?.every(({ id }) => this.#peers?.has(id))
+    const seenConnections = connections()
+    return seenConnections?.length !== this.#peers?.size || !seenConnections?.every(({ id }) => this.#peers?.has(id))
   }
 
   #finalize(block: BlockRef): void {
@@ -336,28 +397,32 @@ export class ClientWatch {
 
   async #follow(height: number): Promise<void> {
     const last = this.head
-    if (last && height <= last.height) return this.#reorganise(height)
+    if (last && height <= last.height) return this.#followReorg(height)
     const oldest = height - (last ? KEPT_BLOCKS : LISTED_BLOCKS) + 1
     for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
-      const first = blocks[0]!
+      const first = firstOf(blocks)
       const { head } = this
       if (head && first.parent !== head.hash) {
-        // Otherwise the blocks in between were pruned, or are too many.
+        // If this is no reorg, the blocks in between were pruned, or are too many to read.
         const isReorg =
           first.height - 1 === head.height || (this.#parts.api.maySkipHeights && (await this.#isReverted(head, height)))
-        if (isReorg) return this.#reorganise(height)
+        if (isReorg) return this.#followReorg(height)
       }
       this.#report(blocks)
     }
   }
 
-  /** Blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the client has pruned. */
+  /**
+   * Yields the blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the
+   * client has pruned.
+   */
   async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
     let hasSearched = false
     for (let next = from, due = from; next <= to && !this.#ended.signal.aborted; ) {
       const blocks = await this.#batch(next, to)
       if (blocks.length === 0) {
-        // A client that prunes its oldest block during each search would escape them all, so the second miss skips half.
+        // A client that prunes its oldest block during each search would escape every search, so the second miss skips
+        // half of the range.
         next = hasSearched
           ? next + Math.ceil((to + 1 - next) / 2)
           : await firstWhere(next + 1, to + 1, async height => (await this.#firstFrom(height, to)) !== undefined)
@@ -365,16 +430,16 @@ export class ClientWatch {
         continue
       }
       hasSearched = false
-      const first = blocks[0]!
+      const first = firstOf(blocks)
       if (first.height > due && due > 1 && first.parent !== this.head?.hash) {
         const below = await this.#hashAt(due - 1)
         if (below !== undefined && below !== first.parent)
           throw new Error(`it serves its blocks ${due - 1} and ${first.height}, but not those in between`)
       }
-      const stray = blocks.findIndex((block, index) => index > 0 && block.parent !== blocks[index - 1]!.hash)
-      if (stray > 0) throw strayError(blocks[stray]!, blocks[stray - 1]!)
+      const stray = findStray(blocks)
+      if (stray) throw strayError(stray.block, stray.below)
       yield blocks
-      due = blocks.at(-1)!.height + 1
+      due = lastOf(blocks).height + 1
       next = due
     }
   }
@@ -383,26 +448,29 @@ export class ClientWatch {
   async #batch(from: number, to: number): Promise<readonly ClientBlock[]> {
     const { api } = this.#parts
     const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
-    this.#heard()
+    this.#noteAnswer()
     await this.#parts.production?.settled()
     // Another watch may report the next start of the client by now.
     this.#ended.signal.throwIfAborted()
     return blocks
   }
 
-  /** undefined when the client serves no block at this height. */
+  /** Returns the hash at a height, or undefined if the client serves no block there. */
   async #hashAt(height: number): Promise<string | undefined> {
     return (await this.#batch(height, height))[0]?.hash
   }
 
-  /** Returns the block at a height, or where that may be a gap, the next one up to `to`. */
+  /** Returns the block at a height. If the chain may skip heights, it otherwise returns the next block up to `to`. */
   async #firstFrom(height: number, to: number): Promise<ClientBlock | undefined> {
-    // Usually there is one, and a range may cost a request for each height.
+    // The height is tried alone first, because it usually has a block, and a range may cost a request for each height.
     const [block] = await this.#batch(height, height)
     return block ?? (this.#parts.api.maySkipHeights && to > height ? (await this.#batch(height + 1, to))[0] : undefined)
   }
 
-  /** Whether the client's chain of this height is known to lack a block. One that it has pruned counts as kept. */
+  /**
+   * Returns whether the client's chain, whose head is at `height`, is known to lack a block. A block that it has pruned
+   * counts as kept.
+   */
   async #isReverted(kept: BlockRef, height: number): Promise<boolean> {
     if (kept.height > height) return true
     const found = await this.#firstFrom(kept.height, height)
@@ -413,30 +481,30 @@ export class ClientWatch {
     return isParentBelow || (await this.#firstFrom(1, kept.height)) !== undefined
   }
 
-  /** The client left blocks for others, up to this height. */
-  async #reorganise(height: number): Promise<void> {
-    const reverted = await this.#reverted(height)
+  /** Follows a reorg to a branch whose head is at `height`, and reports it. */
+  async #followReorg(height: number): Promise<void> {
+    const reverted = await this.#findReverted(height)
     const kept = this.#chain[reverted.length]
-    const from = kept ? kept.height + 1 : reverted.at(-1)!.height
-    const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.head!.height + KEPT_BLOCKS)))
+    const from = kept ? kept.height + 1 : lastOf(reverted).height
+    const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.#knownHead.height + KEPT_BLOCKS)))
     const branch = batches.flat()
     const first = branch[0]
     const newest = branch.at(-1)
     if (first === undefined || newest === undefined) return
-    if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
-      throw new Error('a reorg changed the chain while it was read')
+    if (findStray(branch)) throw new Error('a reorg changed the chain while it was read')
     if (kept && first.parent !== kept.hash) {
       // The client still serves that block by its height, and a block of another branch above it.
       if ((await this.#hashAt(kept.height)) !== undefined) throw strayError(first, kept)
-      // It has pruned the fork. The judge finds the depth from the blocks of other nodes.
+      // The client has pruned the block at which the branches part. The judge finds the depth from the blocks of other
+      // nodes.
       this.#report(branch)
     } else {
       const returned = (await this.#transactionsOf(reverted)).difference(await this.#transactionsOf(branch))
       this.#chain = this.#chain.slice(reverted.length)
-      this.#take(branch)
+      this.#addBlocks(branch)
       const ancestor = { hash: reverted.at(-1)?.parent ?? first.parent, height: from - 1 }
       this.#parts.observer.head(
-        { ...this.head!, work: 0n },
+        { ...this.#knownHead, work: 0n },
         { reverted: reverted.map(({ hash }) => hash), ancestor, fromHeight: reverted[0]?.height ?? from },
         returned.size,
       )
@@ -444,12 +512,15 @@ export class ClientWatch {
     if (newest.height < height) await this.#follow(height)
   }
 
-  /** The kept blocks that are not in the client's chain of this height, newest first: all above the fork, or above the pruned ones. */
-  async #reverted(height: number): Promise<readonly ClientBlock[]> {
+  /**
+   * Returns the kept blocks that are not in the client's chain, newest first. These are all blocks above the fork, or
+   * above the pruned ones.
+   */
+  async #findReverted(height: number): Promise<readonly ClientBlock[]> {
     const depth = await firstWhere(
       0,
       this.#chain.length,
-      async index => !(await this.#isReverted(this.#chain[index]!, height)),
+      async index => !(await this.#isReverted(required(this.#chain[index], 'kept block', index), height)),
     )
     return this.#chain.slice(0, depth)
   }
@@ -457,16 +528,17 @@ export class ClientWatch {
   async #transactionsOf(blocks: readonly ClientBlock[]): Promise<Set<string>> {
     const ids = new Set<string>()
     for (const block of blocks.filter(({ transactionCount }) => transactionCount > 0)) {
-      // They are only counted, and a client may not have kept a reverted block.
+      // An error is ignored, because the transactions are only counted, and a client may not have kept a reverted
+      // block.
       for (const id of await this.#parts.api.transactions(block).catch(() => [])) ids.add(id)
-      this.#heard()
+      this.#noteAnswer()
     }
     return ids
   }
 
   #report(blocks: readonly ClientBlock[]): void {
-    this.#take(blocks)
-    const newest = this.head!
+    this.#addBlocks(blocks)
+    const newest = this.#knownHead
     this.#parts.observer.head(
       { ...newest, work: 0n },
       { reverted: [], ancestor: { hash: newest.parent, height: newest.height - 1 } },
@@ -474,11 +546,11 @@ export class ClientWatch {
   }
 
   /** Adds blocks of the main chain, lowest first. */
-  #take(taken: readonly ClientBlock[]): void {
+  #addBlocks(taken: readonly ClientBlock[]): void {
     const { observer, now, production } = this.#parts
     const last = this.head
     const receivedAt = now()
-    // A block without a time came after the poll before, or counts as fresh if that was long ago.
+    // A block without a time is dated to the previous poll, but no earlier than would still count as fresh.
     const earliest = Math.max(this.#askedAt ?? receivedAt, receivedAt - FRESH_MS)
     const timeOf = (block: ClientBlock) => (this.#parts.blockTimes === 'other' ? undefined : block.timestamp)
     const blocks = taken.map((block): DatedBlock => {
@@ -487,9 +559,9 @@ export class ClientWatch {
       return { ...block, chainTime, timestamp: stated ?? production?.madeAt(block.hash) ?? earliest }
     })
     // Each block of the list is the parent of the next.
-    const below = last?.hash === blocks[0]!.parent ? this.#chain : []
+    const below = last?.hash === firstOf(blocks).parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
-    const lowest = blocks[0]!.height
+    const lowest = firstOf(blocks).height
     const isFirstPoll = !last && this.startedWith?.head !== undefined
     if (below.length === 0 && lowest > 1 && !isFirstPoll) observer.skipped(lowest - 1)
     this.headSince = receivedAt
@@ -498,8 +570,8 @@ export class ClientWatch {
       this.#seen.add(block.hash)
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       const { unsigned, ...rest } = this.#setChanges.mark(block, this.#parts.api.validators?.())
-      // The client had it before it was started.
-      const isOld = block.chainTime === undefined ? this.#askedAt === undefined : block.timestamp < this.#startedAt!
+      // A block is old if the client already had it when it was started.
+      const isOld = block.chainTime === undefined ? this.#askedAt === undefined : block.timestamp < this.#knownStart
       if (last === undefined && isOld) continue
       const madeAt = production?.madeAt(block.hash)
       const sender = madeAt === undefined ? this.#senderOf(block, receivedAt) : 'self'
@@ -509,9 +581,12 @@ export class ClientWatch {
     }
   }
 
-  /** A block that is seen late has arrived late only if the poll before lacked it. Otherwise the poll may be what was late. */
+  /**
+   * Returns how the block has arrived. One that is seen late has arrived late only if the previous poll lacked it.
+   * Otherwise the poll may be what was late.
+   */
   #senderOf({ timestamp }: DatedBlock, seenAt: number): string {
-    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
+    if ((this.#headAt ?? this.#knownStart) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
     return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + POLL_AFTER_BLOCK_MS
       ? UNKNOWN_SENDER
       : UNSEEN

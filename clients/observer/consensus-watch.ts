@@ -5,7 +5,7 @@ import type { ChainApi } from './chain-api.ts'
 import type { ObservedNode } from './observed-node.ts'
 import { QUERY_WITHIN_MS } from './query-limit.ts'
 
-/** A head stands still after so many block intervals, and at least this time. */
+/** A head counts as standing still after this many block intervals, but not before `STILL_MS`. */
 const STILL_INTERVALS = 2
 const STILL_MS = 3_000
 /** A client whose consensus hangs may keep each query open, so it gets the next one only after this time. */
@@ -31,7 +31,7 @@ export class ConsensusWatch {
     return this.#round && this.#round.height > headHeight ? this.#round : undefined
   }
 
-  /** Asks the client if that is due, and never rejects. `headSince`: when its head was first seen. */
+  /** Asks the client if that is due, and never rejects. `headSince` is when its head was first seen. */
   async poll(headSince: number): Promise<void> {
     const { api, now, blockIntervalMs } = this.#parts
     const stillAt = headSince + Math.max(STILL_MS, STILL_INTERVALS * blockIntervalMs)

@@ -1,11 +1,11 @@
-// Brings the fields of an executed block into a form of bounded size.
+// Shortens the fields of an executed block to a bounded size.
 
 import { hash } from 'node:crypto'
 import { type ExecutedFields, MAX_FIELD_CHARS } from '../../api/observing/executed-block.ts'
 
 const DIGEST_CHARS = 8
 
-/** Long texts that differ only at their ends must still differ, so they end with a digest. */
+/** Shortens a long text, and ends it with a digest, so that texts which differ only at their ends still differ. */
 function shortened(text: string): string {
   if (text.length <= MAX_FIELD_CHARS) return text
   const start = text.slice(0, MAX_FIELD_CHARS - DIGEST_CHARS - 2).toWellFormed()

@@ -1,4 +1,5 @@
-// Requests to a client's API.
+// Sends HTTP requests to a client's API. The observer, the wallet and the wallet's sends each have their own pool of
+// connections.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { tryParseJson } from '../../foundation/json/json.ts'
@@ -9,9 +10,12 @@ import { type ApiClient, type ApiTarget, apiTargetOf, readCredentials } from './
 import type { ClientTime } from './client-times.ts'
 import { ContractError } from './contract-error.ts'
 
-/** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
+/**
+ * An idle connection is closed before the client would close it, because that could collide with a request. CometBFT
+ * closes one after 10 s.
+ */
 const IDLE_MS = 4_000
-/** For the observer, and as many for the wallet and for its sends. Further requests wait. */
+/** Each of the three pools has at most this many connections. Further requests wait. */
 const MAX_CONNECTIONS = 8
 const pooling = { keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS }
 const observerAgents = agentsByProtocol(pooling)
@@ -41,14 +45,17 @@ export function countConnections(url: string, host: string, ports: readonly numb
     freeSockets,
   ])
   const all = pools.flatMap(pool => Object.values(pool).flat())
-  return all.filter(socket => socket?.remoteAddress === host && ports.includes(socket.remotePort!)).length
+  return all.filter(socket => socket?.remoteAddress === host && ports.some(port => port === socket.remotePort)).length
 }
 
-/** Returns a value as the beginning of its JSON. */
+/** Returns the beginning of a value's JSON, for a message. */
 export const shownJson = (value: unknown, maxChars = MAX_SHOWN_CHARS): string =>
   truncated(JSON.stringify(value) ?? 'nothing', maxChars)
 
-/** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
+/**
+ * Posts a JSON value, and returns the JSON of the answer, whatever its status.
+ * @throws Error when the answer does not come within the limits, or is no JSON
+ */
 export async function postJson(target: ApiTarget, value: unknown, limits: JsonRequestOptions): Promise<unknown> {
   const calls = [value].flat() as (RpcCall & { readonly id: unknown })[]
   const listeners = new Map(calls.map(call => [call.id, target.onCall?.(call)]))
@@ -64,7 +71,7 @@ export const getJson = (target: ApiTarget, limits: JsonRequestOptions): Promise<
 async function exchangeJson(target: ApiTarget, body: string | undefined, limits: JsonRequestOptions): Promise<unknown> {
   const { status, text } = await exchangeText(target, body, limits)
   const json = tryParseJson(text)
-  // Bitcoin Core gives this status to the error for an unknown method, and a REST API to an unknown block.
+  // Bitcoin Core gives the status 404 to the error for an unknown method, and a REST API gives it to an unknown block.
   const isAnswer = json !== undefined && (body === undefined || Object(json).error?.code < 0)
   // A client may add its routes only when it has loaded its chain, so this is no ContractError.
   if (status === 404 && !isAnswer)
@@ -88,7 +95,7 @@ export async function exchangeText(target: ApiTarget, body: string | undefined, 
   throw new ContractError(`${problem}; ${fix}`, 'api.url')
 }
 
-/** The fixes for errors of TLS, by their codes. */
+/** These are the fixes for errors of TLS, by their codes. */
 const tlsFixes = [
   [/ALTNAME/, 'write a name of its certificate in `api.tls.serverName`'],
   [/ALERT_(\w*CERTIFICATE|UNKNOWN_CA)/, 'name a certificate that it accepts in `api.tls.cert` and `api.tls.key`'],

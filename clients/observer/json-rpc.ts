@@ -1,6 +1,7 @@
-// JSON-RPC calls to a client.
+// Makes JSON-RPC calls to a client.
 
 import { z } from 'zod'
+import { required } from '../../foundation/required.ts'
 import type { RpcCall } from './api-survey.ts'
 import type { ApiTarget } from './api-target.ts'
 import { ContractError } from './contract-error.ts'
@@ -24,7 +25,10 @@ export class RpcError extends Error {
   }
 }
 
-/** Returns the result. Without `jsonrpc`, the call is one of version 1. @throws RpcError, or Error when the client does not answer */
+/**
+ * Makes a call and returns its result. A call without `jsonrpc` is of version 1.
+ * @throws RpcError, or Error when the client does not answer
+ */
 export async function callRpc(
   target: ApiTarget,
   call: { readonly jsonrpc?: '2.0'; readonly method: string; readonly params: object },
@@ -54,7 +58,7 @@ export function callTogether(target: ApiTarget, calls: readonly RpcCall[], optio
 export function parseResult<S extends z.ZodType>(schema: S, method: string, result: unknown): z.infer<S> {
   const { success, data, error } = schema.safeParse(result)
   if (success) return data
-  const field = error.issues[0]!.path.join('.') || 'result'
+  const field = required(error.issues[0], 'the first issue of an invalid result').path.join('.') || 'result'
   const message = `${method} gave a \`${field}\` that is not standard: ${shownJson(result)}; map this API in \`exec.api\``
   // A client that is loading may leave out fields.
   throw new ContractError(message, 'api', { mayPass: true })

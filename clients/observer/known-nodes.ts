@@ -6,7 +6,10 @@ export type ValidatorFinder = (text: string) => string | undefined
 
 const normalized = (text: string): string => text.replace(/^0x/, '').toLowerCase()
 
-/** Knows each validator by its name, its key, its id, what the setup calls it, and the `addresses` that its family derives. */
+/**
+ * Returns a function that finds a validator by its name, its key, its id, its name in the setup, or the `addresses`
+ * that its family derives.
+ */
 export function validatorFinder(
   { nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>,
   addresses: (validator: string, peerId: string) => readonly string[] = () => [],
@@ -20,7 +23,7 @@ export function validatorFinder(
   return text => keys.get(normalized(text))
 }
 
-/** Returns the id by which Trellis knows the node that has this name, or this id from the setup. */
+/** Returns Trellis' id for the node that has this text as its name, or as its id in the setup. */
 export const findPeer = ({ nodes, client }: Pick<ObservedNode, 'nodes' | 'client'>, text: string): string | undefined =>
   nodes.find(({ name }) => name === text || client.identities?.[name]?.id === text)?.peerId
 

@@ -22,12 +22,12 @@ export interface NodeObserverParts
   extends Pick<ChainApiParts, 'config' | 'log'>,
     Pick<ClientWatchParts, 'onGone'>,
     Partial<Omit<ChainApiParts, 'config' | 'log'>> {
-  /** The result of `loadApi`. It is called again for each start of the client. */
+  /** This is the result of `loadApi`. It is called again for each start of the client. */
   readonly createApi: ChainApiFactory
-  /** Default: a registry without the metrics of this process. */
+  /** The default is a registry without the metrics of this process. */
   readonly metrics?: Metrics
   readonly process?: ObservedProcess
-  /** Without a `process`: returns how late the observer's own timers are. */
+  /** Returns how late the observer's own timers are. It is used only without a `process`. */
   readonly lagMs?: () => number
   /** Returns the nodes of a testnet that changes. Default: `config.nodes`. */
   readonly nodes?: () => ObservedNode['nodes']
@@ -35,6 +35,7 @@ export interface NodeObserverParts
   readonly mayProduce?: (height: number) => boolean
 }
 
+/** Everything that belongs to one start of the client, and that `reset` replaces. */
 interface Reading extends ClientReading {
   readonly production: Production | undefined
   readonly answers: AnswerCollector
@@ -47,13 +48,16 @@ function needsProcess(): never {
   throw new Error('this needs a client that Trellis has started')
 }
 
+/**
+ * Serves a node's view, events, metrics and wallet. Call `start` when the client runs, and `reset` when it has ended.
+ */
 export class NodeObserver {
   readonly metrics: Metrics
-  /** Turns what is seen into events, log lines and metrics. */
+  /** The reporter turns what is seen into events, log lines and metrics. */
   readonly reporter: Observer
-  /** The node's status, blocks and peers, and `submit`. */
+  /** The view serves the node's status, blocks and peers, and `submit`. */
   readonly view: ClientView
-  /** Its share of `spec.load`, from the first start on. */
+  /** This sends the node's share of `spec.load`. It is set at the first start. */
   load: StandingLoad | undefined
   #parts: NodeObserverParts
   readonly #stopped = new AbortController()
@@ -74,7 +78,10 @@ export class NodeObserver {
     return this.reporter.events
   }
 
-  /** `reset` replaces this and the next three. */
+  /**
+   * Returns the reader of the current start of the client. `reset` replaces it, and the values of the next three
+   * getters too.
+   */
   get api(): ChainApi {
     return this.#reading.api
   }
@@ -115,7 +122,7 @@ export class NodeObserver {
 
   /**
    * Forgets what the client has said, because it has ended and may come back with any chain. The node is silent until
-   * the next `start`. The view, the events, the metrics and the load go on. `parts` are those of that start.
+   * the next `start`, which uses `parts`. The view, the events, the metrics and the load go on.
    */
   reset(parts = this.#parts): void {
     if (this.#stopped.signal.aborted) return
@@ -124,7 +131,7 @@ export class NodeObserver {
     this.#current = undefined
   }
 
-  /** Takes over a change of the configuration. After `start`, the client is read anew. */
+  /** Applies a change of the configuration. If the observer has been started, it reads the client anew. */
   reconfigure(): void {
     const { startedAt, isStarted, ended, watch } = this.#reading
     this.#current = { ...this.#createReading(), startedAt, ended }
@@ -203,7 +210,7 @@ export class NodeObserver {
       metrics: this.metrics,
       log,
     })
-    // It outlives this start of the client, and so must its errors.
+    // The load outlives this start of the client, so its errors are handled here.
     this.load.run(this.#stopped.signal).catch(error => log.error('the load has stopped', { error }))
   }
 
@@ -216,14 +223,14 @@ export class NodeObserver {
     const { config } = this.#parts
     const { head, finalized, peers, pool, version } = this.watch
     const { metrics } = this
-    // They may still show an earlier start of the client.
+    // These metrics are reset because they may still show an earlier start of the client.
     for (const name of ['info', 'justified_height', 'finalized_height'] as const)
       metrics.get(`trellis_node_${name}`).reset()
     metrics
       .get('trellis_node_info')
       .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
     const interval = metrics.get('trellis_node_block_interval_seconds')
-    // Alerts compare with it, so the default must not stand for an interval that is not known.
+    // Alerts compare with this metric, so it is removed rather than set to a default when the interval is not known.
     if (config.client.isIntervalMeasured) interval.remove()
     else interval.set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_head_height').set(head?.height ?? 0)

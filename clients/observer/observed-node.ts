@@ -12,13 +12,13 @@ export interface ObservedClient
     Pick<ClientConfig, 'accounts' | 'submit' | 'lookup' | 'read' | 'produce' | 'load' | 'password' | 'identities'>,
     Pick<ClientConfig, 'entrypoint' | 'isIntervalMeasured' | 'validators'>,
     Partial<Pick<ClientConfig, 'host' | 'api' | 'ports' | 'env' | 'command' | 'direct' | 'inPod' | 'metricsUrl'>> {
-  /** Goes before the paths of a mapping, for a node that is served below a path. */
+  /** This goes before the paths of a mapping, for a node that is served below a path. */
   readonly pathPrefix?: string
-  /** Present for a container or pod of others, whose address Trellis has found. */
+  /** This is set for a container or pod that somebody else has started, and whose address Trellis has found. */
   readonly isSelected?: true | undefined
-  /** With true, no transaction is sent to it. */
+  /** If this is true, no transaction is sent to the client. */
   readonly isReadOnly?: boolean
-  /** Gets every JSON-RPC call of a standard reader, so that whole answers can be compared. */
+  /** This gets every JSON-RPC call of a standard reader, so that whole answers can be compared. */
   readonly onCall?: CallListener
   /** Returns how far the time of its chain has jumped. */
   readonly aheadMs?: () => number
@@ -40,11 +40,11 @@ export interface ObservedProcess {
   status(): Pick<NodeStatus, 'pid' | 'lagMs' | 'closedPorts' | 'timestamps' | 'dialFailure'>
   /** Returns the jumps of the chain's time, and how far the client has followed them. */
   time(): ChainTime
-  /** Whether the ports for applications are open, or nobody waits for them any longer. */
+  /** Returns whether the ports for applications are open, or nobody waits for them any longer. */
   isServing(): boolean
-  /** Whether a fault slows the client, so that its silence is no failure. */
+  /** Returns whether a fault slows the client, so that its silence is no failure. */
   isSlowed(): boolean
-  /** Whether the client has opened any port. */
+  /** Returns whether the client has opened any port. */
   isListening(): boolean
   /** Returns why the client gives no answer, from the error of the last query. */
   explainSilence(error: string): string

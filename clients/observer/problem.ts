@@ -1,12 +1,18 @@
-// Why a client that runs and answers does not work: what its API says, a line of its output, or its refusal to make blocks.
+// Finds out why a client that runs and answers does not work: from its API, from a line of its output, or from its
+// refusal to make blocks.
 
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 import type { Production } from './production.ts'
 
-/** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
+/**
+ * A client has recovered from a printed failure if it has a block that was made this long after the line. The margin
+ * allows for the clocks of other machines.
+ */
 const RECOVERED_AFTER_MS = 5_000
-/** What an API reports may pass by itself, as while a client starts. */
+/**
+ * A problem that the API reports counts as lasting after this time. It may pass by itself, as while a client starts.
+ */
 const LASTING_MS = 10_000
 
 export class ClientProblem {
@@ -25,7 +31,7 @@ export class ClientProblem {
     this.#watch = watch
   }
 
-  /** Takes a line that the client has written. Returns the cause if the client gives up with it. */
+  /** Takes a line that the client has written. Returns the cause if the line says that the client has given up. */
   read(line: string): string | undefined {
     const text = this.#api.crashIn?.(line)
     // Later errors usually follow from the first.
@@ -33,12 +39,12 @@ export class ClientProblem {
     return text
   }
 
-  /** Undefined while the client works. */
+  /** Returns the problem, or undefined while the client works. */
   get text(): string | undefined {
     return this.#stillPrinted ?? this.#production?.problem ?? this.#watch.problem?.text
   }
 
-  /** The same, once nobody should wait for it to pass. */
+  /** Returns the problem once it is not going to pass by itself. */
   get lasting(): string | undefined {
     const { problem } = this.#watch
     return (
@@ -50,7 +56,8 @@ export class ClientProblem {
 
   get #stillPrinted(): string | undefined {
     const printed = this.#printed
-    // With a clock that is ahead, a block has a later time than that at which it was seen.
+    // The earlier time counts, because with a clock that is ahead, a block has a later time than that at which it was
+    // seen.
     const madeAt = Math.min(this.#watch.head?.timestamp ?? 0, this.#watch.headSince)
     return printed && madeAt < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
   }

@@ -1,15 +1,20 @@
-// Asks a client that makes no blocks by itself for the blocks of its validator, and remembers which ones these are.
+// Asks a client that makes no blocks by itself, such as a Bitcoin miner, to produce the blocks of its validator. It
+// remembers which blocks those are.
 
 import { hashKey } from '../../api/values/hash.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ContractError } from './contract-error.ts'
 import type { ObservedNode } from './observed-node.ts'
 
 const RETRY_MS = 1_000
-/** A client that has just started, or that takes a block of a peer at that moment, may refuse once or twice. */
+/**
+ * This many refusals in a row are a problem. A client that has just started, or that is taking a peer's block, may
+ * refuse once or twice.
+ */
 const CERTAIN_REFUSALS = 3
 /** A client shows its new block a moment before it answers the request for it. */
 const ANSWER_FOLLOWS_MS = 500
@@ -28,11 +33,11 @@ export interface ProductionParts {
 
 export class Production {
   readonly #parts: ProductionParts
-  /** When each block was made, by its hash. */
+  /** This maps the hash of each block of this node to the time at which it was made. */
   readonly #madeAt = new Map<string, number>()
   #pending: Promise<unknown> | undefined
   #hasProduced = false
-  /** The failed calls in a row. */
+  /** This counts the calls that have failed in a row, with the text of the last error. */
   #refusals: { readonly count: number; readonly text: string } | undefined
   #logged = ''
 
@@ -40,7 +45,10 @@ export class Production {
     this.#parts = parts
   }
 
-  /** Why the client makes no blocks, so that the verdict does not blame its chain without a word; undefined unless it keeps refusing. */
+  /**
+   * Returns why the client makes no blocks, so that the verdict can say so. It is undefined unless the client keeps
+   * refusing.
+   */
   get problem(): string | undefined {
     return this.#refusals && this.#refusals.count >= CERTAIN_REFUSALS ? this.#refusals.text : undefined
   }
@@ -55,7 +63,7 @@ export class Production {
     if (this.#pending) await Promise.race([this.#pending, pause(ANSWER_FOLLOWS_MS)])
   }
 
-  /** Resolves when the signal aborts. */
+  /** Produces blocks on the schedule, and resolves when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { api, schedule } = this.#parts
     await api.untilProducing?.(signal)
@@ -72,14 +80,16 @@ export class Production {
 
   async #produce(): Promise<void> {
     const { api, schedule, mayProduce, onBlock } = this.#parts
-    // Not the head of the last poll, with which a block could pass the limit of a `reorg`. The status says why none comes.
+    // The head is read anew, because with the head of the last poll a block could pass the limit of a `reorg` fault. If
+    // that fails, the status says why.
     const head = await api.head().catch(() => undefined)
     if (!head || !mayProduce(head.height + 1)) {
       this.#refusals = undefined
       return
     }
     const madeAt = Date.now() + (this.#parts.aheadMs?.() ?? 0)
-    const made = api.produce!({ height: head.height + 1, producer: schedule.producer, madeAt }).then(hash => {
+    const produce = required(api.produce, 'a way to produce blocks').bind(api)
+    const made = produce({ height: head.height + 1, producer: schedule.producer, madeAt }).then(hash => {
       if (hash) dropOldest(this.#madeAt.set(hashKey(hash), Date.now()), KEPT_BLOCKS)
       return hash
     })

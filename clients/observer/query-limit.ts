@@ -1,2 +1,2 @@
-/** The time limit for one request to a client. One that it ends is the event `timeout`. */
+/** This is the time limit for one request to a client. A request that exceeds it causes the event `timeout`. */
 export const QUERY_WITHIN_MS = 3_000

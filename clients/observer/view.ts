@@ -1,8 +1,10 @@
-// What the observer shows of a client, as a node shows itself.
+// Presents what the observer knows of a client through `NodeReader`, the interface through which a built-in node shows
+// its status, blocks and peers.
 
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
 import { UNKNOWN_PID } from '../../api/observing/observation.ts'
 import { BUILD_ID } from '../../foundation/programs/build-id.ts'
+import { required } from '../../foundation/required.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader } from '../../runtime/http/view.ts'
 import { jumpFields } from '../../runtime/observe/jump-fields.ts'
@@ -29,16 +31,16 @@ interface ClientViewParts {
 }
 
 export class ClientView implements NodeReader {
-  readonly #given: ClientViewParts
+  readonly #ownParts: ClientViewParts
   readonly #merged = new WeakMap<ClientReading, ClientViewParts & ClientReading>()
 
   constructor(parts: ClientViewParts) {
-    this.#given = parts
+    this.#ownParts = parts
   }
 
   get #parts(): ClientViewParts & ClientReading {
-    const reading = this.#given.reading()
-    return this.#merged.getOrInsertComputed(reading, () => ({ ...this.#given, ...reading }))
+    const reading = this.#ownParts.reading()
+    return this.#merged.getOrInsertComputed(reading, () => ({ ...this.#ownParts, ...reading }))
   }
 
   get hasOwnNotation(): boolean {
@@ -75,7 +77,10 @@ export class ClientView implements NodeReader {
     return this.#parts.watch.refresh()
   }
 
-  /** @throws HttpError while the client does not answer: old figures would look like a chain that stands still */
+  /**
+   * Returns the status.
+   * @throws HttpError while the client does not answer, because old figures would look like a chain that stands still
+   */
   status(): NodeStatus {
     const { config, watch, startedAt, process, lagMs } = this.#parts
     if (watch.mistake) throw new HttpError('bad-answer', watch.mistake.message, watch.mistake.field)
@@ -100,7 +105,7 @@ export class ClientView implements NodeReader {
       stack: client.name,
       peerId,
       ...(process?.status() ?? { pid: UNKNOWN_PID, lagMs: Math.round(lagMs()) }),
-      startedAt: process ? startedAt : watch.firstAnsweredAt!,
+      startedAt: process ? startedAt : required(watch.firstAnsweredAt, 'the time of the first answer'),
       now: Date.now(),
       genesis,
       head,
@@ -125,14 +130,20 @@ export class ClientView implements NodeReader {
     }
   }
 
-  /** @throws HttpError when they are unknown */
+  /**
+   * Returns the peers.
+   * @throws HttpError when they are unknown
+   */
   peers(): PeerStatus[] {
     const { watch, nameOf } = this.#parts
     if (!watch.peers) throw new HttpError('refused', 'the client reports no peers, and those over UDP cannot be seen')
     return watch.peers.map(peer => ({ ...peer, name: nameOf(peer.id), score: 0, latencyMs: null, head: null }))
   }
 
-  /** @throws HttpError with the client's error */
+  /**
+   * Returns the blocks as the client serves them now.
+   * @throws HttpError with the client's error
+   */
   async blocks(from: number, limit: number): Promise<BlockView[]> {
     const { api, watch } = this.#parts
     const to = Math.min(from + limit - 1, watch.head?.height ?? 0)
@@ -142,7 +153,7 @@ export class ClientView implements NodeReader {
     return blocks.map(block => this.#viewOf(block))
   }
 
-  /** Finds a block. By hash it finds only the latest ones. */
+  /** Finds a block by its height or its hash. By hash it finds only recent blocks. */
   async block(id: string | number): Promise<BlockDetail | undefined> {
     const { api, watch } = this.#parts
     const height = typeof id === 'number' ? id : watch.recent.find(({ hash }) => hash === id)?.height

@@ -1,5 +1,5 @@
-// What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/sidecar/
-// runs the client.
+// The types in which a preset describes a client of another project: its files, its command line and how its chain
+// behaves. Presets are pure, and clients/sidecar/ runs the client.
 
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import type { ChangeSenders } from '../../api/experiment/validator-changes.ts'
@@ -8,21 +8,30 @@ import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/testnet/protocols.ts'
 import type { apiSpecs, FamilySettings } from '../families/specs.ts'
 
-/** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
+/**
+ * A document that becomes a file. The extension of the file decides whether it is written as JSON, TOML or `name=value`
+ * lines (`.conf`).
+ */
 export type Fields = Readonly<Record<string, unknown>>
 
-/** All that a client's launch depends on. Keys are ed25519, 64 lowercase hex digits; hosts are IP addresses or names. */
+/**
+ * Everything that the launch of a client depends on. Keys are ed25519 keys in 64 lowercase hex digits, and hosts are IP
+ * addresses or names.
+ */
 export interface ClientNode<Port extends string = never> {
   readonly name: string
-  /** Its `client.version`. Use it only where no command line or file suits all releases: another `command` has none. */
+  /**
+   * This is `client.version`. Use it only where no command line or file suits all releases, because it is absent if the
+   * user gives their own `command`.
+   */
   readonly version?: string | undefined
-  /** Absolute path of the folder in which the client keeps everything. */
+  /** The absolute path of the folder in which the client keeps everything. */
   readonly home: string
   /** The password of its API, where the client demands one. */
   readonly password: string
   readonly chain: FamilySettings & {
     readonly id: string
-    /** Milliseconds since the epoch. */
+    /** The time is in milliseconds since the epoch. */
     readonly genesisTime: number
     readonly blockIntervalMs: number
     readonly maxBlockBytes: number
@@ -30,27 +39,33 @@ export interface ClientNode<Port extends string = never> {
     /** The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them. */
     readonly loadKeys: readonly string[]
   }
-  /** Present where some nodes of the testnet start from a snapshot. */
+  /** This is present if some nodes of the testnet start from a snapshot. */
   readonly firstSnapshotHeight?: number
-  /** Whether this node is one of them. */
+  /** Whether this node starts from a snapshot. */
   readonly startsFromSnapshot?: boolean
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
   /** The host at which other programs of the machine reach the same ports. It exists only in namespaces. */
   readonly outerHost?: string
-  /** The address of its pod, where it connects directly in a cluster. Its peers may then get other addresses while it runs. */
+  /**
+   * The address of the node's pod, if the client connects directly in a cluster. Its peers may then get other addresses
+   * while it runs.
+   */
   readonly peerHost?: string
   /** The names of the seeds, if the testnet has any, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
-  /** Peers to dial. Each pair has at least one that dials; with `discovery` these are all other nodes. */
+  /**
+   * The peers to dial. In each pair of nodes, at least one dials the other. With `discovery`, these are all other
+   * nodes.
+   */
   readonly peers: readonly {
     readonly name: string
     readonly peerId: string
     readonly host: string
     readonly port: number
-    /** Its other ports by name, which only a direct connection reaches. */
+    /** The peer's other ports by name, which only a direct connection reaches. */
     readonly ports?: Readonly<Record<string, number>>
-    /** Present only where the port `p2p` is also UDP. */
+    /** This is present only where the port `p2p` is also used for UDP. */
     readonly libp2pId?: string
   }[]
 }
@@ -63,15 +78,18 @@ export interface KeyPair {
   readonly publicKey: string
 }
 
-/** What to write and to run. Paths are relative to `home`. */
+/** The files to write and the arguments to run a client with. Paths are relative to `home`. */
 export interface Launch {
   readonly env?: Readonly<Record<string, string>>
   readonly args: readonly string[]
-  /** Written at every start. */
+  /** These files are written at every start. */
   readonly files: Readonly<Record<string, Fields>>
-  /** What identifies the chain, equal on all nodes: a path among `files`, or the hash of the first block, 64 hex digits. */
+  /**
+   * This identifies the chain, and is equal on all nodes. It is a path among `files`, or the hash of the first block in
+   * 64 hex digits.
+   */
   readonly genesis: string
-  /** State that the client changes: written only when it is missing. */
+  /** These files hold state that the client changes, so they are written only when they are missing. */
   readonly initial: Readonly<Record<string, Fields>>
   /** The files and folders that a wipe keeps. */
   readonly keep?: readonly string[]
@@ -80,9 +98,9 @@ export interface Launch {
   /** The files with which it serves its API over TLS. */
   readonly tls?: { readonly certificate: string; readonly key: string }
   /**
-   * Makes files once for all nodes: the name of a recipe in clients/families/recipes.ts, and its input as JSON. `changes`: the paths
-   * among `files` whose fields change the file that the recipe made. `file`: one of the user's that the recipe reads, written
-   * like a path in a command.
+   * The setup makes files once for all nodes. `name` is that of a recipe in clients/families/recipes.ts, and `input` is
+   * its input as JSON. `changes` are the paths among `files` whose fields change the file that the recipe made. `file`
+   * is a file of the user that the recipe reads, written like a path in a command.
    */
   readonly setup?: {
     readonly name: string
@@ -90,40 +108,45 @@ export interface Launch {
     readonly changes?: readonly string[]
     readonly file?: string | undefined
   }
-  /** The arguments of each run of the client's program before the first start and again after a wipe. */
+  /**
+   * The client's program is run once with each of these argument lists before the first start, and again after a wipe.
+   */
   readonly prepare?: readonly (readonly string[])[]
 }
 
-/** `Port`: the names of its ports besides `p2p` and `api`. */
+/** Describes a client. `Port` has the names of its ports besides `p2p` and `api`. */
 export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
   /** The reader of its API, unless the file says how it is read. */
   readonly api?: keyof typeof apiSpecs
   /** Whether the sidecars of validators ask for each block. Otherwise the client makes them by itself. */
   readonly isTriggered?: true
-  /** Whether these settings may run another application than the preset's, with transactions of its own. */
+  /** Returns whether these settings may run another application than the preset's, with transactions of its own. */
   readonly hasOtherApplication?: (settings: ClientSettings) => boolean
-  /** Whether with these settings a validator stays in the set however long it is away, although the set can change. */
+  /**
+   * Returns whether, with these settings, a validator stays in the set however long it is away, although the set can
+   * change.
+   */
   readonly keepsAbsentValidators?: (settings: ClientSettings) => boolean
   /** Returns the changes of the validator set that its reader can make with these settings. */
   readonly validatorChanges?: (settings: ClientSettings, hasStateSync: boolean) => ChangeSenders
   /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */
   readonly hasSetup?: true
-  /** Its program: a name in PATH, or a path relative to the testnet's file. */
+  /** The client's program is a name in PATH, or a path relative to the testnet's file. */
   readonly program: string
-  /** Programs of its other commands, in the same form. */
+  /** The programs of its other commands, in the same form. */
   readonly otherPrograms?: readonly string[]
-  /** The image with the program that its makers publish; absent where a testnet in a cluster has to name one. */
+  /** The image that the makers of the program publish. Without one, a testnet in a cluster has to name an image. */
   readonly image?: string
   /** The ports at which its users expect it. */
   readonly ports: ClientPorts<Port>
-  /** The names of those that the file marks as UDP. A preset has `peersOverUdp` instead. */
+  /** The names of the ports that the file marks as UDP. A preset has `peersOverUdp` instead. */
   readonly udp?: readonly string[]
-  /** The names of those besides `p2p` at which it dials its peers. Relays carry neither these nor UDP. */
+  /** The names of the ports besides `p2p` at which the client dials its peers. Relays carry neither these nor UDP. */
   readonly peerPorts?: readonly string[]
   /** Whether its launch listens for peers at `peerHost`, so that `listen.host` can stay on loopback, behind the filter of closed methods. */
   readonly takesPeerHost?: true
-  /** How it writes a peer, with placeholders. */
+  /** The template in which the client's settings name a peer, such as `{id}@{host}:{port}`. */
   readonly peer?: string
   /**
    * The URLs that applications use, with `{host}`, `{port.NAME}` and `{password}`. Prometheus scrapes `metrics`. Only their ports
@@ -138,14 +161,20 @@ export interface Client<Port extends string = never> {
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */
   accounts?(parameters: ChainParameters): Promise<readonly ApplicationAccount[]>
-  /** Whether it uses UDP on its port `p2p` with these settings, for a transport or for discovery. */
+  /** Returns whether, with these settings, the client uses UDP on its port `p2p`, for a transport or for discovery. */
   readonly peersOverUdp?: (settings: ClientSettings, hasSeeds: boolean) => boolean
-  /** The identity of a node with this network key, as the client and its peers write it. */
+  /** Returns the identity of a node with this network key, as the client and its peers write it. */
   peerId(publicKey: string): string
   launch(node: ClientNode<Port>): Launch
-  /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
+  /**
+   * Returns how many milliseconds healthy nodes may need after a partition of `cutMs` until all have a new block,
+   * judging by their own timers.
+   */
   healMs(cutMs: number, network?: { readonly hasSeeds: boolean; readonly votesInRounds: boolean }): number
-  /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
+  /**
+   * After these times of silence, in milliseconds, the client treats a peer differently. A search draws faults that end
+   * around them.
+   */
   readonly timersMs?: readonly number[]
 }
 
@@ -154,11 +183,11 @@ export interface GoPreset<Port extends string = never> extends Client<Port> {
   readonly name: ClientName
   /** Returns the promises that these settings change, compared with those of the protocol. */
   readonly promises?: (settings: ClientSettings, chain: FamilySettings) => Partial<ChainPromises>
-  /** What a search may draw. No combination may make a sound client fail. */
+  /** The variations of the settings that a search may draw. No combination may make a sound client fail. */
   readonly variations: Variations
-  /** What `trellis init` writes in place of `1s` and of the preset's name. */
+  /** `trellis init` writes these in place of `1s` and of the preset's name. */
   readonly starter?: { readonly blockInterval?: string; readonly command?: string }
-  /** Present if older releases cannot run. `trellis check` then asks the program for its `--version`. */
+  /** This is present if older releases cannot run. `trellis check` then asks the program for its `--version`. */
   readonly oldest?: { readonly version: string; readonly why: string }
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

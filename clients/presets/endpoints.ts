@@ -1,18 +1,21 @@
-// The URLs of a client as templates, such as `http://{host}:{port.api}`. Pure.
+// Works with the URLs of a client, which are templates such as `http://{host}:{port.api}`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ChainParameters, Endpoints } from '../../api/access.ts'
 import { placeholdersIn } from '../../api/client/placeholders.ts'
 import type { Client } from './client.ts'
 
-/** Returns `{password}` of the URLs of a client that demands one. All nodes have the same, because they may share a Service. */
+/**
+ * Returns the `{password}` in the URLs of a client that demands one. All nodes have the same password, because they may
+ * share a Service.
+ */
 export const apiPassword = (testnetSeed: string): string => bytesToHex(sha256(utf8ToBytes(`api ${testnetSeed}`)))
 
 /** Returns the names of the ports in a template. */
 export const portsIn = (template: string): string[] =>
   placeholdersIn(template).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
 
-/** Whether an endpoint to which `closedMethods` apply uses TLS. */
+/** Returns whether an endpoint to which `closedMethods` apply uses TLS. */
 export const hasTlsRpc = ({ endpoints: { rpc, websocket } }: Pick<Client, 'endpoints'>): boolean =>
   [rpc, websocket].some((url = '') => /^(https|wss):/.test(url))
 
@@ -23,7 +26,7 @@ export function usualEndpoint(port: string): string {
   return `http://${address}${port === 'metrics' ? '/metrics' : ''}`
 }
 
-/** Whether the program of a node that reports these parameters has the port. */
+/** Returns whether the program of a node that reports these parameters has the port. */
 export function hasPort(
   client: { readonly portConditions?: Client['portConditions'] | undefined } | undefined,
   port: string,

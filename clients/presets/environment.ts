@@ -1,6 +1,9 @@
 import type { ClientConfig } from '../../api/configs/sidecar-config.ts'
 
-/** Settings for the sidecar (local/start/program.ts), and folders of the user in which a wipe would not find what the client stores. */
+/**
+ * A client does not inherit these variables. They are settings for the sidecar (local/start/program.ts), and folders of
+ * the user in which a wipe would not find what the client stores.
+ */
 const NOT_INHERITED = [
   'MALLOC_ARENA_MAX',
   'MALLOC_MMAP_THRESHOLD_',

@@ -1,13 +1,14 @@
-// A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/guides/own-client.md).
+// The empty client of `protocol: exec`, which the Testnet's `exec` fills in (docs/guides/own-client.md). A preset is
+// like a filled-in `exec`, of which the Testnet can change any part.
 import { commandIn, type ExecSettings } from '../../api/client/exec.ts'
 import { placeholdersIn } from '../../api/client/placeholders.ts'
 import { knownClients } from '../../api/testnet/protocols.ts'
 import type { Client, ClientNode } from './client.ts'
 
-/** The file behind `{genesis}`. */
+/** The placeholder `{genesis}` stands for this file. */
 export const CHAIN_FILE = 'trellis-genesis.json'
 
-/** Blocks that some nodes missed. */
+/** After a fault, nodes get this time to fetch the blocks that they missed. */
 const CATCH_UP_MS = 30_000
 
 /** The client of `protocol: exec` before its file says anything. */
@@ -17,8 +18,8 @@ const withApi: Client = {
   ports: knownClients.exec.ports,
   endpoints: { rpc: 'http://{host}:{port.api}' },
   peerId: publicKey => publicKey,
-  // Programs that dial less and less often wait at most as long as the peers were away.
-  // IBFT (EIP-650) and its relatives also double the timeout of each round, and may wait for the end of one after that.
+  // A program that dials less and less often waits at most as long as its peers were away. IBFT (EIP-650) and its
+  // relatives also double the timeout of each round, and may then wait as long again for a round to end.
   healMs: (cutMs, network) => CATCH_UP_MS + cutMs + (network?.votesInRounds ? cutMs : 0),
   launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {} }),
 }

@@ -1,7 +1,9 @@
 // Turns the documents of a preset, and the changes of `client.files`, into the texts of files. Pure.
+
 import { parse, stringify } from 'smol-toml'
 import { mergeLayers } from '../../api/testnet/config-layers.ts'
 import { rawJSON } from '../../foundation/json/exact-json.ts'
+import { required } from '../../foundation/required.ts'
 import type { Fields } from './client.ts'
 
 /** Returns the text of a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
@@ -26,7 +28,7 @@ export function renderFiles(
 
 /** Returns the text of a file that a program wrote, with these fields changed. @throws the parser's error */
 export function patchFile(path: string, text: string, change: Fields): string {
-  // Of the lines with one name, programs take the last or all.
+  // The new lines are appended, because of several lines with one name, programs take the last or all.
   if (path.endsWith('.conf')) return `${text}\n${renderFile(path, change)}`
   const fields = path.endsWith('.toml') ? parse(text, { integersAsBigInt: true }) : parseKeepingNumbers(text)
   const merged = mergeLayers(fields, change)
@@ -34,14 +36,20 @@ export function patchFile(path: string, text: string, change: Fields): string {
   return renderFile(path, merged)
 }
 
-/** Returns the text of a TOML file, with those of the fields that one of its tables leaves empty, 0 or false. */
+/**
+ * Returns the text of a TOML file in which `table` has got the given fields, except those that it already sets to
+ * something other than empty, 0 or false.
+ */
 export function fillTomlTable(text: string, table: string, fields: Fields): string {
   const written = (parse(text, { integersAsBigInt: true })[table] ?? {}) as Fields
   const open = Object.entries(fields).filter(([name]) => !written[name])
   return patchFile('.toml', text, { [table]: Object.fromEntries(open) })
 }
 
-/** TOML tells 1 from 1.0, and programs insist on it. The whole numbers of a change are integers. */
+/**
+ * Turns the whole numbers of a change into bigints, which are written as integers. TOML tells 1 from 1.0, and programs
+ * insist on the difference.
+ */
 function withBigIntegers(value: unknown, change: unknown): unknown {
   if (change === undefined) return value
   if (Number.isInteger(value)) return BigInt(value as number)
@@ -55,5 +63,7 @@ function withBigIntegers(value: unknown, change: unknown): unknown {
 /** Parses JSON whose numbers may have more digits than a double keeps, as the balances of a genesis do. */
 export const parseKeepingNumbers = (text: string): Fields =>
   JSON.parse(text, (_, value, context?: { source?: string }) =>
-    typeof value === 'number' && !Number.isSafeInteger(value) ? rawJSON(context!.source!) : value,
+    typeof value === 'number' && !Number.isSafeInteger(value)
+      ? rawJSON(required(context?.source, 'the source text of a number'))
+      : value,
   )

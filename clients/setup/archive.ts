@@ -1,4 +1,4 @@
-// The files of a setup as one document, which each node keeps in its folder, also through a wipe.
+// Packs the files of a setup into one document, which each node keeps in its folder, even through a wipe.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -8,14 +8,14 @@ export const ARCHIVE_FILE = '.setup.json'
 const MAX_FILES = 10_000
 const MAX_MEBIBYTES = 64
 const MAX_BYTES = MAX_MEBIBYTES * 1_024 * 1_024
-/** The size of an archive, which includes base64 and the paths. */
+/** An archive may be larger than its files, because of base64 and the paths. */
 export const MAX_ARCHIVE_BYTES = 2 * MAX_BYTES
 
 const archiveSchema = z
   .array(
     z.strictObject({
       path: z.string().refine(path => path.split('/').every(part => !['', '.', '..'].includes(part))),
-      /** The content in base64; absent for a folder. */
+      /** The content is in base64. A folder has none. */
       content: z.string().optional(),
       isProgram: z.boolean(),
     }),
@@ -23,7 +23,10 @@ const archiveSchema = z
   .max(MAX_FILES)
 export type SetupArchive = z.infer<typeof archiveSchema>
 
-/** Returns all that is below the folder, with the content of each link in its place. @throws SetupError when it is too much */
+/**
+ * Returns everything below the folder, with each link replaced by its content.
+ * @throws SetupError if there are too many files or bytes
+ */
 export function pack(folder: string): SetupArchive {
   const tooMuch = new SetupError(
     `the setup made more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
@@ -45,7 +48,10 @@ export function pack(folder: string): SetupArchive {
   return archive
 }
 
-/** @throws SyntaxError or ZodError */
+/**
+ * Parses the text of an archive.
+ * @throws SyntaxError or ZodError
+ */
 export const parseArchive = (text: string): SetupArchive => archiveSchema.parse(JSON.parse(text))
 
 /** Returns the archive in a node's folder; undefined when it has none yet. */
@@ -54,7 +60,7 @@ export function readSetupArchive(dataDir: string): SetupArchive | undefined {
   return existsSync(file) ? parseArchive(readFileSync(file, 'utf8')) : undefined
 }
 
-/** Writes it into a node's folder, whole or not at all. */
+/** Writes the archive into a node's folder atomically. */
 export function writeSetupArchive(dataDir: string, archive: SetupArchive): void {
   const file = join(dataDir, ARCHIVE_FILE)
   mkdirSync(dataDir, { recursive: true, mode: 0o700 })

@@ -1,8 +1,10 @@
 // Takes over the ids, validators and accounts that a team's own generator has made. Trellis keeps its own keys as the
 // names of nodes in a record, and readers translate to them (ADR 24). Pure.
+
 import { IDENTITIES_FILE, identitiesSchema, type SetupIdentities } from '../../api/client/identities.ts'
 import type { ClientConfig, SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { findGeneratedIdentities } from '../families/recipes.ts'
 import type { SetupArchive } from './archive.ts'
@@ -23,30 +25,34 @@ export function identitiesIn(archive: SetupArchive = []): SetupIdentities | unde
   if (text === undefined) return undefined
   const { data, error } = identitiesSchema.safeParse(tryParseJson(text))
   if (data) return data
-  const { path, message } = error.issues[0]!
+  const { path, message } = required(error.issues[0], 'the first issue of an invalid file')
   throw new SetupError(`${IDENTITIES_FILE} of the setup: ${path.join('.') || 'its JSON'}: ${message}`, FORM)
 }
 
 /**
- * Returns the files of a setup that has just run, with the identities that a known generator has left in its own files.
+ * Returns the files of a setup that has just run. If the setup wrote no identities, it adds those that a known
+ * generator has left in its own files.
  * @throws SetupError when the identities do not fit the nodes, because a validator would then seem idle
  */
 export function withCheckedIdentities(archive: SetupArchive, nodes: Nodes): SetupArchive {
   const names = nodes.map(({ name }) => name)
-  const given = identitiesIn(archive)?.nodes
-  if (!given) {
+  const written = identitiesIn(archive)?.nodes
+  if (!written) {
     const found = findGeneratedIdentities(names, path => tryParseJson(textIn(archive, path) ?? ''))
     return found
       ? [...archive, { path: IDENTITIES_FILE, content: btoa(JSON.stringify(found)), isProgram: false }]
       : archive
   }
   const refusal = (problem: string, fix: string) => new SetupError(`${IDENTITIES_FILE} of the setup ${problem}`, fix)
-  const unknown = Object.keys(given).find(name => !names.includes(name))
+  const unknown = Object.keys(written).find(name => !names.includes(name))
   if (unknown !== undefined) throw refusal(`names ${unknown}, which is no node`, `write ${listed(names)}`)
   // A twin has the key of its validator.
-  const validators = [...Map.groupBy(nodes, ({ validator }) => validator)].flatMap(([key, same]) =>
-    key ? { name: same[0]!.name, texts: [...new Set(same.flatMap(({ name }) => given[name]?.validator ?? []))] } : [],
-  )
+  const validators = [...Map.groupBy(nodes, ({ validator }) => validator)].flatMap(([key, withKey]) => {
+    const [first] = withKey
+    if (!key || !first) return []
+    const texts = new Set(withKey.flatMap(({ name }) => written[name]?.validator ?? []))
+    return { name: first.name, texts: [...texts] }
+  })
   const all = validators.flatMap(({ texts }) => texts)
   const unnamed = all.length > 0 && validators.find(({ texts }) => texts.length === 0)
   if (unnamed)
@@ -59,12 +65,17 @@ export function withCheckedIdentities(archive: SetupArchive, nodes: Nodes): Setu
   return archive
 }
 
-/** Returns the client with these identities, also wherever `{id}` had put one of Trellis' own. */
+/**
+ * Returns the client's configuration with these identities. They also replace Trellis' own ids wherever `{id}` had put
+ * one.
+ */
 export function withIdentities(
   { client, nodes }: Pick<SidecarConfig, 'client' | 'nodes'>,
   { nodes: identities, accounts }: SetupIdentities,
 ): ClientConfig {
   const ids = new Map(nodes.map(({ name, peerId }) => [peerId, identities[name]?.id ?? peerId]))
-  const text = JSON.stringify(client).replace(new RegExp([...ids.keys()].join('|'), 'g'), own => ids.get(own)!)
+  const text = JSON.stringify(client).replace(new RegExp([...ids.keys()].join('|'), 'g'), own =>
+    required(ids.get(own), 'the id of peer', own),
+  )
   return { ...JSON.parse(text), identities, ...(accounts && { accounts }) }
 }

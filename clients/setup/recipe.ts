@@ -1,11 +1,11 @@
-// The setup of a preset, which needs more than a list of commands.
+// A *recipe* is the setup of a preset, written in code because it needs more than a list of commands.
 
 export interface RecipeParts {
-  /** Empty at first. Every node gets what it holds at the end. */
+  /** The folder is empty at first. Every node gets what it holds at the end. */
   readonly folder: string
   /** The client's program. */
   readonly program: string
-  /** `Launch.setup.input` */
+  /** This is `Launch.setup.input`. */
   readonly input: unknown
   /** The absolute path of `Launch.setup.file`. */
   readonly file?: string | undefined
@@ -21,5 +21,8 @@ export interface RecipeParts {
   ) => Promise<{ readonly stdout: string; readonly stderr: string }>
 }
 
-/** @throws SetupError */
+/**
+ * Makes the shared files of a testnet in `parts.folder`.
+ * @throws SetupError
+ */
 export type Recipe = (parts: RecipeParts) => Promise<void>

@@ -7,6 +7,7 @@ import { fill } from '../../api/client/placeholders.ts'
 import type { ClientConfig, SetupSteps, SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { endText } from '../../foundation/process/process-end.ts'
 import { type CommandChild, RunningCommand } from '../../foundation/process/running-command.ts'
+import { required } from '../../foundation/required.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
@@ -20,7 +21,7 @@ const MAX_SHOWN_CHARS = 120
 
 export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeoutMs'> {
   readonly nodes: SidecarConfig['nodes']
-  /** Where the temporary folder is made. */
+  /** The temporary folder is made in this folder. */
   readonly below: string
   readonly signal?: AbortSignal | undefined
   /** Starts a command where its program is, as in a pod. `env` changes the environment there. */
@@ -43,7 +44,11 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
     }
     const run: RecipeParts['run'] = (command, stdin, withinMs = USUAL_COMMAND_TIMEOUT_MS) =>
       runStep(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
-    if (recipe) await (await recipes[recipe.name]!())({ ...recipe, folder, run })
+    if (recipe) {
+      const load = required(recipes[recipe.name], 'the recipe', recipe.name)
+      const setUp = await load()
+      await setUp({ ...recipe, folder, run })
+    }
     for (const command of commands) await run(fill(command, values))
     return withCheckedIdentities(pack(folder), options.nodes)
   } finally {
@@ -61,7 +66,7 @@ async function runStep(
   const line = [basename(program), ...args].join(' ')
   const name = `the setup command \`${line.length > MAX_SHOWN_CHARS ? `${line.slice(0, MAX_SHOWN_CHARS)}...` : line}\``
   signal?.throwIfAborted()
-  // In a process group of its own, so that what it starts ends with it.
+  // The command gets its own process group, so that what it starts ends with it.
   const child: CommandChild = spawn([program, ...args], { cwd, env, hasInput: true, detached: true })
   const command = new RunningCommand(child, { timeoutMs: withinMs, signal, maxChars: MAX_CHARS })
   const { exit, stdout, stderr } = await command.finish(stdin).catch((error: Error) => {

@@ -1,4 +1,5 @@
-// The evidence that a clock fault has reached the client: the times in the answers of its API, and the tracer's report.
+// Collects the evidence that a clock fault has reached the client: the times in the answers of its API, and the
+// tracer's report.
 
 import { aheadMsAt, type TimeJumps } from '../../api/control/time-jumps.ts'
 import type { TimestampCounts } from '../../api/observing/observation.ts'
@@ -6,14 +7,14 @@ import { type ClientTime, clockShown } from '../observer/client-times.ts'
 
 /** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */
 const ASK_EVERY_MS = 370
-/** A time that is read so soon after a change may have been written before it. */
+/** A time that is read this soon after a change is ignored, because it may have been written before the change. */
 const CHANGE_MS = 100
 
 interface ClockSources {
   /** Requests the time from the client's API. */
   readonly askTime: () => Promise<ClientTime | undefined> | undefined
   readonly hasSkewedAll: () => Promise<boolean>
-  /** A skew counts from the chain's time. */
+  /** Returns the jumps of the chain time, from which a skew counts. */
   readonly jumps: () => TimeJumps
 }
 
@@ -36,12 +37,12 @@ export class ClientClock {
     return this.#skew?.offsetMs ?? 0
   }
 
-  /** The counts since the offset last changed; undefined while no clock fault is in force. */
+  /** Returns the counts since the offset last changed, or undefined while no clock fault is in force. */
   get counts(): TimestampCounts | undefined {
     return this.#skew && { ...this.#skew.counts }
   }
 
-  /** Takes the offset that the client's processes have got; undefined without a clock fault. */
+  /** Takes the offset that the client's processes have got, or undefined if there is no clock fault. */
   setOffset(offsetMs: number | undefined): void {
     if (offsetMs === this.#skew?.offsetMs) return
     clearInterval(this.#timer)

@@ -1,4 +1,4 @@
-// The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
+// Manages the folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,16 +8,17 @@ import type { Maintenance } from '../../api/control/maintenance.ts'
 import { MOVED_FILE, WIPE_FILE } from '../../api/control/wipe.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'
 import { mergeLayers } from '../../api/testnet/config-layers.ts'
+import { required } from '../../foundation/required.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import { hasInitialData, restoreInitialData } from '../../runtime/host/initial-data.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 import { ReplacedMember } from './replaced-member.ts'
 
-/** Exists once the commands that prepare the client have run. */
+/** This file exists once the commands that prepare the client have run. */
 const PREPARED = '.prepared'
-/** What restarts have changed in the files that are written at every start. */
+/** This file keeps the changes that `restart` faults have made to the files which are written at every start. */
 const CHANGES_FILE = join(HOST_FOLDER, 'changed-files.json')
-/** The files of Trellis, and that of a volume's file system. */
+/** These entries belong to Trellis, or to the file system of a volume. */
 const NOT_OF_CLIENT = [WIPE_FILE, ARCHIVE_FILE, MOVED_FILE, 'lost+found']
 const isOfClient = (name: string): boolean => !NOT_OF_CLIENT.includes(name) && !name.startsWith(HOST_FOLDER)
 
@@ -40,7 +41,7 @@ export class ClientFolder {
     this.#write(PREPARED, '')
   }
 
-  /** What the client will find from earlier starts. */
+  /** Returns what data the client will find from earlier starts. */
   get content(): ClientStart['data'] {
     const { dataDir } = this.#config
     if (this.#has(WIPE_FILE)) return 'wiped'
@@ -48,12 +49,12 @@ export class ClientFolder {
     return existsSync(dataDir) && readdirSync(dataDir).some(isOfClient) ? 'kept' : 'none'
   }
 
-  /** The paths that the next wipe keeps. */
+  /** Returns the paths that the next wipe keeps. */
   get keep(): string[] {
     return this.#member.isAnnounced ? [] : this.#config.client.keep
   }
 
-  /** The arguments that the client gets besides those of its command. */
+  /** Returns the arguments that the client gets besides those of its command. */
   get furtherArguments(): string[] {
     return (this.#member.isReplaced && this.#config.client.validators?.rejoinArgs) || []
   }
@@ -66,7 +67,7 @@ export class ClientFolder {
     deleteAllBut(dataDir, [...readdirSync(dataDir).filter(name => !isOfClient(name)), ...keep])
     restoreInitialData(this.#config, keep)
     if (this.#member.isAnnounced) this.#member.complete()
-    // Last: after a crash in between the wipe is repeated.
+    // The request is removed last, so that the wipe is repeated after a crash in between.
     rmSync(join(dataDir, WIPE_FILE))
   }
 
@@ -86,8 +87,9 @@ export class ClientFolder {
   }
 
   /**
-   * Changes files for good: all of them, or none. Only those that are written at every start are changed again then, because others
-   * may hold state. @throws ConfigError
+   * Changes files for good, either all of them or none. A change is repeated at later starts only for the files that
+   * are written at every start, because other files may hold state.
+   * @throws ConfigError if a change does not fit its file
    */
   async changeFiles(changes: FileChanges): Promise<void> {
     const lasting = this.#lastingChanges
@@ -95,7 +97,7 @@ export class ClientFolder {
       this.#write(path, text)
       if (!Object.hasOwn(this.#config.client.files, path)) continue
       const before = lasting[path] ?? {}
-      const change = changes[path]!
+      const change = required(changes[path], 'the change of file', path)
       lasting[path] = typeof before === 'string' || typeof change === 'string' ? text : mergeLayers(before, change)
       this.#write(CHANGES_FILE, JSON.stringify(lasting))
     }
@@ -153,7 +155,10 @@ export class ClientFolder {
   }
 }
 
-/** `kept`: paths relative to the folder. A link on the way to one of them stays, and is not followed. */
+/**
+ * Empties a folder except for `kept`, which are paths relative to it. A link on the way to one of them stays, and is
+ * not followed.
+ */
 function deleteAllBut(folder: string, kept: readonly string[]): void {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const { name } = entry

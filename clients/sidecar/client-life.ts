@@ -1,4 +1,5 @@
-// One start of a client: its processes, connections and faults, and what the node's ports serve until it ends.
+// Holds everything that belongs to one start of a client: its processes, connections and faults, and what the node's
+// ports serve until it ends. sidecar.ts has what outlasts a start.
 
 import { Router } from 'express'
 import { fill } from '../../api/client/placeholders.ts'
@@ -9,6 +10,7 @@ import type { LifePhase } from '../../api/observing/life-phases.ts'
 import type { ProcessExit } from '../../api/observing/node-exit.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
 import { HostLeases } from '../../runtime/host/leases.ts'
@@ -56,11 +58,11 @@ interface ClientLifeParts extends Pick<ClientProcessParts, 'onEnd'> {
   readonly createApi: ChainApiFactory
   /** Points the observer of the node at this start, and returns it. */
   readonly observe: (parts: NodeObserverParts) => NodeObserver
-  /** Present when the client is a service. */
+  /** This is present when the client is a service, such as an indexer. */
   readonly service?: ServiceClient | undefined
   /**
-   * Present when this process is a built-in node that chooses the client's chain. That node serves the ports and holds
-   * the leases, so it starts the connections instead of calling `open`. `home` is the client's folder.
+   * This is present when the process is a built-in node that chooses the client's chain. That node serves the ports and
+   * holds the leases, so it starts the connections instead of calling `open`. `home` is the client's folder.
    */
   readonly consensus?: Readonly<{ events: Events; links: LinkRows; home: string; relayPort: number }>
 }
@@ -73,10 +75,11 @@ let lateness: Lateness | undefined
 const identitiesOf = ({ nodes, genesis }: SidecarRoster): string =>
   JSON.stringify([genesis.validators, nodes.map(({ peerId, validator }) => [peerId, validator])])
 
+/** Runs one start of a client. Call `open` and `startClient`, and at the end `stopClient` and `close`. */
 export class ClientLife {
   readonly host: ProcessHost
   readonly connections: ClientConnections
-  /** The nodes that the testnet has now. */
+  /** These are the nodes that the testnet has now. */
   nodes: SidecarConfig['nodes']
   readonly #parts: ClientLifeParts
   readonly #createdAt = steadyNow()
@@ -200,12 +203,7 @@ export class ClientLife {
         crashIn: line => (this.#stopped.signal.aborted ? undefined : this.#observer.problem.read(line)),
       }),
     })
-    this.connections =
-      config.client.inPod || config.client.entrypoint
-        ? new PodConnections(config, node, () => this.nodes)
-        : config.client.direct
-          ? new DirectConnections(config, node)
-          : (parts.service?.createRelays(this.#links) ?? this.#createRelays())
+    this.connections = this.#createConnections()
     this.#ports = new EndpointPorts(config, () => this.#observer.watch.parameters)
   }
 
@@ -215,12 +213,15 @@ export class ClientLife {
 
   readonly wallet: NodeObserver['wallet'] = load => this.#observer.wallet(load)
 
-  /** How far faults and jumps have moved the client's clock. */
+  /** Returns how far faults and jumps have moved the client's clock. */
   get clockOffsetMs(): number {
     return this.#clock.offsetMs + aheadMsAt(this.host.time.jumps, Date.now())
   }
 
-  /** Takes over faults, opens the connections, and returns the handlers. @throws the system's error for a port */
+  /**
+   * Takes over the faults of an earlier start, opens the connections, and returns the handlers of the node's ports.
+   * @throws the system's error if a port cannot be opened
+   */
   async open(): Promise<PortHandlers> {
     await this.#hostFaults.start()
     await this.connections.start()
@@ -238,20 +239,20 @@ export class ClientLife {
     }
     await this.#parts.service?.awaitNodes(this.connections, signal)
     if (signal.aborted) return
-    // Before the hold, whose time the commands must not use up.
+    // Maintenance comes before the hold on the peers, whose time its commands must not use up.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
     this.#hasOldData = data.data === 'kept'
     // Before its first fork choice, an execution client ignores the transactions of its peers.
-    const seeds = this.#observer.api.seedsChain === true || consensus !== undefined
+    const needsSetup = this.#observer.api.seedsChain === true || consensus !== undefined
     let isSetUp = false
     const hasAnswered = (): boolean => this.#observer.watch.startedWith !== undefined
     const hold = holdPeers(
       {
         connections: this.connections,
         // At its first start, the client has nothing that a crash could have destroyed or a wipe missed.
-        isDone: () => (seeds ? isSetUp && hasAnswered() : data.data === 'none' || hasAnswered()),
-        isSettingUp: () => consensus !== undefined || (seeds && hasAnswered()),
+        isDone: () => (needsSetup ? isSetUp && hasAnswered() : data.data === 'none' || hasAnswered()),
+        isSettingUp: () => consensus !== undefined || (needsSetup && hasAnswered()),
         startTimeoutMs: config.client.startTimeoutMs,
         askClient: () => hasAnswered() || this.#observer.watch.pollNow(),
         untilRunning: this.#parts.node.untilRunning,
@@ -285,14 +286,18 @@ export class ClientLife {
       if (!isStarted) return
       isSetUp = true
       if (config.client.entrypoint) void this.#endPreparation()
-      // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
+      // The ports are watched no earlier, because the node counts as ready once they are open. btcd first needs its
+      // starting blocks and another start.
       this.#ports
         .watch(() => this.#observer.watch.hasAnswered, this.#stopped.signal)
         .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     })
   }
 
-  /** Until the client serves, the keys and settings that the scripts of its entrypoint write count as synced, as those of `prepare` do. */
+  /**
+   * Tells the tracer when the client serves. Until then, the keys and settings that the scripts of its entrypoint write
+   * count as synced, as those of `prepare` do.
+   */
   async #endPreparation(): Promise<void> {
     const { signal } = this.#stopped
     while (!this.#ports.isSettled && !signal.aborted) await pause(SERVING_POLL_MS, signal)
@@ -326,7 +331,7 @@ export class ClientLife {
     })
   }
 
-  /** Takes over other nodes, whose clients may then connect, and other links between regions. */
+  /** Applies a new list of nodes, whose clients may then connect, and new links between regions. */
   updateRoster(roster: SidecarRoster): void {
     const { config } = this.#parts
     const { nodes, peerId, genesis } = roster
@@ -371,11 +376,18 @@ export class ClientLife {
     const timestamps = this.#clock.counts
     return {
       pid: this.#parts.node.pid,
-      lagMs: Math.round(lateness!.worstSince(this.#createdAt)),
+      lagMs: Math.round(required(lateness, 'the meter of late timers').worstSince(this.#createdAt)),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(closedPorts.length > 0 && { closedPorts }),
       ...(timestamps && { timestamps }),
     }
+  }
+
+  #createConnections(): ClientConnections {
+    const { config, node, service } = this.#parts
+    if (config.client.inPod || config.client.entrypoint) return new PodConnections(config, node, () => this.nodes)
+    if (config.client.direct) return new DirectConnections(config, node)
+    return service?.createRelays(this.#links) ?? this.#createRelays()
   }
 
   #createRelays(): ClientRelays {

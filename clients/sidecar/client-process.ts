@@ -9,6 +9,7 @@ import type { ClientStart } from '../../api/observing/observation.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { endText } from '../../foundation/process/process-end.ts'
 import { RunningCommand } from '../../foundation/process/running-command.ts'
+import { required } from '../../foundation/required.ts'
 import { saveInitialData } from '../../runtime/host/initial-data.ts'
 import { asChainCommand } from '../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild } from '../../runtime/node-child.ts'
@@ -27,39 +28,42 @@ const CONNECT_EVERY_MS = 100
 export interface ClientProcessParts {
   readonly node: NodeProcess
   readonly config: Pick<SidecarConfig, 'dataDir' | 'client' | 'dataPaths' | 'sharedPaths'>
-  /** Watches each process of the client, but not the commands that prepare it. */
+  /** This watches each process of the client, but not the commands that prepare it. */
   readonly alarms?: Pick<Alarms, 'watch'>
-  /** Awaited when the files are written, just before the processes start. */
+  /** This is awaited when the files are written, just before the processes start. */
   readonly beforeRun?: () => Promise<void> | undefined
-  /** Called when one of the client's processes ended by itself. */
+  /** This is called when one of the client's processes has ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
-  /** Called with all of the client's processes when one has started or ended. */
+  /** This is called with all of the client's processes when one has started or ended. */
   readonly onPrograms?: (pids: readonly number[]) => void
-  /** Gets each line of the client's output. */
+  /** This gets each line of the client's output. */
   readonly onLine?: (line: string) => void
-  /** Gets the events of faults on single processes. */
+  /** This gets the events of faults on single processes. */
   readonly emit?: (event: NewEvent) => void
-  /** Whether the client has not answered yet. A program that is interrupted then may exit with 1, as after any start that did not succeed. */
+  /**
+   * Returns whether the client has not answered yet. A program that is interrupted then may exit with 1, as after any
+   * start that did not succeed.
+   */
   readonly isStarting?: () => boolean
-  /** The name by which faults know the main process. Default: `main`. */
+  /** Faults know the main process by this name. The default is `main`. */
   readonly mainName?: string
 }
 
-/** The main process has no name. */
+/** One process of the client. The main process has no `name`. */
 type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { readonly command: readonly string[] }
 
 /** How a command has ended. It has no reason when the client was stopped meanwhile. */
 type LoggedEnd = Partial<Pick<ProcessExit, 'code' | 'reason'>> & { readonly output: string }
 
 export class ClientProcess {
-  /** When its first program was started. The time until that one listens is the client's own. */
+  /** This is when the first program was started. The time until that program listens is the client's own. */
   launchedAt = Date.now()
   readonly programs: NodePrograms
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
-  /** The latest command that has run in its folder. */
+  /** This is the latest command that has run in the client's folder. */
   #command: RunningCommand | undefined
-  /** Aborts when the sidecar ends the processes of this start. */
+  /** This aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()
   #stopping = false
 
@@ -68,7 +72,8 @@ export class ClientProcess {
     this.#folder = new ClientFolder(parts.config)
     const { config, mainName = MAIN_PROCESS } = parts
     const { processes, stopTimeoutMs } = config.client
-    // The command of a service is complete only when its nodes have answered, and any other after the setup.
+    // The command is looked up late. That of a service is complete only when its nodes have answered, and any other
+    // only after the setup.
     const named = (name: string): Program =>
       config.client.processes.find(each => each.name === name) ?? {
         command: [...config.client.command, ...this.#folder.furtherArguments],
@@ -82,7 +87,7 @@ export class ClientProcess {
     })
   }
 
-  /** The client's folder. */
+  /** Returns the client's folder. */
   get home(): string {
     return this.#parts.config.dataDir
   }
@@ -91,24 +96,24 @@ export class ClientProcess {
     return this.programs.pids.concat(this.#command?.pid ?? [])
   }
 
-  /** What the client has in its folder from earlier starts. Read it before `start`. */
+  /** Returns what the client has in its folder from earlier starts. Read it before `start`. */
   get data(): Pick<ClientStart, 'data' | 'kept'> {
     const data = this.#folder.content
     return { data, ...(data === 'wiped' && { kept: this.#folder.keep }) }
   }
 
-  /** The nice value of its main process, unless that is 0. */
+  /** Returns the nice value of the main process, unless that is 0. */
   get priority(): Pick<ClientStart, 'nice'> {
     try {
       const nice = getPriority(this.pids.at(-1) ?? 0)
       return nice === 0 ? {} : { nice }
     } catch {
-      // It has just ended.
+      // The process has just ended.
       return {}
     }
   }
 
-  /** Resolves once the client runs, or cannot. Does nothing after `stop`. */
+  /** Starts the client, and resolves once it runs or has failed to. It does nothing after `stop`. */
   async start(): Promise<void> {
     if (this.#stopping) return
     this.#ending = new AbortController()
@@ -139,11 +144,14 @@ export class ClientProcess {
     await this.#parts.node.askTracer('synced')
   }
 
-  /** Starts a command in the client's folder and with its variables. It has the chain's time, and other faults spare it. */
+  /**
+   * Starts a command in the client's folder and with its variables. The command sees the chain time, but no other fault
+   * affects it.
+   */
   spawnCommand(command: readonly string[], env: NodeJS.ProcessEnv = {}): NodeChild {
     const { client } = this.#parts.config
     const [build = ''] = client.command
-    // So the name of the client's program means the build that the node runs.
+    // With this PATH, the name of the client's program means the build that the node runs.
     const path = isAbsolute(build) && { PATH: `${dirname(build)}${delimiter}${client.env.PATH ?? process.env.PATH}` }
     return this.#spawn(command, { ...asChainCommand, ...path, ...env })
   }
@@ -154,7 +162,9 @@ export class ClientProcess {
     return await this.#finish(this.spawnCommand(command), timeUp)
   }
 
-  /** Waits for a command, and writes its output to the node's log. What it leaves ends with the node. */
+  /**
+   * Waits for a command, and writes its output to the node's log. Processes that it leaves behind end with the node.
+   */
   async #finish(child: NodeChild, timeUp: AbortSignal): Promise<LoggedEnd> {
     const { signal } = this.#ending
     const log = new OutputLines({ name: undefined, write: this.#parts.node.writeOutput, onLine: () => {} })
@@ -188,21 +198,22 @@ export class ClientProcess {
     for (const event of ['spawn', 'close']) child.once(event, () => this.#parts.onPrograms?.(this.pids))
   }
 
-  /** False when a command failed, or the sidecar stops. */
+  /** Runs the commands of `prepare` unless they have run. Returns false if one has failed, or the sidecar stops. */
   async #prepare(signal: AbortSignal): Promise<boolean> {
     const { prepare, commandTimeoutMs = USUAL_COMMAND_TIMEOUT_MS } = this.#parts.config.client
     if (prepare.length === 0 || this.#folder.isPrepared) return true
     for (const command of prepare) {
       if (signal.aborted) return false
       const timeUp = AbortSignal.timeout(commandTimeoutMs)
-      // They set up the machine, and are not run again after a fault has hit what they wrote.
+      // Faults spare these commands. They set up the machine, and are not run again after a fault has hit what they
+      // wrote.
       const { code, reason } = await this.#finish(this.#spawn(command, asChainCommand), timeUp)
       if (code === 0 && !timeUp.aborted) continue
       const how = timeUp.aborted ? tooSlow('end', commandTimeoutMs) : reason
       if (reason) this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${how}` })
       return false
     }
-    // The commands may have replaced them.
+    // The commands may have replaced the files.
     await this.#folder.writeFiles()
     this.#folder.markPrepared()
     await this.#countAsSynced()
@@ -214,7 +225,7 @@ export class ClientProcess {
     if (listens === undefined) return true
     const { signal } = this.#ending
     const { host, ports, startTimeoutMs } = this.#parts.config.client
-    const port = ports[listens]!
+    const port = required(ports[listens], 'the port', listens)
     for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
       if (signal.aborted) return false
       if (!isRunning() || (await isListening(host, port))) return true

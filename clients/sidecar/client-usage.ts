@@ -1,4 +1,5 @@
-// Measures a client, and finds out whether it is among the processes of its node at all. Under `docker run` it is not.
+// Measures the resources that a client uses, and finds out whether it is among the processes of its node at all. Under
+// `docker run` it is not.
 
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { readDescriptors } from '../../foundation/process/descriptors.ts'
@@ -38,17 +39,20 @@ export function createClientMeter(
     }
     const usage = await measure(query)
     if (usage && servers === 'outside') return { ...usage, isOutOfReach: true }
-    if (!usage?.sockets) return usage
+    if (!usage?.sockets || usage.openFiles === undefined) return usage
     // The observer opens more connections when it reads old blocks, which must not break a limit of the client.
     const ours = Math.min(
       usage.sockets,
       countConnections(apiTargetOf(client).url, client.host, Object.values(client.ports)),
     )
-    return { ...usage, openFiles: usage.openFiles! - ours, sockets: usage.sockets - ours }
+    return { ...usage, openFiles: usage.openFiles - ours, sockets: usage.sockets - ours }
   }
 }
 
-/** Returns the processes of the node that listen at a port of the client, or may; `outside` when others serve instead, or a part runs in a container. */
+/**
+ * Returns the processes of the node that listen at a port of the client, or whose sockets are hidden. Returns `outside`
+ * if other processes serve instead, or a part of the client runs in a container.
+ */
 function findServers({ config, node }: Place, pids: readonly number[]): number[] | 'outside' {
   const ports = Object.values(config.client.ports)
   const relays = readDescriptors([process.pid])?.sockets

@@ -38,6 +38,9 @@ export const governanceRoutes = (load: () => Promise<Governance>): Router =>
       })),
     )
 
+/**
+ * Returns the route that changes the validator set, or announces that the next wipe removes this node's identity too.
+ */
 export const validatorRoutes = (change: (request: ChangeRequest) => Promise<void>, dataDir: string): Router =>
   Router().post(
     '/v1/validators',

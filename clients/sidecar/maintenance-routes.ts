@@ -1,4 +1,5 @@
-// The routes at which a runner orders maintenance. They run programs, so a node serves them only if it has an administration token.
+// The routes at which a runner orders *maintenance*: commands and changes of files that a `restart` fault applies while
+// the client is stopped. They run programs, so a node serves them only if it has an administration token.
 import { json, Router } from 'express'
 import { maintenanceOrderSchema } from '../../api/control/maintenance.ts'
 import { bodyOf } from '../../runtime/http/admin.ts'
@@ -6,7 +7,7 @@ import { HttpError } from '../../runtime/http/errors.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 
 const PATH = '/v1/maintenance/:id'
-/** An experiment in a cluster is not larger. */
+/** An experiment in a cluster cannot be larger than this. */
 const MAX_BODY_BYTES = 2 * 1_024 * 1_024
 
 export function maintenanceRoutes(dataDir: string): Router {

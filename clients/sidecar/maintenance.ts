@@ -1,4 +1,5 @@
-// Carries out the order of a `restart` before the client starts. An order is begun at most once.
+// Carries out the commands and the changes of files that a `restart` fault has ordered, before the client starts. An
+// order is begun at most once.
 
 import { fill, placeholdersIn } from '../../api/client/placeholders.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
@@ -18,7 +19,10 @@ const MAX_SHOWN_CHARS = 300
 type MaintainedNode = Pick<SidecarConfig, 'name' | 'dataDir' | 'client' | 'genesis'>
 type Outcome = Pick<MaintenanceReport, 'exitCode' | 'problem'>
 
-/** Returns what it has done, for the event of the start. The client starts also after a failure, so that the testnet stays usable. */
+/**
+ * Carries out a waiting order, and returns what it has done, for the event of the start. The client starts even after a
+ * failure, so that the testnet stays usable.
+ */
 export async function maintain(
   config: MaintainedNode,
   client: ClientProcess,

@@ -1,12 +1,13 @@
-// What a node remembers of its removal from a set whose members cannot return under their old identity (`validators.rejoinArgs`).
+// Remembers that a node was removed from a validator set whose members cannot return under their old identity
+// (`validators.rejoinArgs`).
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 
-/** Has the time until which a wipe keeps nothing. */
+/** This file has the time until which a wipe keeps nothing. */
 const ANNOUNCED = 'wipes-all-until'
-/** Exists once the node has lost its old identity. */
+/** This file exists once the node has lost its old identity. */
 const REPLACED = 'replaced-member'
 
 export class ReplacedMember {

@@ -8,6 +8,7 @@ import type { ActionOptions, NodeAction } from '../../api/control/node-action.ts
 import { logStamp, printable } from '../../api/observing/log-line.ts'
 import { exitLine, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/net/http-listener.ts'
+import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
@@ -37,7 +38,8 @@ export type SharedCalls = ReturnType<typeof serveTestnet>
 /** Serves the parent process, and ends all clients when that is gone. */
 export function serveTestnet() {
   const nodes = new Map<string, ReturnType<typeof superviseNode>>()
-  const supervised = (name: string): NodeSupervisor => nodes.get(name)!.supervised
+  const nodeNamed = (name: string) => required(nodes.get(name), 'node', name)
+  const supervised = (name: string): NodeSupervisor => nodeNamed(name).supervised
   let isStarting = true
   const calls = {
     add: (node: SharedNode): void =>
@@ -47,11 +49,11 @@ export function serveTestnet() {
       ),
     /** Serves a port of the node also on a socket from outside of the namespaces. */
     accept(name: string, port: keyof PortHandlers, outer: Server): void {
-      const { servers } = nodes.get(name)!.client
+      const { servers } = nodeNamed(name).client
       outer.on('connection', socket => servers[port]?.emit('connection', socket.setNoDelay()) ?? socket.destroy())
       outer.maxConnections = MAX_CONNECTIONS
     },
-    /** Notes that nobody waits for the testnet to be ready any more. */
+    /** Notes that the testnet has started, so nobody waits for it to be ready any more. */
     markReady(): void {
       isStarting = false
       // V8 would let the heap grow fourfold. Not earlier, because it then refuses compiled code (ADR 7).
@@ -61,7 +63,7 @@ export function serveTestnet() {
     stop: (name: string, force: boolean) => supervised(name).stop(force),
     act: (name: string, action: NodeAction, options: ActionOptions) => supervised(name).act(action, options),
     limitMemory: (name: string, limit: string) => supervised(name).limitMemory(limit),
-    readiness: (name: string) => nodes.get(name)!.readiness(),
+    readiness: (name: string) => nodeNamed(name).readiness(),
   }
   const parent: RpcConnection<SharedReports> = connectRpc(ipcChannel(process), calls)
   process.on('SIGTERM', () => parent.close())
@@ -88,7 +90,7 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
   let reportedPid: number | null = null
   const onStatus = (status: ProcessStatus): void => {
     reportedPid = status.pid
-    // Others may send signals to the pid of a node, so it must not be ours.
+    // Others may send signals to the pid of a node, so the pid of this shared process is never reported.
     parent.notify('status', name, { ...status, pid: status.pid === process.pid ? null : status.pid }, logStart)
   }
   const supervised = new NodeSupervisor({
@@ -102,7 +104,8 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
     isStarting,
     onStatus,
     onExits: (exits, at, askedBy) => {
-      write(`${logStamp(at, 'trellis')}${printable(exitLine(name, exits[0]!, askedBy))}\n`)
+      const line = exitLine(name, required(exits[0], 'the first exit of node', name), askedBy)
+      write(`${logStamp(at, 'trellis')}${printable(line)}\n`)
       parent.notify('exits', name, exits)
     },
   })
@@ -114,7 +117,10 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
   return { client, supervised, readiness }
 }
 
-/** Returns the machine's number for a child. Both lists have the same order; some kernels have neither. */
+/**
+ * Returns the pid that a child has on the machine, outside of the namespaces. The two lists of children have the same
+ * order, but some kernels have neither.
+ */
 function outerPid(pid: number): number | undefined {
   const childrenIn = (proc: string) => readFileSync(`${proc}/thread-self/children`, 'utf8').split(' ').map(Number)
   try {

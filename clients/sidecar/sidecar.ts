@@ -12,6 +12,7 @@ import { isTwin } from '../../api/testnet/roles.ts'
 import { RELAY_ROWS_ROUTE } from '../../api/testnet/several-testnets.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { listen } from '../../foundation/net/http-listener.ts'
+import { required } from '../../foundation/required.ts'
 import { OutputTail } from '../../foundation/text/output-tail.ts'
 import { readConfig } from '../../runtime/config.ts'
 import { dormantTwin, type PortHandlers } from '../../runtime/dormant.ts'
@@ -31,9 +32,12 @@ import { ClientLife } from './client-life.ts'
 import { reportEnd } from './exit.ts'
 import { withPodAddresses } from './network/pod-addresses.ts'
 
-/** A sidecar mostly sleeps, and each wake-up costs CPU time. */
+/** The lag is measured only at this interval, because a sidecar mostly sleeps, and each wake-up costs CPU time. */
 const LAG_RESOLUTION_MS = 500
-/** The start of a testnet waits until its sidecars have read the identities of its nodes. */
+/**
+ * The roster is read this often, because the start of a testnet waits until its sidecars have read the identities of
+ * its nodes.
+ */
 const IDENTITIES_EVERY_MS = 250
 /** A start waits at most this long until the one before it has closed its relays. */
 const CLOSES_WITHIN_MS = 4_000
@@ -49,7 +53,7 @@ export interface SidecarParts extends GroupPlace {
 
 interface Start {
   readonly group: ProgramGroup
-  /** Ends the node for an error. */
+  /** Ends the node because of an error. */
   readonly fail: (error: unknown) => void
   handlers?: PortHandlers | undefined
   life?: ClientLife
@@ -69,11 +73,11 @@ export function containDefects(): void {
 }
 
 export class Sidecar {
-  /** The servers of the node's ports, from its first start on. */
+  /** These are the servers of the node's ports. They exist from its first start on. */
   readonly servers: Partial<Record<keyof PortHandlers, Server>> = {}
   readonly #parts: SidecarParts
   readonly #tail = new OutputTail()
-  /** The connections to those ports, which end with each life. */
+  /** These are the connections to those ports. They are closed whenever the client ends. */
   readonly #sockets = new Set<Socket>()
   #observer: NodeObserver | undefined
   #start: Start | undefined
@@ -101,11 +105,12 @@ export class Sidecar {
   /** Returns the last lines that were logged since the latest start. */
   readonly lastLines = (): string[] => lastLinesOf(this.#tail)
 
-  /** What /readyz would answer; undefined while it would not. */
+  /** Returns what /readyz would answer, or undefined while it would not answer. */
   get readiness(): Readiness | undefined {
-    const { group, handlers, life } = this.#start ?? {}
-    if (!handlers || group!.gone.aborted || group!.isPaused) return undefined
-    return life ? readinessIn(this.#observer!.view) : { state: 'ready' }
+    if (!this.#start) return undefined
+    const { group, handlers, life } = this.#start
+    if (!handlers || group.gone.aborted || group.isPaused) return undefined
+    return life ? readinessIn(required(this.#observer, 'the observer').view) : { state: 'ready' }
   }
 
   readonly #write = (output: string | Buffer): void => {
@@ -113,7 +118,7 @@ export class Sidecar {
     this.#parts.write(output)
   }
 
-  /** Resolves when this life has ended, and has closed what it opened. */
+  /** Runs one start of the client. Resolves when it has ended, and has closed what it opened. */
   async #live(start: Start, build: OtherBuild | undefined): Promise<void> {
     const { group, fail } = start
     const { files } = this.#parts
@@ -154,7 +159,7 @@ export class Sidecar {
       start.handlers = await life.open()
       life.startClient().catch(fail)
       roster.start()
-      // Otherwise Node keeps its copy of the cache until the process ends.
+      // Otherwise Node.js keeps its copy of the compile cache until the process ends.
       flushCompileCache()
       await group.ended
     } finally {
@@ -172,7 +177,7 @@ export class Sidecar {
     void pause(until - Date.now(), group.gone).then(() => group.terminate())
   }
 
-  /** Returns the observer, which then knows nothing of earlier starts. */
+  /** Returns the node's observer, after making it forget earlier starts. */
   #observe(parts: NodeObserverParts, config: SidecarConfig): NodeObserver {
     // The workload outlives this start, so its log must not fall silent with it.
     const log = new Log({ write: this.#write }).child({ node: config.name }, config.logLevel)
@@ -206,9 +211,9 @@ export class Sidecar {
   /** Returns the handler of a port. As with a built-in node, a request waits during a pause and fails while it is down. */
   #handler(port: keyof PortHandlers): RequestListener {
     return async (request, response) => {
-      if (port === 'admin' && this.#relayRows && request.url!.startsWith(RELAY_ROWS_ROUTE))
-        return this.#relayRows(request, response)
-      const start = this.#start!
+      const isForRelays = port === 'admin' && request.url?.startsWith(RELAY_ROWS_ROUTE)
+      if (isForRelays && this.#relayRows) return this.#relayRows(request, response)
+      const start = required(this.#start, 'the current start')
       if (start.group.isPaused) await start.group.untilRunning()
       if (!start.handlers || start.group.gone.aborted || request.socket.destroyed) request.socket.destroy()
       else currentStart.run(start, start.handlers[port], request, response)

@@ -12,7 +12,7 @@ interface GroupProblem {
 
 /** Describes a value of `chain.protocol`. An absent property does not apply. */
 export interface ProtocolSpec {
-  /** Whether its clients can find each other through nodes of role `bootstrap`. */
+  /** Whether the protocol's clients can find each other through nodes of role `bootstrap`. */
   readonly hasSeeds?: true
   /** This says why the protocol has no nodes of role `twin`. */
   readonly whyNoTwins?: string

@@ -2,17 +2,23 @@
 // they vanish and come back with a reorg. Pure.
 import type { ScriptName } from './scripts.ts'
 
-/** The oldest make room. A coin is always older than what spends it, so that brings no spent coin back. */
+/**
+ * An account keeps this many payments, and forgets the oldest. A coin is always older than the payment that spends it,
+ * so forgetting never brings a spent coin back.
+ */
 const MAX_PAYMENTS = 128
-/** A payment that is in none of so many blocks no longer holds its coins. */
+/** A payment that is still unconfirmed after this many blocks no longer reserves its coins. */
 export const PAYMENT_PATIENCE_BLOCKS = 20
-/** A coin is given up after so many payments from it have come to nothing. One that is stuck in a mempool may hold it. */
+/**
+ * A coin is given up after this many unconfirmed payments from it, because a payment that is stuck in a mempool may
+ * hold it.
+ */
 const MAX_TRIES = 3
 
 export interface LockedCoin {
   readonly id: string
   readonly output: number
-  /** In satoshi. */
+  /** The value is in satoshi. */
   readonly value: number
   readonly script: ScriptName
 }
@@ -21,20 +27,24 @@ export interface Payment {
   readonly id: string
   readonly spent: readonly LockedCoin[]
   readonly made: readonly LockedCoin[]
-  /** The height of its block on the present chain. */
+  /** The height of the payment's block on the present chain, or undefined if it is in none. */
   height?: number | undefined
-  /** The height at which it was signed, or to which a reorg has taken it back. */
+  /** The height at which the payment was signed, or to which a reorg has taken it back. */
   waitsSince: number
   isRefused?: boolean
 }
 
-/** `replaced`: a block has another payment from one of its coins, or from those of an ancestor. */
+/**
+ * A payment is `replaced` if a block contains another payment that spends one of its coins, or a coin of one of its
+ * ancestors.
+ */
 export type PaymentState = 'confirmed' | 'pending' | 'refused' | 'replaced' | 'overdue'
 
 const outpointOf = ({ id, output }: LockedCoin): string => `${id}:${output}`
 
 export const totalValue = (coins: readonly LockedCoin[]): number => coins.reduce((sum, { value }) => sum + value, 0)
 
+/** Keeps the recent payments of one account, and derives its coins from them. */
 export class CoinAccount {
   #payments: Payment[] = []
 
@@ -51,7 +61,7 @@ export class CoinAccount {
     for (const payment of this.#payments) if (ids.has(payment.id)) payment.height ??= height
   }
 
-  /** Takes back the blocks above this height. */
+  /** Reverts the blocks above this height. */
   revertTo(height: number): void {
     for (const payment of this.#payments) {
       if (payment.height === undefined || payment.height <= height) continue

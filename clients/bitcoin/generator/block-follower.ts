@@ -6,7 +6,7 @@ import { STARTING_HEIGHT } from '../preset/blocks.ts'
 import { readListedBlock } from '../queries.ts'
 import type { SoftFork } from './scripts.ts'
 
-/** A deeper reorg counts as one of this depth. */
+/** The follower remembers this many blocks, so it treats a deeper reorg as one of this depth. */
 const MAX_REMEMBERED_BLOCKS = 256
 const MAX_BLOCKS_PER_STEP = 32
 
@@ -20,10 +20,11 @@ const deploymentsSchema = z.object({ deployments: activeByName })
 
 interface BlockListener {
   noteBlock(height: number, ids: ReadonlySet<string>): void
-  /** Takes back the blocks above this height. */
+  /** Reverts the blocks above this height. */
   revertTo(height: number): void
 }
 
+/** Reads new blocks at each `step`, and tells its listeners which blocks were added and which were reverted. */
 export class BlockFollower {
   readonly #rpc: BitcoinDialect
   readonly #listeners: readonly BlockListener[]
@@ -37,7 +38,7 @@ export class BlockFollower {
     this.#listeners = listeners
   }
 
-  /** The height up to which it has read the chain. */
+  /** Returns the height up to which the chain has been read. */
   get height(): number {
     return this.#height
   }
@@ -54,7 +55,7 @@ export class BlockFollower {
     if (head.hash !== this.#deployments?.head) this.#deployments = { head: head.hash, active: await this.#readActive() }
   }
 
-  /** Takes back the blocks that the node no longer has, and returns the highest one that is left. */
+  /** Reverts the blocks that the node no longer has, and returns the highest one that is left. */
   async #revertToChainOf(head: BlockRef): Promise<BlockRef> {
     for (let top = this.#blocks.at(-1); top; top = this.#blocks.at(-1)) {
       if (top.height <= head.height && top.hash === (await this.#hashAt(top.height))) return top
@@ -78,7 +79,7 @@ export class BlockFollower {
     for (let height = from.height + 1; height <= last; height++) {
       const hash = await this.#hashAt(height)
       const { parent, transactions } = await readListedBlock(this.#rpc, hash)
-      // A reorg has come in between, and the next step will find it.
+      // A reorg has happened in the meantime, and the next step will find it.
       if (parent !== this.#blocks.at(-1)?.hash) return
       this.#blocks = [...this.#blocks, { hash, height }].slice(-MAX_REMEMBERED_BLOCKS)
       this.#height = height

@@ -1,4 +1,5 @@
-// The filler of Bitcoin: one chain of payments that need no signature. A heavy one has a large OP_RETURN (ADR 165).
+// Makes the filler of Bitcoin: transactions that only take room in blocks and mempools. They form one chain of payments
+// that need no signature. A heavy payment has a large OP_RETURN output (ADR 22).
 import { opcodes, script, Transaction } from 'bitcoinjs-lib'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { Filler } from '../../generator/filling.ts'
@@ -8,11 +9,16 @@ import { submitInOrder } from '../submission.ts'
 import { BlockFollower } from './block-follower.ts'
 import { CoinReserve } from './reserve.ts'
 
-/** No call tells how large a node makes its blocks, so this fits into small ones too. */
+/** No call tells how large a node makes its blocks, so a heavy payment is small enough to fit into small blocks too. */
 const PADDING_BYTES = 32_000
-/** A payment takes a new coin if it has fewer satoshi, which are enough for the fee of a heavy one and for its change. */
+/**
+ * A payment adds a new coin if fewer satoshi than this are left. The amount covers the fee of a heavy payment and its
+ * change.
+ */
 const LEAST_VALUE = 50_000
-/** These are several times as many as can wait, because a reorg brings executed ones back. */
+/**
+ * This is several times the number of payments that can be pending, because a reorg makes executed ones pending again.
+ */
 const MAX_REMEMBERED_PAYMENTS = 30_000
 
 const LOCK = payToScript(SPENT_BY_ANYBODY)
@@ -29,7 +35,7 @@ interface FillerPayment {
   readonly inputs: readonly FillerCoin[]
   readonly isHeavy: boolean
   readonly change: FillerCoin
-  /** That of its block, once the chain has executed it. */
+  /** This is the height of the payment's block, once the chain has executed it. */
   height?: number
 }
 
@@ -48,7 +54,7 @@ export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
     },
   ])
   await chain.step()
-  // It begins far from the coins that the drafts take.
+  // The filler begins far from the coins that the drafts take.
   const reserve = new CoinReserve(rpc, chain.height * 32 + SPARE_COINS / 2)
 
   async function inputsAt(position: number): Promise<FillerCoin[]> {
@@ -73,7 +79,7 @@ export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
   }
 }
 
-/** It pays one satoshi for each byte, which is less than the transfers pay. */
+/** Builds a filler payment. It pays one satoshi per byte, which is less than the workload's transfers pay. */
 function makeFiller(inputs: readonly FillerCoin[], isHeavy: boolean) {
   const transaction = new Transaction()
   for (const { id, output } of inputs) transaction.addInput(hashBytes(id), output, undefined, UNLOCK)

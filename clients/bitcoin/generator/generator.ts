@@ -1,4 +1,4 @@
-// Generates the payments of a chain that begins with Trellis' starting blocks (ADR 164).
+// Generates the payments of a chain that begins with Trellis' starting blocks (ADR 22).
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
@@ -26,10 +26,13 @@ import { locks, type ScriptName } from './scripts.ts'
 import { OPENING_VALUE, sequences } from './sequences.ts'
 import { type PaymentInput, signPayment } from './signing.ts'
 
-/** Each runs one sequence at a time, which takes about two blocks. */
+/** Each account runs one sequence of drafts at a time, which takes about two blocks. */
 const ACCOUNTS = 32
 const softForkNames = { segwit: 'SegWit', taproot: 'Taproot' }
-/** What an `{N.unconfirmed_id}` is turned into, because the ledger would wait for a block if it saw a placeholder. */
+/**
+ * The placeholder `{N.unconfirmed_id}` is replaced by a text of this form, because the ledger would wait for a block if
+ * it saw a placeholder.
+ */
 const UNCONFIRMED_DRAFT = /^draft (\d+)/
 
 interface SignedPayment {
@@ -38,6 +41,7 @@ interface SignedPayment {
   readonly alsoTypes: readonly string[]
 }
 
+/** Proposes and signs Bitcoin payments, and follows them into blocks. A *draft* is a payment before it is signed. */
 export class BitcoinGenerator implements TransactionGenerator {
   readonly #rpc: BitcoinDialect
   readonly #hasStartingBlocks: boolean
@@ -46,7 +50,7 @@ export class BitcoinGenerator implements TransactionGenerator {
   readonly #chain: BlockFollower
   #proposer: PaymentProposer | undefined
   #reserve: CoinReserve | undefined
-  /** The accounts with drafts that are not signed yet. */
+  /** These accounts have drafts that are not signed yet. */
   #awaited = new Set<Draft['from']>()
   #filling: FillerBacklog | undefined
 
@@ -56,7 +60,7 @@ export class BitcoinGenerator implements TransactionGenerator {
     this.#chain = new BlockFollower(rpc, this.#accounts)
   }
 
-  /** It takes nothing from the funder: the starting blocks have coins to spare. */
+  /** Takes nothing from the funder, because the starting blocks have coins to spare. */
   async prepare({ options }: GeneratorRequest): Promise<GeneratorPreparation> {
     if (!this.#hasStartingBlocks)
       return { state: 'unable', reason: 'generated payments need the coins of `api.startingBlocks`' }
@@ -91,7 +95,8 @@ export class BitcoinGenerator implements TransactionGenerator {
     for (const { draft, detail } of this.#ledger.pending)
       if (refusedLabels.has(draft.label)) detail.payment.isRefused = true
     const refused = this.#ledger.settleRefused(request)
-    // The refusals must be returned even while the node is down. The next call reads the blocks.
+    // An error is ignored, because the refusals must be returned even while the node is down. The next call reads the
+    // blocks.
     await this.#chain.step().catch(() => {})
     const states = new Map<CoinAccount, Map<Payment, PaymentState>>()
     const settled = this.#ledger.pending.flatMap(({ draft, detail }) => {
@@ -135,7 +140,7 @@ export class BitcoinGenerator implements TransactionGenerator {
     }
     const inputs = this.#namedInputs(account, content) ?? (await this.#allInputs(account))
     if (!inputs) return { kind: 'waiting', reason: 'its account has a payment that is in no block yet' }
-    // Signing takes milliseconds, and the observer shares this process.
+    // This yields to the event loop, because signing takes milliseconds, and the observer shares this process.
     await setImmediate()
     const { id, raw, coins } = signPayment(inputs, content)
     const payment = { id, spent: inputs.map(({ coin }) => coin), made: coins, waitsSince: this.#chain.height }
@@ -145,7 +150,10 @@ export class BitcoinGenerator implements TransactionGenerator {
     return { kind: 'signed', id, raw, detail: { account, payment, alsoTypes } }
   }
 
-  /** Returns the inputs that a draft names. They are only ever coins of its account, and so none of the transfers. */
+  /**
+   * Returns the inputs that a draft names. They are always coins of the draft's account, so a draft cannot spend a coin
+   * of the workload's transfers.
+   */
   #namedInputs(account: CoinAccount, { inputs, replaces }: PaymentContent): PaymentInput[] | undefined {
     if (replaces !== undefined) {
       const original = account.findPayment(this.#withUnconfirmedId(replaces))

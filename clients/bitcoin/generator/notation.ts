@@ -2,13 +2,16 @@
 import { z } from 'zod'
 import { scriptNames } from './scripts.ts'
 
-/** The wallet lists the effects of a transaction only if it has at most 255 inputs. */
+/**
+ * A payment has at most this many inputs, because the wallet lists the effects of a transaction only if it has at most
+ * 255.
+ */
 export const MAX_INPUTS = 200
 const MAX_OUTPUTS = 200
 const MAX_DATA_BYTES = 10_000
 const MAX_FEE_RATE = 1_000
 
-/** A placeholder such as `{height}` leaves a text. */
+/** A number may come as a string, because that is what a placeholder such as `{height}` is replaced by. */
 const uint32 = z.union([z.number(), z.string().regex(/^\d+$/).transform(Number)]).pipe(z.int().min(0).max(0xffff_ffff))
 
 const inputSchema = z.strictObject({
@@ -19,12 +22,12 @@ const inputSchema = z.strictObject({
   sequence: uint32.optional(),
 })
 
-/** The output is OP_RETURN with that many bytes. */
+/** This output is an OP_RETURN with `dataBytes` bytes. */
 const dataSchema = z.strictObject({ dataBytes: z.int().min(0).max(MAX_DATA_BYTES) })
 
 export const paymentSchema = z
   .strictObject({
-    /** Without these and `replaces`, it spends all confirmed coins of its account. */
+    /** A payment with neither `inputs` nor `replaces` spends all confirmed coins of its account. */
     inputs: z.array(inputSchema).min(1).max(MAX_INPUTS).optional(),
     /** The id of an unconfirmed payment, whose coins it spends again. */
     replaces: z.string().optional(),
@@ -33,9 +36,15 @@ export const paymentSchema = z
       .array(z.union([z.enum(scriptNames), dataSchema]))
       .min(1)
       .max(MAX_OUTPUTS),
-    /** In satoshi for each virtual byte. The default is below the rate of transfers, which thus come first in a full block. */
+    /**
+     * The rate is in satoshi per virtual byte. The default is below the rate of the workload's transfers, so those come
+     * first in a full block.
+     */
     feeRate: z.number().min(0).max(MAX_FEE_RATE).default(1),
-    /** By default it is the least that the scripts of its inputs allow, and so is the `sequence` of an input. */
+    /**
+     * The default is the lowest lock time that the scripts of the inputs allow. The `sequence` of an input has the same
+     * default.
+     */
     lockTime: uint32.optional(),
   })
   .refine(({ inputs, replaces }) => !inputs || !replaces, 'write either `inputs` or `replaces`')

@@ -12,7 +12,10 @@ export class PaymentProposer {
   readonly #types: readonly TransactionType[]
   readonly #whyRefused: WhyRefused
   readonly #choice: TypeChoice
-  /** The sequence whose drafts did not all fit into the last proposal, with the label of the last one that did. */
+  /**
+   * This is the sequence whose drafts did not all fit into the last proposal. `label` is that of the last draft that
+   * did.
+   */
   #open: { readonly drafts: PaymentSequence; readonly from: number; label: number } | undefined
 
   constructor(options: GeneratorOptions, whyRefused: WhyRefused) {
@@ -22,7 +25,7 @@ export class PaymentProposer {
     this.#choice = new TypeChoice(this.#types)
   }
 
-  /** All types, with the reasons for those that are left out at this moment. */
+  /** Returns all types, with the reasons for those that are left out at this moment. */
   get types(): TransactionType[] {
     return this.#types.map(({ name }) => ({ name, whyLeftOut: this.#whyLeftOut(name) }))
   }

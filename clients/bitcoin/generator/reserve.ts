@@ -10,7 +10,10 @@ export class CoinReserve {
   readonly #rpc: BitcoinDialect
   #next: number
 
-  /** `first`: where to begin. Runs on one testnet should differ in it, so that they skip few spent coins. */
+  /**
+   * `first` is the index of the first coin to try. Runs on one testnet should begin at different coins, so that they
+   * skip few spent ones.
+   */
   constructor(rpc: BitcoinDialect, first: number) {
     this.#rpc = rpc
     this.#next = first

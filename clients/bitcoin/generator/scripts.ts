@@ -5,7 +5,7 @@ import { findScriptPath, LEAF_VERSION_TAPSCRIPT, tapleafHash, toHashTree } from 
 import { payToScript, SPENT_BY_ANYBODY, STARTING_HEIGHT } from '../preset/blocks.ts'
 import { type PaymentKey, paymentKey, taprootOutput, xOnly } from './keys.ts'
 
-/** The soft forks without which a chain refuses some of the scripts. */
+/** A chain refuses some of the scripts until these soft forks are active. */
 export type SoftFork = 'segwit' | 'taproot'
 
 /** Signs one input, with the digest of each version of scripts. */
@@ -19,15 +19,15 @@ export interface InputSigner {
 interface Lock {
   readonly output: Uint8Array
   readonly needs?: SoftFork | undefined
-  /** What Bitcoin Core may charge for the output beyond its size, because of its signature operations. */
+  /** Bitcoin Core may charge this many bytes beyond the size of the output, because of its signature operations. */
   readonly extraBytes?: number
-  /** The least lock time, and the least sequence of the input, with which it can be spent. */
+  /** The output can be spent only with at least this lock time, and with at least this `sequence` in the input. */
   readonly lockTime?: number
   readonly sequence?: number
   unlock(signer: InputSigner): { readonly pushes?: Uint8Array[]; readonly witness?: Uint8Array[] | undefined }
 }
 
-/** A script with the stack that satisfies it. */
+/** A condition is a script, together with the stack that satisfies it. */
 interface Condition {
   readonly code: Uint8Array
   satisfy(sign: (key: PaymentKey) => Uint8Array): Uint8Array[]
@@ -47,7 +47,7 @@ function outputOf({ output }: payments.Payment): Uint8Array {
 
 const anybody: Condition = { code: SPENT_BY_ANYBODY, satisfy: () => [] }
 
-/** Its key is uncompressed, which nodes store in a form of its own. */
+/** This key is uncompressed, which nodes store in a special form. */
 const publicKey: Condition = {
   code: outputOf(payments.p2pk({ pubkey: secp256k1.getPublicKey(alice.secret, false) })),
   satisfy: sign => [sign(alice)],
@@ -101,7 +101,9 @@ function taprootKeyPath(): Lock {
   return { output, needs: 'taproot', unlock: signer => ({ witness: [signer.taproot(tweakedKey)] }) }
 }
 
-/** Its tree has two leaves, and it is spent by the one that takes two of three signatures. */
+/**
+ * Returns a Taproot lock whose tree has two leaves. It is spent through the leaf that takes two of three signatures.
+ */
 function taprootScriptPath(): Lock {
   const counting = [xOnly(alice), OP_CHECKSIG, xOnly(bob), OP_CHECKSIGADD, xOnly(carol), OP_CHECKSIGADD]
   const used = script.compile([...counting, OP_2, OP_NUMEQUAL])
@@ -124,7 +126,7 @@ const all = {
   'anyone-can-spend': inScriptHash(anybody),
   p2pk: bare(publicKey),
   p2pkh: bare(keyHash),
-  // It counts as 20 operations, and each of them as 20 bytes.
+  // A bare multisig output counts as 20 signature operations, and each of them as 20 bytes.
   'bare-multisig': { ...bare(twoOfThree), extraBytes: 400 },
   'p2sh-multisig': inScriptHash(twoOfThree),
   'p2sh-cltv': { ...inScriptHash(timeLocked(STARTING_HEIGHT, OP_CHECKLOCKTIMEVERIFY)), lockTime: STARTING_HEIGHT },

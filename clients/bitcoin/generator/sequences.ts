@@ -5,7 +5,7 @@ import type { Chance } from '../../../foundation/math/chance.ts'
 import { type InputSettings, UNCONFIRMED_ID } from './notation.ts'
 import { locks, type ScriptName, scriptNames } from './scripts.ts'
 
-/** Yields one draft after the other, and is told the label that each has got. */
+/** A sequence yields one draft after another. Each `yield` returns the label that the draft was given. */
 export type PaymentSequence = Generator<Pick<Draft, 'type' | 'content'>, void, number>
 
 interface Choices {
@@ -15,18 +15,20 @@ interface Choices {
   scripts(least: number, most: number): ScriptName[]
 }
 
-/** The type of the drafts that only prepare what a sequence is about. */
+/** The drafts that only prepare what a sequence is about have this type. */
 export const PLAIN_TYPE = 'payment'
-/** The least value of an account when a sequence begins. Each of MANY outputs is then above Litecoin's limit for dust. */
+/**
+ * An account has at least this value when a sequence begins. Each of MANY outputs is then above Litecoin's dust limit.
+ */
 export const OPENING_VALUE = 500_000
 const MANY = { least: 10, most: 40 }
-/** It is a little above the 25 that Bitcoin Core takes, so that the limit is met too. */
+/** This is a little above the 25 unconfirmed transactions that Bitcoin Core takes, so that runs also hit that limit. */
 const LONGEST_CHAIN = 28
-/** The most that nodes have long relayed. */
+/** Nodes have long relayed at most this many bytes in an OP_RETURN output. */
 const MAX_DATA_BYTES = 80
-/** It pays for a payment, for another that it replaces, and for a child of that one. */
+/** This rate pays for a payment, for another that it replaces, and for a child of the replaced one. */
 const HIGH_FEE_RATE = 10
-/** In seconds since the epoch. It is before the starting blocks. */
+/** This time is before the starting blocks, in seconds since the epoch. */
 const PAST_TIME = 1_400_000_000
 
 const HOME: ScriptName = 'anyone-can-spend'
@@ -53,7 +55,9 @@ function* roundTrip(
   yield { type, content: { inputs: inputsFrom(confirmed(label), scripts, settings), outputs: [HOME], ...content } }
 }
 
-/** Each input has an output at its position, which `single` needs. */
+/**
+ * Returns a round trip in which each input has an output at its own position, as the sighash type `single` requires.
+ */
 function withSighash({ type, scripts }: Choices, settings: () => InputSettings): PaymentSequence {
   const spent = scripts(1, 4)
   return roundTrip(type, spent, { outputs: spent.map(() => HOME) }, settings)
@@ -98,7 +102,7 @@ const spending =
   ({ type, chance }) =>
     roundTrip(type, Array(chance.whole(1, 3)).fill(script))
 
-/** The type of a script succeeds when a coin with that script is spent. */
+/** These are the sequences by type. The type of a script succeeds when a coin with that script is spent. */
 export const sequences: ReadonlyMap<string, SequenceMaker> = new Map<string, SequenceMaker>([
   ...signedScripts.map(script => [script, spending(script)] as const),
   [

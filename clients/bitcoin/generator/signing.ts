@@ -14,14 +14,14 @@ export interface PaymentInput extends InputSettings {
 
 /** Relative lock times need this version (BIP 68). */
 const VERSION = 2
-/** It allows a replacement and turns the lock time on, and is no relative lock (BIP 125). */
+/** This sequence number allows a replacement (BIP 125) and turns the lock time on, but sets no relative lock. */
 const REPLACEABLE = 0xffff_fffd
 /** With fixed auxiliary data, a Schnorr signature depends only on its key and its digest. */
 const NO_RANDOMNESS = new Uint8Array(32)
 
 const sighashes = { all: Transaction.SIGHASH_ALL, none: Transaction.SIGHASH_NONE, single: Transaction.SIGHASH_SINGLE }
 
-/** Makes blanks of the greatest length of a signature, so that the fee is known before anything is signed. */
+/** This signer makes blanks as long as the longest signature, so that the fee is known before anything is signed. */
 const blankSigner: InputSigner = {
   legacy: () => new Uint8Array(72),
   segwit: () => new Uint8Array(72),

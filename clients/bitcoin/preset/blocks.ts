@@ -1,6 +1,9 @@
-// Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
+// Builds blocks for Bitcoin's test chains (simnet and regtest), where at first half of all hashes are enough work.
+// Every node begins with the same *starting blocks*, which hold the coins that Trellis spends. Pure.
+
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
 import type { ApplicationAccount } from '../../../api/access.ts'
+import { required } from '../../../foundation/required.ts'
 import { accountScripts, bitcoinAccounts } from './accounts.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
@@ -10,11 +13,14 @@ const VERSION = 0x2000_0000
 /** A coin of a new block can be spent when this many blocks are above it. */
 const MATURITY = 100
 
-/** The outputs of the first block. The workload of a run moves the first RUN_COINS of them, each about 3,900 times. */
+/**
+ * The first block has this many outputs. The workload of a run moves the first RUN_COINS of them, each about 3,900
+ * times.
+ */
 const SMALL_COINS = 8_192
 const SMALL_VALUE = 600_000n
 const RUN_COINS = 512
-/** The others are for generated payments. */
+/** The remaining outputs of the first block are for generated payments. */
 export const SPARE_COINS = SMALL_COINS - RUN_COINS
 
 /** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
@@ -23,38 +29,44 @@ const LOAD_COINS = 512
 const LOAD_VALUE = 7_800_000n
 const LOAD_COINS_PER_NODE = 32
 
-/** It marks the output of a coinbase that commits to the witnesses (BIP 141). */
+/** These bytes mark the output of a coinbase that commits to the witnesses (BIP 141). */
 const COMMITMENT_HEADER = Buffer.from('aa21a9ed', 'hex')
 
 const KEY_BYTES = 32
 const MARK_BYTES = KEY_BYTES + 8
 
-/** The script `1`. */
-export const SPENT_BY_ANYBODY = Uint8Array.of(opcodes.OP_1!)
+/** This is the script `1`, which anybody can satisfy. */
+export const SPENT_BY_ANYBODY = Uint8Array.of(opcodes.OP_1)
+/** Returns the output script that pays to the hash of a script (P2SH). */
 export const payToScript = (redeem: Uint8Array): Uint8Array =>
-  script.compile([opcodes.OP_HASH160!, crypto.hash160(redeem), opcodes.OP_EQUAL!])
+  script.compile([opcodes.OP_HASH160, crypto.hash160(redeem), opcodes.OP_EQUAL])
 const toAnybody = payToScript(SPENT_BY_ANYBODY)
+
+const coinbaseOf = (block: Block): Transaction => required(block.transactions?.[0], 'the coinbase of a block')
 
 /** What a new block builds on and contains. */
 export interface BlockTemplate {
-  /** Hash of the block below. */
+  /** The hash of the parent block. */
   readonly previous: string
   readonly height: number
   readonly version: number
-  /** Difficulty, in the compact form of headers. */
+  /** The difficulty, in the compact form of headers. */
   readonly bits: number
-  /** Time of the header, seconds since the epoch. */
+  /** The time of the header, in seconds since the epoch. */
   readonly seconds: number
   readonly transactions: readonly Transaction[]
-  /** The hash that commits to the witnesses; undefined without any. */
+  /** The hash that commits to the witnesses. It is undefined if there are none. */
   readonly commitment?: Uint8Array | undefined
 }
 
-/** Who made a block, and when: its coinbase says so, because headers only have seconds and no producer. */
+/**
+ * A mark says who made a block, and when. It is stored in the coinbase, because a header has only seconds and no
+ * producer.
+ */
 export interface Mark {
-  /** Public key of the validator, 64 hex digits. */
+  /** The public key of the validator, in 64 hex digits. */
   readonly producer: string
-  /** Milliseconds since the epoch. */
+  /** The time in milliseconds since the epoch. */
   readonly madeAt: number
 }
 
@@ -65,13 +77,14 @@ function markBytes({ producer, madeAt }: Mark): Buffer {
   return mark
 }
 
+/** Mines a block from a template, with the mark in its coinbase. */
 export const makeBlock = (template: BlockTemplate, mark: Mark): Block =>
-  solved(template, markBytes(mark), [{ script: script.compile([opcodes.OP_RETURN!]), value: 0n }])
+  mineBlock(template, markBytes(mark), [{ script: script.compile([opcodes.OP_RETURN]), value: 0n }])
 
-/** Undefined for a block that no sidecar made. */
-export function markOf({ transactions }: Block): Mark | undefined {
-  const { ins, outs } = transactions![0]!
-  const mark = [ins[0]!, outs[0]!]
+/** Returns the mark in a block's coinbase, or undefined for a block that no sidecar made. */
+export function markOf(block: Block): Mark | undefined {
+  const { ins, outs } = coinbaseOf(block)
+  const mark = [...ins.slice(0, 1), ...outs.slice(0, 1)]
     .map(part => script.decompile(part.script)?.[1])
     .find((data): data is Uint8Array => data instanceof Uint8Array && data.length === MARK_BYTES)
   if (!mark) return undefined
@@ -79,13 +92,16 @@ export function markOf({ transactions }: Block): Mark | undefined {
   return { producer: bytes.toString('hex', 0, KEY_BYTES), madeAt: Number(bytes.readBigUInt64BE(KEY_BYTES)) }
 }
 
-/** Every node begins with so many blocks after the genesis: they make the coins of the workload spendable. */
+/** Every node begins with this many blocks after the genesis. They make the coins of the workload spendable. */
 export const STARTING_HEIGHT = MATURITY + 1
 
-/** Its coinbase is the same on all chains. `previous`: the hash of the block below. */
+/**
+ * Builds the starting block of a height, whose coinbase is the same on all chains. `previous` is the hash of its
+ * parent.
+ */
 export function startingBlock(height: number, previous: string): Block {
   const seconds = GENESIS_SECONDS + 600 * height
-  return solved(
+  return mineBlock(
     { previous, height, version: VERSION, bits: BITS, seconds, transactions: [] },
     Buffer.from('trellis'),
     startingOutputs(height),
@@ -107,6 +123,7 @@ export function startingBlocks(): Block[] {
   return blocks
 }
 
+/** Returns the accounts that the starting blocks fund for applications. */
 export const fundedAccounts = (chain: 'simnet' | 'regtest'): ApplicationAccount[] =>
   bitcoinAccounts(chain, startingCoinbase(2).id)
 
@@ -130,14 +147,14 @@ export const spareCoin = (index: number) => ({ id: startingCoinbase(1).id, outpu
 const coinbases = new Map<number, { readonly id: string; readonly outputs: number }>()
 const startingCoinbase = (height: number) =>
   coinbases.getOrInsertComputed(height, () => {
-    const coinbase = startingBlock(height, SIMNET_GENESIS).transactions![0]!
+    const coinbase = coinbaseOf(startingBlock(height, SIMNET_GENESIS))
     return { id: coinbase.getId(), outputs: coinbase.outs.length }
   })
 
-/** The bytes of a hash, as blocks and transactions contain it. */
+/** Returns the bytes of a hash in the order in which blocks and transactions contain them. */
 export const hashBytes = (hash: string): Uint8Array => Buffer.from(hash, 'hex').reverse()
 
-function solved(template: BlockTemplate, extra: Uint8Array, outputs: Transaction['outs']): Block {
+function mineBlock(template: BlockTemplate, extra: Uint8Array, outputs: Transaction['outs']): Block {
   const { previous, height, version, bits, seconds, transactions, commitment } = template
   const coinbase = new Transaction()
   coinbase.addInput(new Uint8Array(32), 0xffff_ffff, undefined, script.compile([script.number.encode(height), extra]))

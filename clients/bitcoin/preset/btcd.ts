@@ -1,4 +1,5 @@
-// btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
+// The preset for btcd (github.com/btcsuite/btcd), which runs full nodes of Bitcoin. It uses a simnet chain, because on
+// regtest btcd forgets its chain at every start.
 
 import { MAX_ROSTER } from '../../../api/configs/node-config.ts'
 import { isOlder } from '../../../foundation/text/versions.ts'
@@ -7,17 +8,20 @@ import { btcdPorts } from '../spec.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
-/** What btcd accepts for `blockmaxsize`. */
+/** btcd accepts this range for `blockmaxsize`. */
 const BLOCK_BYTES = { least: 1_000, most: 999_000 }
 
-/** Blocks that some nodes missed. */
+/** After a fault, nodes get this time to fetch the blocks that they missed. */
 const CATCH_UP_MS = 30_000
-/** A peer that owes an answer is dropped after this; an unanswered handshake ends after the same time (peer/peer.go). */
+/**
+ * btcd drops a peer that owes an answer after this time, and ends an unanswered handshake after the same time
+ * (peer/peer.go).
+ */
 const STALL_MS = 30_000
-/** It dials again after one, two, three times this, and so on, up to the longest (connmgr). */
+/** btcd dials again after one step, then after two, three and so on, up to the longest wait (connmgr). */
 const REDIAL = { stepMs: 5_000, longestMs: 300_000 }
 
-/** The longest wait for the next dial to end when it has failed for this time. */
+/** Returns the longest wait until the next dial has ended, once dials have failed for `ms`. */
 function backoff(ms: number): number {
   let wait = 0
   let elapsed = 0
@@ -28,7 +32,10 @@ function backoff(ms: number): number {
   return wait
 }
 
-/** The methods that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
+/**
+ * These methods are closed to applications, because they stop a node, change its peers, its clock or its choice of
+ * blocks, or use its files.
+ */
 const closedMethods = [
   'stop',
   'debuglevel',
@@ -95,7 +102,7 @@ export const btcd: GoPreset = {
     weights: true,
     load: true,
     lateNode: true,
-    // It then writes the unspent outputs after each block.
+    // Without a cache, btcd writes the unspent outputs after each block.
     cache: { nodes: 'some', since: 'v0.24.0', oneOf: { none: inConfig({ utxocachemaxsize: 0 }) } },
     indexes: {
       nodes: 'some',
@@ -109,7 +116,7 @@ export const btcd: GoPreset = {
     files: { [CONFIG]: config(node) },
     genesis: SIMNET_GENESIS,
     initial: {},
-    // Applications may have read the certificate.
+    // A wipe keeps the certificate, because applications may have read it.
     keep: Object.values(tls),
     password: node.password,
     tls,
@@ -122,17 +129,18 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain, password, vers
   datadir: `${home}/data`,
   logdir: `${home}/logs`,
   listen: `${host}:${p2p}`,
-  // No peers but these.
+  // With `connect`, btcd dials no other peers than these.
   connect: peers.map(peer => `${peer.host}:${peer.port}`),
   nodnsseed: 1,
   maxpeers: MAX_ROSTER,
-  // Never banned: through relays all peers have the same address. In namespaces they are in its subnet.
+  // These addresses are never banned, because all peers share one address when they connect through relays. In network
+  // namespaces, the peers are in the node's subnet.
   whitelist: ['127.0.0.0/8', `${host}/24`],
-  // It waits 10 s before it passes on transactions.
+  // By default, btcd waits 10 s before it passes on transactions.
   trickleinterval: '100ms',
   blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),
   txindex: 1,
-  // It reserves all of this at its start: 250 MiB unless told otherwise.
+  // btcd reserves the whole cache at its start, and the default is 250 MiB.
   ...(!isOlder(version, 'v0.24.0') && { utxocachemaxsize: 16 }),
   rpclisten: `${host}:${api}`,
   rpcuser: 'trellis',
@@ -141,7 +149,7 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain, password, vers
   rpckey: `${home}/${tls.key}`,
 })
 
-/** What any client gets whose chain begins with Trellis' starting blocks. */
+/** Any client whose chain begins with Trellis' starting blocks gets this chain id and these accounts. */
 export const regtestCoins = {
   chainId: 'regtest',
   accounts: async () => (await import('./blocks.ts')).fundedAccounts('regtest'),

@@ -1,4 +1,5 @@
-// CometBFT (github.com/cometbft/cometbft), validators, full nodes and seeds, with its built-in key-value application.
+// The preset for CometBFT (github.com/cometbft/cometbft). It runs validators, full nodes and seeds with the built-in
+// key-value application.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
@@ -9,23 +10,32 @@ import { cometbftPorts, commitTimeoutMs, E2E_SNAPSHOT_INTERVAL, runsKvstore, USU
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
-/** With its default of 10, most of the workload's CPU time goes to HTTP. */
+/**
+ * A node accepts this many calls in one batch. With CometBFT's default of 10, most of the workload's CPU time goes to
+ * HTTP.
+ */
 export const CALLS_PER_REQUEST = 256
 
-/** Votes, and blocks that some nodes missed. */
+/** After a fault, nodes get this time to exchange votes and to fetch the blocks that they missed. */
 const CATCH_UP_MS = 30_000
-/** Time between two pings (p2p/conn). */
+/** CometBFT pings each peer at this interval (p2p/conn). */
 const PING_MS = 60_000
 /** A peer is dropped when it has not answered a ping for this time (p2p/conn). */
 const SILENT_MS = 45_000
-/** Number and interval of its first redials. Each may take 3 s of jitter and a handshake timeout of 20 s more (p2p/switch). */
+/**
+ * CometBFT first redials a lost peer this often, at a fixed interval. Each dial may also take 3 s of jitter and a
+ * handshake timeout of 20 s (p2p/switch).
+ */
 const QUICK_DIALS = 20
 const DIALS_APART_MS = 5_000
 const DIAL_MS = DIALS_APART_MS + 3_000 + 20_000
 /** Discovered peers are dialled in rounds of 30 s, by a seed at most every two minutes (p2p/pex). */
 const CRAWL_MS = 150_000
 
-/** The longest wait between two dials once it has dialled less and less often for this time: after 3, 9, 27 s and so on. */
+/**
+ * Returns the longest wait between two dials after CometBFT has backed off for `ms`. It waits 3 s, then 9 s, 27 s and
+ * so on.
+ */
 function backoff(ms: number): number {
   let wait = 3_000
   let elapsed = 3_000
@@ -36,7 +46,7 @@ function backoff(ms: number): number {
   return ms > 0 ? wait : 0
 }
 
-/** From v0.40 on, this replaces its own transport by QUIC. */
+/** From v0.40 on, this setting replaces CometBFT's own transport by QUIC. */
 interface Libp2pSwitch {
   readonly p2p?: { readonly libp2p?: { readonly enabled?: unknown } }
 }
@@ -45,7 +55,7 @@ interface Libp2pSwitch {
 const LAST_SIGNATURE = 'data/priv_validator_state.json'
 
 const STORED = ['--proxy_app', 'persistent_kvstore']
-/** A proposal still arrives in time if its validator is one block's votes behind the others. */
+/** With these timeouts, a proposal still arrives in time if its validator is one block's votes behind the others. */
 const SHORT_TIMEOUTS = {
   timeout_propose: '750ms',
   timeout_propose_delta: '50ms',
@@ -65,7 +75,7 @@ export const cometbft: GoPreset<'metrics'> = {
   api: 'cometbft',
   hasOtherApplication: settings =>
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
-  // Its own applications punish only double signing.
+  // The built-in applications punish only double signing.
   keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
   // A setup makes keys of its own, which a transaction would have to name.
   validatorChanges: (settings, hasStateSync) =>
@@ -113,7 +123,7 @@ export const cometbft: GoPreset<'metrics'> = {
       oneOf: { off: { client: { files: { 'config/config.toml': { mempool: { recheck: false } } } } } },
     },
     periods: { share: '25%', oneOf: { short: { chain: { periods: 'short' } } } },
-    // It needs the application e2e, so only the runs without `application` can have it.
+    // State sync needs the application e2e, so only the runs without the variation `application` can have it.
     sync: { share: '80%', oneOf: { snapshot: { sync: 'snapshot' } } },
   },
   healMs: (cutMs, network) =>
@@ -131,7 +141,7 @@ export const cometbft: GoPreset<'metrics'> = {
   },
   launch: node => ({
     args: [isOlder(node.version, 'v0.34.1') ? 'node' : 'start', '--home', node.home],
-    // Images set these, and they win over the flag (findings/cometbft-ignores-its-home-flag.sh).
+    // Images set these variables, which override `--home` (findings/cometbft-ignores-its-home-flag.sh).
     env: { CMTHOME: '', TMHOME: '' },
     files: {
       'config/config.toml': config(node),
@@ -155,9 +165,9 @@ const config = ({
   firstSnapshotHeight,
 }: ClientNode<'metrics'>) => ({
   moniker: name,
-  // Of the built-in applications, only that of its end-to-end tests takes snapshots.
+  // Of the built-in applications, only e2e, which CometBFT has for its end-to-end tests, takes snapshots.
   proxy_app: firstSnapshotHeight ? 'e2e' : 'kvstore',
-  // This is the least that it allows. The sidecar adds the rest at a start without data.
+  // CometBFT allows no shorter time. The sidecar adds the other settings when a node starts without data.
   ...(firstSnapshotHeight && { statesync: { discovery_time: '5s' } }),
   rpc: { laddr: `tcp://${host}:${api}`, max_request_batch_size: CALLS_PER_REQUEST },
   p2p: {
@@ -166,14 +176,17 @@ const config = ({
     ...libp2pPeering(peers),
     addr_book_strict: false,
     allow_duplicate_ip: true,
-    // Persistent peers count as well.
+    // Persistent peers count towards this limit too.
     max_num_inbound_peers: MAX_ROSTER,
   },
   instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
   consensus: { timeout_commit: `${commitTimeoutMs(chain.blockIntervalMs)}ms` },
 })
 
-/** A seed knows all nodes and stays connected to them, so that it follows the chain. The others know only the seeds. */
+/**
+ * Returns the settings for peers. With discovery, a seed stays connected to all nodes, so that it follows the chain,
+ * and the other nodes know only the seeds.
+ */
 function peering({ name, peers }: Pick<ClientNode, 'name' | 'peers'>, discovery: ClientNode['discovery']): Fields {
   if (!discovery) return { persistent_peers: addressesOf(peers), pex: false }
   const { seeds, announce: external_address } = discovery
@@ -203,13 +216,13 @@ const genesis = ({ chain, firstSnapshotHeight }: ClientNode) => ({
   consensus_params: {
     // v0.34 demands `time_iota_ms`. Each release ignores the fields that it does not know.
     block: { max_bytes: String(chain.maxBlockBytes), max_gas: '-1', time_iota_ms: '1' },
-    // The client's own values. Evidence is part of a block.
+    // These are the client's defaults, except that evidence must fit into a block.
     evidence: {
       ...USUAL_EVIDENCE_FIELDS,
       max_bytes: String(Math.min(chain.maxBlockBytes, 1_048_576)),
     },
     validator: { pub_key_types: ['ed25519'] },
-    // A state sync compares it with the version of the application.
+    // A state sync compares this number with the version of the application.
     version: { app: firstSnapshotHeight === E2E_SNAPSHOT_INTERVAL ? '1' : '0' },
     abci: { vote_extensions_enable_height: '0' },
   },

@@ -1,4 +1,5 @@
-// The accounts of the generator: their keys, their funds and their stake. Account 0 is a reserve that refunds the others.
+// Manages the accounts of the generator: their keys, their funds and their stake. The *funder* is an account of the
+// workload that pays for them at the start. Account 0 is a reserve that refunds the others.
 import { hash } from 'node:crypto'
 import type { Coin } from '@cosmjs/proto-signing'
 import { bech32 } from '@scure/base'
@@ -15,14 +16,19 @@ import { objectsIn, textAt, valuesAt } from './codec.ts'
 import { type ChainOverview, SIGNING_ACCOUNTS } from './inventions.ts'
 import { type StakeLimits, stakeLimits } from './stake.ts'
 
-/** The funder gives this part of each of its denominations. */
+/** The funder gives its balance of each denomination divided by this number. */
 const FUNDING_DIVISOR = 10n
-/** An account gets this part of the reserve, again whenever it has less than a hundredth of that. */
+/**
+ * An account gets the reserve divided by this number, and gets that again whenever it has less than a hundredth of it.
+ */
 const SHARE_DIVISOR = 200n
 const POOR_DIVISOR = 100n
 const MAX_FUNDED_DENOMS = 8
 const FUNDING_GAS = 10 * TRANSFER_GAS_LIMIT
-/** A funding that is in none of so many blocks is sent again. It has the same sequence, unless the first one has failed. */
+/**
+ * A funding that is still in no block after this many blocks is sent again. It has the same sequence, unless the first
+ * one has failed.
+ */
 const FUNDING_BLOCKS = 20
 const MAX_FUNDINGS = 3
 const FIRST_PAGE = { pagination: { limit: '200' } }
@@ -34,7 +40,7 @@ interface Envelope {
   readonly feeGranter?: string | undefined
 }
 
-/** What signing needs to know about an account. */
+/** Signing needs these facts about an account. */
 export interface SigningState {
   readonly accountNumber: bigint
   readonly sequence: number
@@ -62,15 +68,16 @@ const bondedValidators = async (application: Application) =>
     'validators',
   ).map(each => ({ address: textAt(each, 'operator_address'), tokens: BigInt(textAt(each, 'tokens')) }))
 
+/** Funds the generator's accounts, signs for them, and keeps their last known balances in `view`. */
 export class OwnAccounts {
   readonly view: ChainOverview & { holdings: Coin[][] }
-  /** Nothing is staked before it has been read. */
+  /** These limits allow no staking until `refresh` has read the real ones. */
   stake: StakeLimits = { perMessage: 0n, isFull: true, untouchable: [] }
   readonly #application: Application
   readonly #chainId: string
   readonly #funder: CosmosSigner
   readonly #signers: readonly CosmosSigner[]
-  /** For the gas of a transfer. It follows the node's refusals, as that of the wallet does. */
+  /** This is the fee for the gas of one transfer. It is corrected from the node's refusals, as the wallet's fee is. */
   #fee: Coin | undefined
   readonly #fundedAtHeights: number[] = []
 
@@ -113,7 +120,10 @@ export class OwnAccounts {
     this.#fee = fee
   }
 
-  /** @throws ImpossibleDraft */
+  /**
+   * Returns the signer of the account with this index.
+   * @throws ImpossibleDraft if there is no such account
+   */
   signerAt(index: number | undefined): CosmosSigner {
     const signer = this.#signers[index ?? -1]
     if (!signer) throw new ImpossibleDraft(`\`from\` must be one of the accounts 0 to ${SIGNING_ACCOUNTS}`)
@@ -133,11 +143,13 @@ export class OwnAccounts {
     return signer.sign({ ...envelope, chainId: this.#chainId, accountNumber, sequence: BigInt(sequence), fee })
   }
 
-  /** Takes over the fee that the refusal of a transaction with this gas names. Returns whether it did. */
+  /**
+   * Adopts the fee that a refusal names, for a transaction that had this gas. Returns whether the refusal named one.
+   */
   noteRefusal(reason: string, gas: number): boolean {
-    const required = requiredFee(reason, [this.view.denom], gas)
-    this.#fee = required ?? this.#fee
-    return required !== undefined
+    const demandedFee = requiredFee(reason, [this.view.denom], gas)
+    this.#fee = demandedFee ?? this.#fee
+    return demandedFee !== undefined
   }
 
   /** Reads the balances and the stake. */
@@ -148,8 +160,8 @@ export class OwnAccounts {
     const ask = (delegator_addr: string) =>
       application.askIfThere('cosmos.staking.v1beta1.Query.DelegatorDelegations', { delegator_addr, ...FIRST_PAGE })
     const delegations = valuesAt(await Promise.all(account.map(ask)), 'delegation_responses')
-    const sum = (some: typeof delegations) =>
-      objectsIn(valuesAt(some, 'balance')).reduce((total, coin) => total + BigInt(textAt(coin, 'amount')), 0n)
+    const sum = (list: typeof delegations) =>
+      objectsIn(valuesAt(list, 'balance')).reduce((total, coin) => total + BigInt(textAt(coin, 'amount')), 0n)
     const validators = (await bondedValidators(application)).map(each => ({
       ...each,
       own: sum(delegations.filter(one => textAt(one, 'delegation.validator_address') === each.address)),
@@ -215,7 +227,10 @@ export class OwnAccounts {
     return { state: 'waiting', cost: String(cost), payers: [address] }
   }
 
-  /** A budget is about one denomination, so with it the accounts get only the one that pays their fees. */
+  /**
+   * Returns the coins that the funder gives. A budget limits only one denomination, so with a budget the accounts get
+   * only the one that pays their fees.
+   */
   #fundsFrom(balances: readonly Coin[], budget: string | undefined): Coin[] {
     const fee = this.#feeFor(FUNDING_GAS)
     const needed = [fee?.denom ?? this.view.denom, this.view.denom]

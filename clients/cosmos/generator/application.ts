@@ -1,4 +1,4 @@
-// Asks the application of a node through CometBFT's `abci_query`, so the generator needs no gRPC port.
+// Queries the application of a node through CometBFT's `abci_query`, so the generator needs no gRPC port.
 import { z } from 'zod'
 import { tryParseJson } from '../../../foundation/json/json.ts'
 import type { CometbftCalls } from '../../cometbft/calls.ts'
@@ -7,15 +7,15 @@ import type { Reflection } from './catalog.ts'
 import { type MessageFields, ProtoCodec, valuesAt } from './codec.ts'
 import { readSchema } from './schema.ts'
 
-/** Its answer has megabytes, so it gets more time than other queries. */
+/** The answer to this query has megabytes, so it gets more time than other queries. */
 const DESCRIPTORS = '/cosmos.reflection.v1.ReflectionService/FileDescriptors'
 const INTERFACES = 'cosmos.base.reflection.v1beta1.ReflectionService'
-/** An application has about thirty. */
+/** This bounds the interfaces that are read. An application has about thirty. */
 const MAX_INTERFACES = 200
 
 const simulationSchema = z.object({ result: z.object({ data: z.string().nullish(), events: z.unknown() }) })
 
-/** The application has answered with an error. Any other error means that the node did not answer. */
+/** The application has answered with an error. Any other class of error means that the node did not answer. */
 export class ApplicationError extends Error {
   override readonly name = 'ApplicationError'
 }
@@ -53,7 +53,7 @@ export class Application {
     return this.codec.decode(method.output, answer)
   }
 
-  /** Returns an empty answer where the chain lacks the module or the object. */
+  /** Makes a query like `ask`, but returns an empty answer where the chain lacks the module or the object. */
   askIfThere(name: string, request: MessageFields = {}): Promise<MessageFields> {
     return this.ask(name, request).catch(error => {
       const isAbsent =
@@ -68,7 +68,10 @@ export class Application {
     return simulationSchema.safeParse(tryParseJson(answer)).data?.result ?? { events: [] }
   }
 
-  /** Returns the words with which the application would refuse the transaction, without adding it to the mempool. */
+  /**
+   * Returns the message with which the application would refuse the transaction. The transaction does not enter the
+   * mempool.
+   */
   async check(transaction: Uint8Array): Promise<string> {
     return (await askCometbft(this.calls.target, 'check_tx', { tx: transaction.toBase64() })).log
   }
@@ -76,7 +79,7 @@ export class Application {
   async reflection(): Promise<Reflection> {
     const names = valuesAt(await this.ask(`${INTERFACES}.ListAllInterfaces`), 'interface_names').map(String)
     const implementations = new Map<string, string[]>()
-    // The application lists them in the order of a map, which would make the same seed give other drafts.
+    // The application lists them in the random order of a Go map, which would make the same seed give different drafts.
     for (const name of names.toSorted().slice(0, MAX_INTERFACES)) {
       const answer = await this.ask(`${INTERFACES}.ListImplementations`, { interface_name: name })
       const types = valuesAt(answer, 'implementation_message_names').map(type => String(type).replace(/^\//, ''))

@@ -1,9 +1,12 @@
-// Counts how often each number of a message was sent at a bound. Pure.
+// Counts how often each numeric field of a message was sent at a bound, such as zero or its greatest value. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 
-/** A number is sent at a bound so many times. */
+/** Each numeric field is sent at a bound this many times. */
 const TRIES = 6
-/** So many tries that were refused for another reason do not count. A module's errors may never name the number. */
+/**
+ * Up to this many tries do not count if they were refused for another reason. The limit is needed because a module's
+ * errors may never name the field.
+ */
 const FREE_TRIES = 12
 const MAX_NUMBERS = 5_000
 
@@ -11,7 +14,7 @@ export class BoundTries {
   readonly #sent = new RecentMap<string, number>(MAX_NUMBERS)
   readonly #missed = new RecentMap<string, number>(MAX_NUMBERS)
 
-  /** Returns whether the number with this question has tries left. */
+  /** Returns whether a field has tries left. `question` names the message type and the field. */
   isDue(question: string): boolean {
     return (this.#sent.get(question) ?? 0) < TRIES + Math.min(FREE_TRIES, this.#missed.get(question) ?? 0)
   }

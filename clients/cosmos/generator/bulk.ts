@@ -1,4 +1,5 @@
-// The filler of a Cosmos SDK chain: the reserve of the generator pays itself. A heavy payment is padded (ADR 22).
+// Makes the filler of a Cosmos SDK chain: transactions that only take room in blocks and mempools.
+// In each, the generator's reserve account pays itself. A heavy payment is padded (ADR 22).
 import { randomUUID } from 'node:crypto'
 import { BinaryWriter } from 'cosmjs-types/binary'
 import { MsgSend } from 'cosmjs-types/cosmos/bank/v1beta1/tx'
@@ -9,11 +10,11 @@ import type { OwnAccounts } from './accounts.ts'
 import type { Application } from './application.ts'
 import { textAt } from './codec.ts'
 
-/** Its request stays well below the default of `rpc.max_body_bytes`. */
+/** With this much padding, a request stays well below the default of `rpc.max_body_bytes`. */
 const MAX_PADDING_BYTES = 128 * 1_024
-/** The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 7). The last three bits say that bytes follow. */
+/** The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 20). The last three bits say that bytes follow. */
 const PADDING_TAG = (1_100 << 3) | 2
-/** The default of the module auth. */
+/** This is the default of the auth module. */
 const USUAL_GAS_PER_BYTE = 10
 
 export async function cosmosFiller(application: Application, accounts: OwnAccounts): Promise<Filler> {
@@ -25,9 +26,9 @@ export async function cosmosFiller(application: Application, accounts: OwnAccoun
   const plain = MsgSend.encode(payment).finish()
   const padding = BinaryWriter.create().uint32(PADDING_TAG).bytes(new Uint8Array(heavy.bytes)).finish()
   const padded = Buffer.concat([plain, padding])
-  // A node would take a transaction that an earlier run has sent in vain for a duplicate.
+  // Without a random memo, a node would reject a transaction as a duplicate of one that an earlier run sent in vain.
   const memo = `filler ${randomUUID().slice(0, 8)}`
-  /** The gas of the payments that were signed last. A refusal names the fee for it. */
+  /** This is the gas of the payments that were signed last. The fee that a refusal names is for this gas. */
   let gas = TRANSFER_GAS_LIMIT
   return {
     async read() {

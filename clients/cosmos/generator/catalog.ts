@@ -1,4 +1,4 @@
-// The messages and queries of a chain, and which of them are left out. Pure.
+// Lists the messages and queries of a chain, and decides which of them the generator leaves out. Pure.
 import type { GeneratorOptions, TransactionType } from '../../../api/workload/generator.ts'
 import { explainUnmatched, isTypeExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
 import { ANY, type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
@@ -7,11 +7,17 @@ import { atTopOf, isNested, type Surroundings, slotOf, type ValueSlot, within } 
 export const MESSAGE_INTERFACE = 'cosmos.base.v1beta1.Msg'
 export const BANK_SEND = 'cosmos.bank.v1beta1.MsgSend'
 
-/** The usual names of the signer, for a module that does not declare it. The first one that a message has wins. */
+/**
+ * These are the usual names of the signer field, for a module that does not declare it. The first one that a message
+ * has wins.
+ */
 const USUAL_SIGNERS = ['authority', 'signer', 'creator', 'sender', 'from_address', 'from', 'owner', 'admin']
-/** The messages of the standard modules that need the authority although their signer has another name. */
+/**
+ * These messages of the standard modules need the authority of governance, although their signer field may have another
+ * name.
+ */
 const FOR_GOVERNANCE = /\.MsgUpdateParams$|^ibc\..*\.Msg(RecoverClient|IBCSoftwareUpgrade)$/
-/** These stop the chain or its transfers, or replace its program or the rules of its consensus. */
+/** These messages stop the chain or its transfers, or replace its program or the rules of its consensus. */
 const STOPS_CHAIN = new RegExp(
   [
     /SoftwareUpgrade|CancelUpgrade|\.Msg(VerifyInvariant|TripCircuitBreaker|SetSendEnabled)$/,
@@ -21,19 +27,19 @@ const STOPS_CHAIN = new RegExp(
     .join('|'),
 )
 const JAILS = /\.MsgSubmit(Evidence|ConsumerMisbehaviour|ConsumerDoubleVoting)$/
-/** The depth down to which the fields of a message are searched for the keys of objects. */
+/** The fields of a message are searched for the keys of objects down to this depth. */
 const KEY_DEPTH = 2
-/** The fields of a generated message are nested at most so deeply. */
+/** The fields of a generated message are nested at most this deeply. */
 export const MAX_FIELD_DEPTH = 6
 
-/** A message or a query. */
+/** A call is a type of message or of query. */
 export interface ChainCall {
   readonly name: string
-  /** The package without its version. */
+  /** The module is the protobuf package without its version. */
   readonly module: string
   readonly input: ProtoShape
   readonly output: string
-  /** Its fields that identify objects. */
+  /** These are the input fields that identify objects, such as ids and names. */
   readonly keys: readonly ValueSlot[]
 }
 
@@ -43,7 +49,7 @@ export interface ChainMessage extends ChainCall {
   readonly needsProposal: boolean
 }
 
-/** What the node's reflection services say. */
+/** This is what the node's reflection services say. */
 export interface Reflection {
   readonly schema: ProtoSchema
   /** The registered types of each interface. A program has descriptors of many more types than it uses. */
@@ -52,9 +58,9 @@ export interface Reflection {
 
 export interface Catalog extends Reflection {
   readonly types: readonly TransactionType[]
-  /** Those that are not left out. */
+  /** These are the messages that the generator may send, by name. */
   readonly messages: ReadonlyMap<string, ChainMessage>
-  /** Those that are not excluded. */
+  /** These are the queries that the file does not exclude, by name. */
   readonly queries: ReadonlyMap<string, ChainCall>
 }
 
@@ -101,7 +107,10 @@ function knownTypeOf({ name, signers, needsProposal }: ChainMessage, canPropose:
   return { name }
 }
 
-/** Lists what the chain takes. `canPropose` says whether proposals are wanted and can be voted for. */
+/**
+ * Lists the messages and queries that the chain takes. `canPropose` says whether proposals are wanted and can be voted
+ * for.
+ */
 export function catalogOf(reflection: Reflection, options: GeneratorOptions, canPropose: boolean): Catalog {
   const { schema, implementations } = reflection
   const registered = new Set(implementations.get(MESSAGE_INTERFACE))
@@ -118,7 +127,8 @@ export function catalogOf(reflection: Reflection, options: GeneratorOptions, can
   const messages = types.flatMap(({ name, whyLeftOut }) => {
     const message = all.get(name)
     if (!message || whyLeftOut) return []
-    // One that the file includes without governance is signed by an account, as a module with its own authorities expects.
+    // If the file includes such a message without governance, an account signs it, as a module with its own authorities
+    // expects.
     return [[name, { ...message, needsProposal: message.needsProposal && canPropose }] as const]
   })
   const modules = new Set(all.values().map(({ module }) => module))
@@ -138,7 +148,10 @@ export function explainWrongOptions(catalog: Catalog, options: GeneratorOptions)
   return explainUnmatched(options, names, fields)
 }
 
-/** Returns the paths of the fields of the last type, which is nested in the others. It stops at a message within a message. */
+/**
+ * Returns the paths of the fields of the last type in `nesting`, which is nested in the others. It does not descend
+ * into a message within a message.
+ */
 function fieldPathsOf(catalog: Catalog, nesting: readonly string[], prefix: string): string[] {
   const fields = catalog.schema.shapes.get(nesting.at(-1) ?? '')?.fields ?? []
   return fields.flatMap(field => {
@@ -150,7 +163,9 @@ function fieldPathsOf(catalog: Catalog, nesting: readonly string[], prefix: stri
   })
 }
 
-/** Returns the types that an `Any` may have. Without an annotation, the field is taken to be named after its interface. */
+/**
+ * Returns the types that an `Any` may have. A field without an annotation is assumed to be named after its interface.
+ */
 export function typesOfAny({ implementations, messages }: Catalog, { name, accepts }: ProtoField): readonly string[] {
   const wanted = accepts ? withoutPackage(accepts) : name.replaceAll('_', '')
   if (/msgs?$|^messages?$/i.test(wanted))

@@ -6,25 +6,31 @@ import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { ANY, DURATION, type ProtoField, type ProtoSchema, type ProtoShape, TIMESTAMP } from './schema.ts'
 
 export type MessageFields = Draft['content']
-/** A message with the name of its type, which is how a draft writes an `Any`. */
+/** A typed message has the name of its type in `@type`, which is how a draft writes an `Any`. */
 export type Typed = MessageFields & { readonly '@type': string }
 
-/** The SDK itself refuses to unpack more than ten levels of `Any`. */
+/** Decoding stops at this depth. The SDK itself refuses to unpack more than ten levels of `Any`. */
 const MAX_DEPTH = 32
-/** A `LegacyDec` is sent as a whole number of these parts. */
+/** A `LegacyDec` is sent as a whole number with this many implied decimal places. */
 const DECIMAL_PLACES = 18
 const NANOSECOND_PLACES = 9
+/** Nested messages are encoded as bytes, and enums as numbers. Any other kind is a type of protobufjs itself. */
+const WIRE_TYPES: Partial<Record<ProtoField['kind'], string>> = { message: 'bytes', enum: 'int32' }
 const PER_SECOND = { s: 1n, ms: 1_000n, ns: 1_000_000_000n }
 
+/** Returns whether the value is an object with fields, and not a list or a simple value. */
 export const isFields = (value: DraftValue | undefined): value is MessageFields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
+/** Returns whether the value is a message that names its `@type`. */
 export const isTyped = (value: DraftValue | undefined): value is Typed =>
   isFields(value) && typeof value['@type'] === 'string'
 
 /** Returns the items of a list, or a single value as a list. */
-export const asItems = (value: DraftValue | undefined): readonly DraftValue[] =>
-  Array.isArray(value) ? value : value === undefined || value === null ? [] : [value]
+export const asItems = (value: DraftValue | undefined): readonly DraftValue[] => {
+  if (value === undefined || value === null) return []
+  return Array.isArray(value) ? value : [value]
+}
 
 /** Returns the values at a path such as `balances.amount`, from all items of each list on the way. */
 export const valuesAt = (value: DraftValue | undefined, path: string): readonly DraftValue[] =>
@@ -32,6 +38,7 @@ export const valuesAt = (value: DraftValue | undefined, path: string): readonly 
     .split('.')
     .reduce((values, name) => values.flatMap(each => (isFields(each) ? asItems(each[name]) : [])), asItems(value))
 
+/** Returns the first value at a path as text, or an empty text if there is none. */
 export const textAt = (value: DraftValue | undefined, path: string): string => String(valuesAt(value, path)[0] ?? '')
 
 /** Returns all objects within a value, itself included. */
@@ -40,12 +47,15 @@ export const objectsIn = (value: DraftValue | undefined): MessageFields[] =>
 
 export const isIntegerKind = (kind: ProtoField['kind']): boolean => /int|fixed/.test(kind)
 
-/** The name of a field becomes part of the code that protobufjs generates, so none that a node has sent is used. */
+/**
+ * Returns a safe name for a field. The name becomes part of the code that protobufjs generates, so a name that a node
+ * has sent is never used.
+ */
 const wireName = ({ number }: ProtoField): string => `field${number}`
 
 const isFixedPoint = ({ goType = '' }: ProtoField): boolean => /\.(Legacy)?Dec$/.test(goType)
 
-/** Returns a decimal number times ten to the power of `places`; undefined if the text is none. */
+/** Returns a decimal number times ten to the power of `places`, or undefined if the text is not a number. */
 function scaled(text: string, places: number): bigint | undefined {
   const [, whole, fraction = ''] = /^(-?\d+)(?:\.(\d+))?$/.exec(text) ?? []
   return whole ? BigInt(whole + fraction.padEnd(places, '0').slice(0, places)) : undefined
@@ -78,6 +88,7 @@ function bytesOf(text: string, { goType = '' }: ProtoField): Uint8Array {
   return address ? bech32.fromWords(address.words) : Buffer.from(text)
 }
 
+/** Encodes and decodes any message of a chain, from the schema that its node has served. */
 export class ProtoCodec {
   readonly schema: ProtoSchema
   readonly #wireTypes = new Map<ProtoShape, protobuf.Type>()
@@ -86,18 +97,21 @@ export class ProtoCodec {
     this.schema = schema
   }
 
-  /** @throws ImpossibleDraft that names the field which does not fit */
+  /**
+   * Encodes a message. `place` names it in errors.
+   * @throws ImpossibleDraft that names the field which does not fit
+   */
   encode(typeName: string, value: DraftValue, place = typeName): Uint8Array {
     const shape = this.#shapeOf(typeName)
     if (!isFields(value)) throw new ImpossibleDraft(`${place} must be an object with the fields of ${typeName}`)
     const wire: Record<string, unknown> = {}
-    for (const [name, given] of Object.entries(value)) {
-      if (name === '@type' || given === null) continue
+    for (const [name, fieldValue] of Object.entries(value)) {
+      if (name === '@type' || fieldValue === null) continue
       const field = shape.fields.find(each => each.name === name)
       const names = () => shape.fields.map(each => each.name).join(', ')
       if (!field) throw new ImpossibleDraft(`${place} has no field ${name}: write one of ${names()}`)
       const toWire = (item: DraftValue) => this.#toWire(field, item, `${place}.${name}`)
-      wire[wireName(field)] = field.isRepeated ? asItems(given).map(toWire) : toWire(given)
+      wire[wireName(field)] = field.isRepeated ? asItems(fieldValue).map(toWire) : toWire(fieldValue)
     }
     const type = this.#wireTypeOf(shape)
     return type.encode(type.fromObject(wire)).finish()
@@ -110,7 +124,10 @@ export class ProtoCodec {
     return { typeUrl: `/${name}`, value: this.encode(name, message) }
   }
 
-  /** Whole numbers are present even if they are 0, which is often the first id. @throws Error if the bytes are malformed */
+  /**
+   * Decodes a message. Whole numbers are present even if they are 0, because 0 is often the first id.
+   * @throws Error if the bytes are malformed
+   */
   decode(typeName: string, bytes: Uint8Array, depth = 0): MessageFields {
     const shape = this.schema.shapes.get(typeName)
     if (!shape || depth > MAX_DEPTH) return {}
@@ -131,12 +148,12 @@ export class ProtoCodec {
     return shape
   }
 
-  /** Returns a type whose nested messages are bytes, so it needs no other. */
+  /** Returns a protobufjs type in which nested messages are plain bytes, so it depends on no other type. */
   #wireTypeOf(shape: ProtoShape): protobuf.Type {
     return this.#wireTypes.getOrInsertComputed(shape, () => {
       const fields = shape.fields.map(field => {
         const { number, kind, isRepeated } = field
-        const type = kind === 'message' ? 'bytes' : kind === 'enum' ? 'int32' : kind
+        const type = WIRE_TYPES[kind] ?? kind
         return [wireName(field), { id: number, type, ...(isRepeated && { rule: 'repeated' }) }]
       })
       return protobuf.Root.fromJSON({ nested: { Wire: { fields: Object.fromEntries(fields) } } }).lookupType('Wire')

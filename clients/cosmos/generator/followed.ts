@@ -11,7 +11,10 @@ function spellingsOf(address: string): string[] {
   return decoded ? [data, bech32.fromWords(decoded.words).toHex()] : [address]
 }
 
-/** Returns a function that finds the first of these addresses in a value. A query may have shown it as bytes, or as an EVM does. */
+/**
+ * Returns a function that finds the first of these addresses in a value. It also finds one that a query has shown as
+ * bytes, or in the form of an EVM.
+ */
 export function addressFinder(addresses: readonly string[]): (value: DraftValue) => string | undefined {
   const known = addresses.map(address => ({ address, spellings: spellingsOf(address) }))
   return value => {

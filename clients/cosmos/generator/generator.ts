@@ -1,4 +1,5 @@
-// The generator of transactions of a Cosmos SDK chain (ADR 22). This file prepares it; session.ts does the work.
+// Prepares the transaction generator of a Cosmos SDK chain (ADR 22). After that, session.ts does the work.
+// README.md explains the terms.
 import type {
   Draft,
   FillerRequest,
@@ -21,10 +22,13 @@ import { GeneratorSession, type SessionParts } from './session.ts'
 
 interface CosmosGeneratorParts {
   readonly calls: CometbftCalls
-  /** Those of the wallet. One funds the generator, and no draft may name any. */
+  /**
+   * These are the accounts of the workload's wallet. One of them funds the generator, and no draft may name any of
+   * them.
+   */
   readonly accounts: readonly CosmosAccount[]
   readonly gasPrice?: string | undefined
-  /** None where Trellis does not have the keys of the operators. */
+  /** The list is empty where Trellis does not have the keys of the operators. */
   readonly voters: readonly OperatorVote[]
 }
 
@@ -76,7 +80,7 @@ export class CosmosGenerator implements TransactionGenerator {
     return this.#session
   }
 
-  /** Returns what the chain takes, or why that cannot be known. */
+  /** Reads what the chain takes. Returns the reason as a string if that cannot be found out. */
   async #learn({ funder, options }: GeneratorRequest): Promise<SessionParts | string> {
     const { calls, accounts: given, gasPrice, voters } = this.#parts
     const account = given[funder]

@@ -1,4 +1,5 @@
-// The handshakes and packets of IBC, which need proofs. The other end is the chain itself, or an imaginary one. Pure.
+// Scripts for the handshakes and packets of IBC, which need proofs. The other end is the chain itself, or an imaginary
+// chain. Pure.
 import type { MessageFields } from './codec.ts'
 import { ImaginaryChain, STORE } from './imaginary-chain.ts'
 import { type MessageScript, type ScriptParts, step } from './scripts.ts'
@@ -6,11 +7,11 @@ import { type MessageScript, type ScriptParts, step } from './scripts.ts'
 const CHANNEL = 'ibc.core.channel.v1'
 const CONNECTION = 'ibc.core.connection.v1'
 const CONNECTION_VERSION = { identifier: '1', features: ['ORDER_ORDERED', 'ORDER_UNORDERED'] }
-/** The ids on the imaginary chain. */
+/** These are the ids on the imaginary chain. */
 const FAR = { client: '07-tendermint-0', connection: 'connection-0', channel: 'channel-0' }
 const PORT = 'transfer'
 const VERSION = 'ics20-1'
-/** The client of the chain itself reads the store, and takes this in the place of any proof. */
+/** The localhost client reads the chain's own store, and accepts this value in place of any proof. */
 const LOCAL_PROOF = '0x01'
 /** A packet that is to time out must outlive the block of its own transfer. Its timeout is tried once a block. */
 const TIMEOUT = { after: '8s', tries: 30 }

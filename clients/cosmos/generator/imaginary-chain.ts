@@ -1,5 +1,6 @@
-// A chain with one validator that exists only in the proofs of the generator. Each of its blocks has one key in its state, so it
-// can prove whatever a handshake of IBC asks for (ICS 7 and ICS 23; CometBFT's specification, "Data Structures"). Pure.
+// Builds a chain with one validator that exists only in the proofs of the generator. Each of its blocks has one key in
+// its state, so it can prove whatever a handshake of IBC asks for. Sources: ICS 7, ICS 23, and "Data Structures" in
+// CometBFT's specification. Pure.
 import { hash } from 'node:crypto'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { merkleRoot } from '../../cometbft/commitments.ts'
@@ -7,7 +8,10 @@ import type { MessageFields, ProtoCodec, Typed } from './codec.ts'
 
 const CLIENT = 'ibc.lightclients.tendermint.v1'
 const CHAIN_ID = 'imaginary'
-/** Its times are fixed, so that a draft is still valid on another day. The client trusts them for a hundred years. */
+/**
+ * The chain's times are fixed, so that a draft is still valid on another day. The light client trusts them for a
+ * hundred years.
+ */
 const FIRST_TIME = Date.parse('2020-01-01T00:00:00Z')
 const TRUSTED_SECONDS = 100 * 365 * 86_400
 const BLOCK_PROTOCOL = '11'
@@ -38,7 +42,7 @@ export class ImaginaryChain {
     this.#validatorsHash = merkleRoot([codec.encode('tendermint.types.SimpleValidator', member)])
   }
 
-  /** The fields with which a client of it is created. */
+  /** Returns the fields with which a light client of this chain is created. */
   get firstState(): Record<'client_state' | 'consensus_state', Typed> {
     return {
       client_state: {

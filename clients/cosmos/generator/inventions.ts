@@ -1,4 +1,5 @@
-// The ways to make up a value for a field, each with a weight that says how often it is tried at first. Pure.
+// Lists the ways to make up a value for a field. Each is a *source* with a weight, which says how often it is tried
+// before anything was learned. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import { bech32 } from '@scure/base'
 import type { DraftValue } from '../../../api/workload/generator.ts'
@@ -8,29 +9,30 @@ import type { WeightedOption } from './odds.ts'
 import type { ProtoField } from './schema.ts'
 import { namesHeight, namesMoment, namesSpan, type ValueForm, type ValueSlot } from './slots.ts'
 
-/** The accounts that sign generated messages are 1 to this. Account 0 only keeps them funded. */
+/** The accounts 1 to this number sign generated messages. Account 0 only keeps them funded. */
 export const SIGNING_ACCOUNTS = 10
-/** So few that names and keys collide. */
+/** There are few words on purpose, so that names and keys collide. */
 const WORDS = ['alpha', 'beta', 'gamma', 'delta', 'omega']
 
-/** What the generator knows of the chain without having sent anything. */
+/** This is what the generator knows of the chain without having sent anything. */
 export interface ChainOverview {
   readonly prefix: string
-  /** The one that stakes or pays fees. */
+  /** This is the denomination that is staked or pays the fees. */
   readonly denom: string
   /** The addresses behind the placeholders: `account`, `operator` and `validator`. */
   readonly lists: Readonly<Record<'account' | 'operator' | 'validator', readonly string[]>>
   /** The addresses of the modules' accounts, by their names. */
   readonly modules: ReadonlyMap<string, string>
-  /** What each account had when it was last read. */
+  /** The coins that each account had when it was last read. */
   readonly holdings: readonly (readonly Coin[])[]
 }
 
 export interface ValueSource extends WeightedOption {
-  /** Returns undefined to leave the field out. */
+  /** Makes a value, or returns undefined to leave the field out. */
   readonly make: () => DraftValue | undefined
 }
 
+/** Describes the field for which a value is needed, and the message around it. */
 interface Occasion {
   readonly chance: Chance
   readonly view: ChainOverview
@@ -44,8 +46,10 @@ interface Occasion {
   readonly enumNames: readonly string[]
 }
 
+/** Makes a source. Its odds are learned under `name`, and `weight` counts until then. */
 export const source = (name: string, weight: number, make: ValueSource['make']): ValueSource => ({ name, weight, make })
 
+/** Draws the index of one of the signing accounts. */
 export const anyAccount = (chance: Chance): number => chance.whole(1, SIGNING_ACCOUNTS)
 
 export const randomBytes = (chance: Chance, length: number) => Uint8Array.from({ length }, () => chance.whole(0, 255))
@@ -53,13 +57,19 @@ export const randomBytes = (chance: Chance, length: number) => Uint8Array.from({
 const scaledBy = (factor: number, sources: readonly ValueSource[]): ValueSource[] =>
   sources.map(each => ({ ...each, weight: each.weight * factor }))
 
-/** Returns the sources with at most this weight in all, so that a module with many names does not crowd out the others. */
+/**
+ * Scales the sources down so that their weights add up to at most `most`. A module with many names then does not crowd
+ * out the other sources.
+ */
 export function limitedTo(most: number, sources: readonly ValueSource[]): ValueSource[] {
   const total = sources.reduce((sum, { weight }) => sum + weight, 0)
   return scaledBy(total > most ? most / total : 1, sources)
 }
 
-/** The spans from now, in seconds or blocks. Most end within a run, and many leave time for a few more transactions. */
+/**
+ * Returns sources for spans from now, in seconds or blocks. Most end within a run, and many leave time for a few more
+ * transactions.
+ */
 const spans = (chance: Chance, kind: string, write: (span: number) => string): ValueSource[] => [
   source(`brief ${kind}`, 0.2, () => write(chance.whole(1, 4))),
   source(`short ${kind}`, 0.6, () => write(chance.pick([5, 6, 8, 10, 10, 12, 15, 20]))),
@@ -82,6 +92,7 @@ function validators({ chance, view, signer }: Occasion): ValueSource[] {
   ]
 }
 
+/** Returns a source of words with a random number, which are unlikely to be taken. */
 export const newWord = (chance: Chance): ValueSource =>
   source('a new word', 0.7, () => `${chance.pick(WORDS)}${chance.whole(1, 9_999)}`)
 
@@ -124,8 +135,9 @@ function edgesOf(field: ProtoField): bigint[] {
 }
 
 /**
- * Returns the sources of zero and of the bounds of a field's type. An overflow needs more luck with the other fields than a zero.
- * An amount that is written as a text gets no negative bound, because nearly all modules refuse any negative one.
+ * Returns the sources for zero and for the bounds of a field's type. The greatest value weighs most, because an
+ * overflow needs more luck with the other fields than a zero. An amount that is written as a string gets no negative
+ * bound, because nearly all modules refuse any negative amount.
  */
 export function boundsOf(field: ProtoField): ValueSource[] {
   const greatest = edgesOf(field).at(-1) ?? 0n
@@ -143,7 +155,7 @@ const edges = ({ chance, field }: Occasion): ValueSource[] => [
   source('negative', isUnsigned(field) ? 0 : 0.03, () => '-1'),
 ]
 
-/** Equal parts of a whole, for a list whose weights must add up. */
+/** Returns sources for equal parts of a whole, which suit a list whose weights must add up. */
 const parts = ({ siblings }: Occasion): ValueSource[] =>
   [100, 10_000].map(whole =>
     source(`a part of ${whole}`, siblings > 1 ? 0.2 : 0.03, () => String(Math.floor(whole / siblings))),
@@ -164,14 +176,28 @@ function amounts(occasion: Occasion): ValueSource[] {
   ]
 }
 
-/** A number may be a span, a height or a time. Its name says which is likely, and the chain's answers say the rest. */
+/**
+ * Returns the sources for an integer, which may be a span, a height or a time. Its name says which is likely, and the
+ * chain's answers say the rest.
+ */
 function integers(occasion: Occasion): ValueSource[] {
   const { chance, slot } = occasion
   const isHeight = namesHeight(slot.name)
   const isMoment = namesMoment(slot.name)
   const isSpan = namesSpan(slot.name)
   const isAboutTime = isHeight || isMoment || isSpan
-  const timeWeight = isHeight ? 0.01 : isMoment ? 0.6 : isSpan ? 0.05 : 0
+  /** Returns the weight for what the name suggests most. */
+  const weightByName = (weights: Record<'height' | 'moment' | 'span' | 'other', number>): number => {
+    if (isHeight) return weights.height
+    if (isMoment) return weights.moment
+    return isSpan ? weights.span : weights.other
+  }
+  const timeWeight = weightByName({ height: 0.01, moment: 0.6, span: 0.05, other: 0 })
+  const heightWeight = weightByName({ height: 1, moment: 0.6, span: 0.1, other: 0.02 })
+  const weightUnlessSpan = isAboutTime ? 0.3 : 0
+  const spanWeight = isSpan ? 1 : weightUnlessSpan
+  const weightUnlessKey = isAboutTime ? 0.6 : 1
+  const edgeWeight = slot.isKey ? 0.2 : weightUnlessKey
   const numbers = [
     source('a few', 1, () => String(chance.whole(1, 5))),
     source('some', 0.5, () => String(chance.pick([7, 10, 10, 20, 50, 100]))),
@@ -179,10 +205,10 @@ function integers(occasion: Occasion): ValueSource[] {
   ]
   return [
     ...scaledBy(isAboutTime || slot.isKey ? 0.15 : 1, numbers),
-    ...scaledBy(slot.isKey ? 0.2 : isAboutTime ? 0.6 : 1, [...edges(occasion), ...parts(occasion)]),
-    ...scaledBy(isSpan ? 1 : isAboutTime ? 0.3 : 0, spans(chance, 'span', String)),
+    ...scaledBy(edgeWeight, [...edges(occasion), ...parts(occasion)]),
+    ...scaledBy(spanWeight, spans(chance, 'span', String)),
     ...scaledBy(
-      isHeight ? 1 : isMoment ? 0.6 : isSpan ? 0.1 : 0.02,
+      heightWeight,
       spans(chance, 'height', span => `{height+${span}}`),
     ),
     source('a past height', isHeight ? 0.15 : 0, () => `{height-${chance.whole(0, 3)}}`),
@@ -216,7 +242,7 @@ const durations = ({ chance }: Occasion): ValueSource[] => [
   source('extreme', 0.1, () => chance.pick(['0s', '0.000000001s', '-1s', '9223372036s'])),
 ]
 
-/** Many modules declare addresses, numbers and coins as plain strings. */
+/** Returns the sources for a string. Many modules declare addresses, numbers and coins as plain strings. */
 function texts(occasion: Occasion): ValueSource[] {
   const { chance, view, slot } = occasion
   const isMoney = /amount|price|fee|deposit|coin|token|bid|stake|reward|share|quantity/.test(slot.name) && !slot.isKey
@@ -266,9 +292,11 @@ const BY_FORM: Record<ValueForm, (occasion: Occasion) => ValueSource[]> = {
   flag: flags,
 }
 
+/** Returns all sources of made-up values for a field, including one that leaves the field out. */
 export function inventionsFor(occasion: Occasion): ValueSource[] {
   const { isDeprecated, isRequired, goType } = occasion.field
   // A pointer to a number means "leave it as it is" when it is absent.
-  const absence = isDeprecated ? 20 : goType && !isRequired ? 0.7 : 0.03
+  const usualAbsence = goType && !isRequired ? 0.7 : 0.03
+  const absence = isDeprecated ? 20 : usualAbsence
   return [...BY_FORM[occasion.slot.form](occasion), source('nothing', absence, () => undefined)]
 }

@@ -1,4 +1,5 @@
-// What the generator has learned from the answers of the chain. Pure.
+// Stores what the generator has learned from the answers of the chain: known values, examples that worked, hints from
+// errors, and the odds of each source. README.md explains the terms. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
@@ -22,29 +23,32 @@ import {
 import { type ChainClock, type Deed, type KnownValue, type Subject, Subjects } from './subjects.ts'
 
 const MAX_NAMES_PER_MODULE = 96
-/** A longer value is no id, name or amount. */
+/** A longer value is not an id, a name or an amount, so it is not kept. */
 const MAX_VALUE_CHARS = 256
 const MAX_HINTS_PER_ERROR = 8
 const MAX_ID_REFERENCES = 10_000
-/** Names of one kind of id suit a field about equally well, as `id` and `shop_id` of a new shop do. */
+/**
+ * Two ids are of one kind if they suit a field about equally well, as `id` and `shop_id` of a new shop do. The worse
+ * one must reach this share of the best fit.
+ */
 const SAME_KIND_SHARE = 0.9
 const ABOUT_SIGNER = /unauthori[sz]ed|permission|not (the |an? )?(owner|creator|admin|member)|only the /
 const LINKING_WORD = /^(\W*|or|and|an?|the|either|is|are|of|one|in|to|at|least|most|than|between|following|empty)$/
 
-/** The place of the filling that says who signs. */
+/** The choice of the signer is recorded as if it were a field with this name. */
 export const SIGNER = 'the signer'
-/** The source of a signer that has nothing to do with the subject. */
+/** This is the name of the source that picks a signer who has nothing to do with the subject. */
 export const ANYBODY = 'anybody'
 
-/** How a field was filled. */
+/** A filling records how one field was filled. */
 export interface Filling extends OddsDecision {
   readonly slot?: ValueSlot | undefined
-  /** The name of the list whose length it is. */
+  /** If the filling chose the length of a list, this is the name of that list. */
   readonly list?: string | undefined
   readonly text?: string | undefined
 }
 
-/** A message or a query as it was made. */
+/** An attempt is a message or a query whose fields have been filled. */
 export interface Attempt {
   readonly call: ChainCall
   readonly signer: number
@@ -54,25 +58,25 @@ export interface Attempt {
   readonly fillings: readonly Filling[]
 }
 
-/** What the chain made of an attempt that went through. */
+/** An effect is what the chain made of an attempt that succeeded. */
 interface Effect {
   readonly label: number
-  /** The fields of the attempt without placeholders. */
+  /** These are the fields of the attempt after their placeholders were replaced. */
   readonly filled: MessageFields
   /** The values of its response and its events. Their paths are the names under which the draft shows them. */
   readonly shown: readonly SlotValue[]
   readonly undone?: Deed['undone']
 }
 
-/** What is changed for a second try of the same message. */
+/** A correction says what to change for a second try of the same message. */
 export interface Correction {
   /** The account that the error names, if the signer was wrong. */
   readonly signer?: number | undefined
-  /** The numbers that it names, by the questions of the amounts that may have been wrong. */
+  /** This maps the question of each amount that may have been wrong to the numbers that the error names. */
   readonly amounts: ReadonlyMap<string, readonly string[]>
-  /** The question of a number that shall be at one of its bounds. */
+  /** This is the question of a number that is to be set to one of its bounds. */
   readonly atBound?: string
-  /** The questions of the keys that get new words, because the first try has taken its own. */
+  /** These are the questions of the keys that get new words, because the first try has used up the old ones. */
   readonly newKeys?: readonly string[]
 }
 
@@ -94,7 +98,7 @@ export function isBlamed({ question, slot, list, text = '' }: Filling, error: st
   const name = slot?.name ?? list
   if (name === undefined) return false
   if (slot && (text.length > 2 ? error.includes(text) : hintsIn(error).includes(text))) return true
-  // This error names neither.
+  // An error about a malformed address names neither the field nor its value.
   if (/bech32|empty address/.test(error))
     return /^(text|account)$/.test(slot?.form ?? '') && !/^\{|1[a-z0-9]{38}/.test(text)
   const said = splitWords(error)
@@ -104,20 +108,22 @@ export function isBlamed({ question, slot, list, text = '' }: Filling, error: st
 export class Knowledge {
   readonly odds = new Odds()
   readonly subjects = new Subjects()
-  /** What errors have suggested, by the question of a filling. */
+  /** These are the values that errors have suggested, by the question of a filling. */
   readonly hints = new ValuePool()
-  /** The messages that went through, by their type. */
+  /** These are the messages that have succeeded, by their type. */
   readonly examples = new ValuePool<MessageFields>()
   readonly #schema: ProtoSchema
   readonly #view: ChainOverview
   readonly #values = new ValuePool()
   /** The names under which each module has shown values. */
   readonly #slots = new Map<string, RecentMap<string, ValueSlot>>()
-  /** The same for the ids that transactions have shown. */
+  /** The names under which the transactions of each module have shown ids. */
   readonly #shownIds = new Map<string, RecentMap<string, ValueSlot>>()
   /** The id that each reference stands for in this run. */
   readonly #referredIds = new RecentMap<string, string>(MAX_ID_REFERENCES)
-  /** By a module and a number, the first id with that number that a transaction has shown under each name. */
+  /**
+   * For each module and number, this has the first id with that number that a transaction has shown under each name.
+   */
   readonly #firstIds = new ValuePool<KnownValue>()
   /** The names that the generator has made up for the objects of each module. */
   readonly #chosenKeys = new ValuePool()
@@ -146,7 +152,10 @@ export class Knowledge {
     return this.#parameters.get(typeName)
   }
 
-  /** Returns the values of an attempt as facts. Before it is carried out, their placeholders stand for themselves. */
+  /**
+   * Returns the values that an attempt gives to the chain. Before it is carried out, a placeholder counts as its own
+   * actual value.
+   */
   givenBy({ call, fields, signer }: Attempt, filled = fields): KnownValue[] {
     const actual = new Map(slotValuesOf(this.#schema, call.input.name, filled).map(({ path, text }) => [path, text]))
     return slotValuesOf(this.#schema, call.input.name, fields)
@@ -154,7 +163,10 @@ export class Knowledge {
       .filter(({ text }) => text.length <= MAX_VALUE_CHARS)
   }
 
-  /** Returns whether a transaction has shown an id that suits the slot. A guessed one would then name another object in each run. */
+  /**
+   * Returns whether a transaction has shown an id that suits the slot. A guessed id would then name a different object
+   * in each run.
+   */
   hasIdsFor(module: string, slot: ValueSlot): boolean {
     return slot.form === 'integer' && this.#bestIdAffinity(module, slot) >= 0.5
   }
@@ -167,8 +179,9 @@ export class Knowledge {
   }
 
   /**
-   * Returns the reference to the transaction that has made the object which this text names in the slot, or else the text. A guess, a simulation,
-   * a later step or an object of another kind may have given the same number, but need not do so on a chain that gets fewer drafts.
+   * Replaces an id by a reference to the transaction that made its object, such as `{12.order_id}`, and returns any
+   * other text as it is. A guess, a simulation, a later step or an object of another kind may have given the same
+   * number. But they need not do so again on a chain that gets fewer drafts.
    */
   referenceToMaker(module: string, slot: ValueSlot, text: string): string {
     if (!this.hasIdsFor(module, slot)) return text
@@ -184,12 +197,14 @@ export class Knowledge {
     return Math.max(0, ...shown.map(([, seen]) => affinity(slot, seen)))
   }
 
-  /** Returns whether the message has worked for any account nearly as well as for those that its subject names. */
+  /**
+   * Returns whether the message has worked nearly as well for any account as for the accounts that its subject names.
+   */
   mayAnybodySend({ name }: ChainCall): boolean {
     return this.odds.factorOf({ question: `${name} ${SIGNER}`, name: ANYBODY }) > 0.6
   }
 
-  /** Returns the subject that the attempt has made, or else the one that it was about. */
+  /** Learns from a success. Returns the subject that the attempt has made, or else the one that it was about. */
   noteSuccess(attempt: Attempt, effect: Effect): Subject | undefined {
     const { call, signer, at, subject, fields, fillings } = attempt
     const { undone } = effect
@@ -200,18 +215,18 @@ export class Knowledge {
     for (const { text, actual } of shown.filter(isSerial)) this.#referredIds.set(text, actual)
     if (undone !== 'asked') this.examples.add(call.name, fields)
     if (undone === undefined) this.#keepKeys(call.module, given, shown)
-    // A height or a time of one object would make a draft about another one depend on it.
+    // Heights and times are not shared, because a draft about one object would then depend on another object.
     const shared = shown.filter(fact => fact.isKey || !isMoment(fact))
     if (undone === undefined || undone === 'asked') this.#keepValues(call.module, shared)
     return this.subjects.noteDeed({ call, signer, at, subject, given, shown, undone })
   }
 
-  /** Returns what the error suggests, if anything. */
+  /** Learns from a failure. Returns the correction that the error suggests, if any. */
   noteFailure(attempt: Attempt, error: string): Correction | undefined {
     const { fillings, signer } = attempt
     const blamed = fillings.filter(filling => isBlamed(filling, error))
     for (const filling of fillings) this.odds.note(filling, blamed.includes(filling) ? 'blamed' : 'failed')
-    const amounts = (some: readonly Filling[]) => some.filter(({ slot }) => slot?.form === 'amount')
+    const amounts = (candidates: readonly Filling[]) => candidates.filter(({ slot }) => slot?.form === 'amount')
     // An error such as "the bid is below 50" names no field.
     const suspects = blamed.length > 0 ? blamed : amounts(fillings)
     const hints = hintsIn(error).filter(hint => !fillings.some(({ text }) => text === hint))
@@ -227,7 +242,10 @@ export class Knowledge {
     return { amounts: new Map(wrong.map(({ question }) => [question, numbers])) }
   }
 
-  /** Keeps the messages within the answer to a query of parameters. A proposal changes few of their fields. */
+  /**
+   * Keeps the messages within the answer to a query of parameters. A proposal starts from them, and changes a few
+   * fields.
+   */
   noteParameters(typeName: string, answer: MessageFields): void {
     this.#parameters.set(typeName, answer)
     for (const field of this.#schema.shapes.get(typeName)?.fields ?? []) {
@@ -236,7 +254,7 @@ export class Knowledge {
     }
   }
 
-  /** Returns how later drafts write a value that was shown; undefined if they should not use it. */
+  /** Returns how later drafts write a value that was shown, or undefined if they should not use it. */
   #factOf({ call, signer }: Attempt, value: SlotValue, { label, undone }: Effect): KnownValue | undefined {
     const { text: actual, form, isKey, path } = value
     const literal = { ...value, actual, signer }
@@ -246,7 +264,7 @@ export class Knowledge {
     if (placeholder) return placeholder === '{account.0}' ? undefined : { ...literal, text: placeholder }
     // A query may list anybody's address, and only those of the generator may be paid.
     if (undone === 'asked' && actual.includes(`${this.#view.prefix}1`) && form !== 'denom') return undefined
-    // A literal lets shrinking drop the draft that showed it.
+    // A literal is better than a reference, because shrinking can then drop the draft that showed the value.
     if (!this.#mayShift(call.module, value)) return literal
     const reference = { ...literal, text: `{${label}.${path}}` }
     if (undone !== 'asked') return reference
@@ -254,13 +272,14 @@ export class Knowledge {
     const made = maker?.ownKeys.find(key => key.actual === actual)
     if (made) return { ...literal, text: made.text }
     if (this.hasIdsFor(call.module, value)) return undefined
-    // No message is known to make such objects, so the genesis or the end of a block has. Their places in a list may shift too.
+    // No message is known to make such objects, so the genesis or the end of a block has made them. Their places in a
+    // list may shift too.
     const isListed = /\.\d+(\.|$)/.test(path)
     if (isListed) return isMoment(value) ? undefined : literal
     return isSerial(value) || isMoment(value) ? reference : literal
   }
 
-  /** Returns whether the value may be another one on a new chain that gets only some of the drafts. */
+  /** Returns whether the value may be different on a new chain that gets only some of the drafts. */
   #mayShift(module: string, value: SlotValue): boolean {
     const { form, isKey, text } = value
     if (this.#chosenKeys.values(module).includes(text)) return false

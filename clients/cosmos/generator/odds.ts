@@ -1,20 +1,25 @@
-// Learns which ways to fill a field lead to success. Pure.
+// Learns which ways to fill a field lead to success. A *question* names a decision, such as a field of a message type,
+// and a *name* is one answer to it. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 
 const MAX_TALLIES = 50_000
-/** An error that names a field counts against its choice as much as a success that did not come. */
+/** An error that names a field counts against the choice for that field as much as this many missing successes. */
 const BLAME = 1
-/** What is assumed of a choice counts as so many successes. A run has only some dozens of tries for each message. */
+/**
+ * The initial weight of a choice counts as this many successes. A run has only some dozens of tries for each message.
+ */
 const PRIOR = 0.7
 
-/** One of several things that can be chosen, with its weight before anything was learned. */
+/**
+ * An option is one of several things that can be chosen. It has the weight that applies before anything was learned.
+ */
 export interface WeightedOption {
   readonly name: string
   readonly weight: number
 }
 
-/** That `name` was chosen in the situation `question`. */
+/** Records that the option `name` was chosen for `question`. */
 export interface OddsDecision {
   readonly question: string
   readonly name: string
@@ -40,20 +45,28 @@ export class Odds {
   readonly #tallies = new RecentMap<string, Tally>(MAX_TALLIES)
 
   /**
-   * Returns the successes of a decision in proportion to those that any answer to its question would have had. So a message
-   * that fails for another reason changes nothing, and what has never worked is still tried, ever more seldom.
+   * Returns the factor for an option's weight: its successes divided by those that an average answer to the question
+   * would have had. So a message that fails for another reason changes nothing. An option that has never worked is
+   * still tried, but less and less often.
    */
   factorOf({ question, name }: OddsDecision): number {
-    const all = this.#tallies.get(question)
-    const own = this.#tallies.get(`${question} ${name}`)
-    if (!all || !own) return 1
-    return (own.successes + PRIOR) / ((own.tries * all.successes) / all.tries + own.blames * BLAME + PRIOR)
+    const ofQuestion = this.#tallies.get(question)
+    const ofOption = this.#tallies.get(`${question} ${name}`)
+    if (!ofQuestion || !ofOption) return 1
+    return (
+      (ofOption.successes + PRIOR) /
+      ((ofOption.tries * ofQuestion.successes) / ofQuestion.tries + ofOption.blames * BLAME + PRIOR)
+    )
   }
 
   triesOf({ question, name }: OddsDecision): number {
     return this.#tallies.get(`${question} ${name}`)?.tries ?? 0
   }
 
+  /**
+   * Draws one of the alternatives by its initial weight times its learned factor. Returns undefined if none has any
+   * weight.
+   */
   choose<T extends WeightedOption>(chance: Chance, question: string, alternatives: readonly T[]): T | undefined {
     return pickWeighted(chance, alternatives, ({ name, weight }) => weight * this.factorOf({ question, name }))
   }

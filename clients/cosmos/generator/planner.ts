@@ -1,4 +1,5 @@
-// Decides which transactions, simulations and queries come next, and learns from what became of them. Pure.
+// Decides which transactions, simulations and queries come next, and learns from what became of them. A *plan* is a
+// draft that has no label yet. README.md explains the other terms. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import type { Draft, ProposalRequest } from '../../../api/workload/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -8,7 +9,7 @@ import { TypeChoice } from '../../generator/type-choice.ts'
 import { BoundTries } from './bound-tries.ts'
 import { BANK_SEND, type ChainCall, type ChainMessage, isStandard } from './catalog.ts'
 import { asItems, type MessageFields, type ProtoCodec, type Typed } from './codec.ts'
-import { type FillerParts, type FillRequest, fillCall } from './filler.ts'
+import { type FillerParts, type FillRequest, fillCall } from './field-filler.ts'
 import { clientSettings, imaginaryCounterparty, localChannel } from './ibc-scripts.ts'
 import { anyAccount, makesUpWord, SIGNING_ACCOUNTS } from './inventions.ts'
 import { type Attempt, type Correction, isBlamed, Knowledge } from './knowledge.ts'
@@ -25,54 +26,67 @@ import type { SlotValue } from './slots.ts'
 import { withSmallStake } from './stake.ts'
 import { type ChainClock, type Subject, spanIn, subjectMadeBy, suits, youthOf } from './subjects.ts'
 
-/** The gas of a message, until one of its type has run out. */
+/** A message gets this much gas until one of its type has run out of gas. */
 export const MESSAGE_GAS = 400_000
 const MAX_GAS = 16 * MESSAGE_GAS
 const MAX_OPEN_PLANS = 5_000
 const MAX_QUEUED_PLANS = 200
-/** What is added to a longer queue would come too late. The next steps of subjects may fill half of it. */
+/**
+ * A plan that is added to a longer queue would come too late. The next steps of subjects may fill half of this length.
+ */
 const LONG_QUEUE = 40
-/** So often a new sequence begins although the queue has steps, so that a module in which all succeeds cannot crowd out the others. */
+/**
+ * In this share of the cases a new sequence begins although the queue has steps. So a module in which everything
+ * succeeds cannot crowd out the others.
+ */
 const FRESH_SHARE = 0.15
-/** The share of the drafts that go to the chain's own modules, if it has any. */
+/** This share of the drafts goes to the chain's own modules, if it has any. */
 const OWN_SHARE = 0.85
-/** So often two types are drawn, and the one with fewer successes wins. Otherwise most objects would only be created. */
+/**
+ * In this share of the cases two types are drawn, and the one with fewer successes wins. Otherwise most objects would
+ * only be created, and never used.
+ */
 const SECOND_DRAW_SHARE = 0.8
-/** The share of the successes that are repeated at once, while their subject still takes such messages. */
+/** This share of the successes is repeated immediately, while their subject still takes such messages. */
 const REPEATED_SHARE = 0.1
-/** The share of the messages whose subject gets a next step at once, before it expires or other messages change it. */
+/**
+ * After this share of the messages, the subject gets a next step immediately, before it expires or other messages
+ * change it.
+ */
 const FOLLOWED_SHARE = { ofSuccesses: 0.95, ofFailures: 0.2 }
-/** The share of those steps before which the subject is queried or a message about it is simulated. */
+/** Before this share of those steps, the subject is queried or a message about it is simulated. */
 const OBSERVED_SHARE = 0.5
-/** The share of the failures that are sent again as their error suggests. */
+/** This share of the failures is sent again as the error suggests. */
 const CORRECTED_SHARE = 0.6
-/** So often a message is tried although no object is known for its id. */
+/** In this share of the cases a message may be tried although no object is known for its id. */
 const BLIND_SHARE = 0.15
-/** For each transaction there are so many of these besides. */
+/** For each transaction, the planner adds this many simulations and queries on average. */
 const BESIDES = { simulations: 0.4, queries: 0.3 }
-/** The queries without arguments come first, and so many with each proposal. */
+/** The queries without arguments come first. Each call of `propose` makes this many of them. */
 const FIRST_QUERIES_AT_ONCE = 8
 const SCRIPTS = [validatorLife, localChannel, imaginaryCounterparty, clientSettings, accountLife]
 /** Each script runs at the start. Later, one begins beside this share of the generated messages. */
 const SCRIPT_SHARE = 0.004
 const SCRIPT_TRIES = 3
-/** The errors that say nothing about the fields of a message. */
+/** These errors say nothing about the fields of a message. */
 const UNRELATED_ERROR =
   /account sequence mismatch|signature verification failed|mempool is full|insufficient fee|ECONNREFUSED/
-/** The node has refused an earlier transaction of the account, so this one has not had its try. */
+/**
+ * This error means that the node has refused an earlier transaction of the account, so this one has not had its try.
+ */
 const WRONG_SEQUENCE = /account sequence mismatch/
 const FAILED_MESSAGE = /message index: (\d+)/
 
-/** What came of a draft. Without `error` it went through. */
+/** Reports what came of a draft. It succeeded unless there is an `error`. */
 interface DraftReport {
   readonly error?: string | undefined
-  /** The messages or the query without placeholders. */
+  /** These are the messages or the query after their placeholders were replaced. */
   readonly filled: readonly MessageFields[]
-  /** The values that each of them showed. */
+  /** These are the values that each message showed. */
   readonly shown: readonly (readonly SlotValue[])[]
 }
 
-/** What the next drafts depend on, besides what was learned. */
+/** The next drafts depend on these facts, besides what was learned. */
 interface PlanMoment {
   readonly now: ChainClock
   readonly stakePerMessage: bigint
@@ -86,7 +100,7 @@ interface Plan {
   readonly attempts: readonly Attempt[]
   /** Whether a last message is added that fails, so that the others are rolled back. */
   readonly isRolledBack?: boolean
-  /** The change with which it repeats a message. It is not changed again. */
+  /** This is set if the plan repeats a message with a correction. Such a message is not corrected again. */
   readonly correction?: Correction
   /** The fields of the draft beside its messages. */
   readonly settings?: MessageFields
@@ -98,13 +112,13 @@ interface PlannerParts extends Omit<FillerParts, 'knowledge'> {
   readonly shownBy: (label: number, name: string) => string | undefined
 }
 
-const typed = ({ call, fields }: Attempt): Typed => ({ '@type': call.name, ...fields })
+const typedMessageOf = ({ call, fields }: Attempt): Typed => ({ '@type': call.name, ...fields })
 
 const withoutIndex = (error: string): string => error.replace(/^.*?message index: \d+: /, '')
 
 const isSend = ({ action }: Plan): boolean => action === undefined
 
-const alone = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
+const planOf = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
 
 const otherAccount = (chance: Chance, account: number): number =>
   1 + ((account + chance.whole(0, SIGNING_ACCOUNTS - 2)) % SIGNING_ACCOUNTS)
@@ -117,7 +131,10 @@ function chosenKeysOf({ fillings }: Attempt, made: Subject | undefined): string[
   )
 }
 
-/** Returns undefined at the end of the script, also if it encodes a type that this chain does not have. */
+/**
+ * Returns the next step of a script. Returns undefined at its end, and also if it encodes a type that this chain does
+ * not have.
+ */
 function nextStep(steps: MessageScript, label: number): ScriptStep | undefined {
   try {
     return steps.next(label).value ?? undefined
@@ -127,19 +144,23 @@ function nextStep(steps: MessageScript, label: number): ScriptStep | undefined {
   }
 }
 
+/** Plans drafts with `propose`, and must be told the result of each with `learn`. */
 export class MessagePlanner {
   readonly #parts: PlannerParts & FillerParts
   readonly #types: TypeChoice
   readonly #queries: Map<string, ChainCall>
   readonly #firstQueries: ChainCall[]
   readonly #unstartedScripts = [...SCRIPTS]
-  /** The transactions that are to be sent next. Those of a burst follow each other, so they meet in a block. */
+  /** These transactions are sent next. Those of a burst follow each other, so that they land in one block. */
   readonly #queue: Plan[] = []
-  readonly #open = new Map<number, Plan>()
+  readonly #openPlans = new Map<number, Plan>()
   readonly #gas = new Map<string, number>()
   readonly #successes = new Map<string, number>()
   readonly #boundTries = new BoundTries()
-  /** The messages whose last success has made an object without a parent. They are seldom a next step for another one. */
+  /**
+   * These message types made an object without a parent at their last success. They are seldom chosen as the next step
+   * for another object.
+   */
   readonly #creators = new Set<string>()
   #refunds: Typed[] = []
   #chance = new Chance('')
@@ -161,7 +182,7 @@ export class MessagePlanner {
     this.#now = moment.now
     const first = this.#firstQueries.splice(0, FIRST_QUERIES_AT_ONCE)
     const plans: Plan[] = first.map(call => ({
-      ...alone({ call, at: moment.now, signer: 0, fields: {}, fillings: [] }),
+      ...planOf({ call, at: moment.now, signer: 0, fields: {}, fillings: [] }),
       action: 'query',
     }))
     if (count > 0 && this.#refunds.length > 0)
@@ -172,19 +193,22 @@ export class MessagePlanner {
       if (chance.is(BESIDES.simulations)) plans.push(...this.#planSimulation())
       const isFresh = !this.#queue.some(isSend) || (this.#queue.length < LONG_QUEUE && chance.is(FRESH_SHARE))
       if (isFresh) this.#planTransactions(mayPropose && this.#firstQueries.length === 0)
-      // The queries and simulations before the next transaction do not count.
+      // The queries and simulations before the next transaction do not count towards `count`.
       const next = this.#queue.splice(0, 1 + this.#queue.findIndex(isSend))
       if (next.at(-1)?.settings?.governance) mayPropose = false
       plans.push(...next)
     }
     return plans.map((plan, index) => {
-      this.#open.set(firstLabel + index, plan)
-      dropOldest(this.#open, MAX_OPEN_PLANS)
+      this.#openPlans.set(firstLabel + index, plan)
+      dropOldest(this.#openPlans, MAX_OPEN_PLANS)
       return this.#draftOf(plan, firstLabel + index, moment)
     })
   }
 
-  /** Lets account 0 pay these coins to the accounts with the next transaction. It replaces the refunds that are still to be made. */
+  /**
+   * Lets account 0 pay these coins to the accounts with the next transaction. The list replaces any refunds that are
+   * still to be made.
+   */
   refund(refunds: readonly { readonly account: number; readonly coins: readonly Coin[] }[]): void {
     this.#refunds = refunds.map(({ account, coins }) => ({
       '@type': BANK_SEND,
@@ -194,20 +218,21 @@ export class MessagePlanner {
     }))
   }
 
-  /** Learns from a draft that it has proposed. */
+  /** Learns from the result of a draft that `propose` has returned. */
   learn(label: number, report: DraftReport): void {
-    const plan = this.#open.get(label)
+    const plan = this.#openPlans.get(label)
     if (!plan) return
-    this.#open.delete(label)
+    this.#openPlans.delete(label)
     const { error } = report
     if (error === undefined) this.#learnFromSuccess(plan, label, report)
     else if (!UNRELATED_ERROR.test(error)) this.#learnFromError(plan, label, { ...report, error })
     if (error !== undefined) this.#noteMissedBound(plan, error)
     if (!plan.script) return
     const { steps, account, triesLeft } = plan.script
-    // A step may fail because another message has done its work. Those that need its values end the script.
+    // A step may fail because another message has already done its work, so the script goes on. A later step that needs
+    // its values ends the script.
     const spent = Number(!WRONG_SEQUENCE.test(error ?? ''))
-    if (error === undefined || triesLeft < spent) this.#continue(steps, account, label)
+    if (error === undefined || triesLeft < spent) this.#continueScript(steps, account, label)
     else this.#enqueue({ ...plan, script: { steps, account, triesLeft: triesLeft - spent } })
   }
 
@@ -230,14 +255,18 @@ export class MessagePlanner {
       this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
     }
     if (plan.script || plan.settings) return
-    // A next step could undo a number at its bound before the end of a block has worked with it.
+    // No next step is planned, because it could undo a number at its bound before the end of a block has worked with
+    // that number.
     const isProbed = !plan.correction && this.#planAtBound(first, subjects[0]) && subject === first.subject
     if (isProbed || plan.correction?.atBound) return
     if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
-    if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(alone))
+    if (first.subject && chance.is(REPEATED_SHARE)) this.#enqueue(...this.#repetitions(first).map(planOf))
   }
 
-  /** Sends a message that has worked again with one number at a bound, so that only this can be refused. Returns false if none is due. */
+  /**
+   * Plans a message that has worked once more, with one number at a bound, so that only this number can be the reason
+   * for a refusal. Returns false if no number is due.
+   */
   #planAtBound(worked: Attempt, made: Subject | undefined): boolean {
     const { call, subject, signer, fields: example, fillings } = worked
     const numbers = fillings.filter(({ slot }) => slot && !slot.isKey && ['amount', 'integer'].includes(slot.form))
@@ -246,11 +275,14 @@ export class MessagePlanner {
     if (atBound === undefined) return false
     this.#boundTries.noteSent(atBound)
     const correction = { amounts: new Map(), atBound, newKeys: chosenKeysOf(worked, made) }
-    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), correction })
+    this.#enqueue({ ...planOf(this.#attempt(call, { subject, example, signer, correction })), correction })
     return true
   }
 
-  /** An error that does not blame the number at its bound says nothing about it, so that number gets another try. */
+  /**
+   * Gives a number at its bound another try if the error does not blame it, because such an error says nothing about
+   * the number.
+   */
   #noteMissedBound({ correction, attempts }: Plan, error: string): void {
     const atBound = correction?.atBound
     if (atBound === undefined) return
@@ -258,26 +290,32 @@ export class MessagePlanner {
     if (!own.some(filling => isBlamed(filling, withoutIndex(error)))) this.#boundTries.noteMissed(atBound)
   }
 
-  /** Sends some of what a simulation has shown to work. The id that it showed lets a transaction use an object that it makes. */
+  /**
+   * Plans to send some of the messages that a simulation has shown to work. The id that the simulation showed lets one
+   * transaction make an object and use it.
+   */
   #planAfterSimulation({ from, attempts }: Plan, subject: Subject | undefined): void {
     const isNews = attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
     if (!isNews && !this.#chance.is(0.2)) return
-    const user = !isNews && subject && !subject.isReal ? this.#chooseStep(subject, this.#messages()) : undefined
+    const user = !isNews && subject && !subject.isReal ? this.#chooseStep(subject, this.#sendableMessages()) : undefined
     const uses = user ? [this.#attempt(user, { subject, signer: from })] : []
     this.#enqueue({ from, attempts: [...attempts, ...uses] })
   }
 
-  /** Plans a message about the subject, and perhaps a query or a simulation that may leave a trace of it before. */
+  /**
+   * Plans a message about the subject. A query or a simulation of the subject may come first, in case that leaves a
+   * trace in the node.
+   */
   #planNextStep(subject: Subject): void {
     const chance = this.#chance
     const isSkipped = isStandard(`${subject.module}.`) && chance.is(OWN_SHARE)
     if (isSkipped || !chance.is(youthOf(subject)) || this.#queue.length >= LONG_QUEUE / 2) return
-    const type = this.#chooseStep(subject, this.#messages())
+    const type = this.#chooseStep(subject, this.#sendableMessages())
     if (!type) return
     const action = chance.is(0.5) ? 'query' : 'simulate'
-    const observers = action === 'query' ? [...this.#queries.values()] : this.#messages()
+    const observers = action === 'query' ? [...this.#queries.values()] : this.#sendableMessages()
     const observer = chance.is(OBSERVED_SHARE) ? this.#chooseStep(subject, observers) : undefined
-    if (observer) this.#enqueue({ ...alone(this.#attempt(observer, { subject })), action })
+    if (observer) this.#enqueue({ ...planOf(this.#attempt(observer, { subject })), action })
     this.#planAround(this.#attempt(type, { subject }))
   }
 
@@ -292,7 +330,7 @@ export class MessagePlanner {
   }
 
   /** Returns the messages that an account may send. */
-  #messages(): ChainMessage[] {
+  #sendableMessages(): ChainMessage[] {
     return [...this.#parts.catalog.messages.values()].filter(({ needsProposal }) => !needsProposal)
   }
 
@@ -304,7 +342,7 @@ export class MessagePlanner {
         this.#gas.set(call.name, Math.min(MAX_GAS, 2 * this.#gasOf(call)))
       return
     }
-    // A message that is refused before its execution is not named.
+    // The error for a transaction that is refused before its execution has no message index.
     const index = Number(FAILED_MESSAGE.exec(error)?.[1] ?? (attempts.length === 1 ? 0 : -1))
     const rolledBack = attempts
       .slice(0, Math.max(0, index))
@@ -323,7 +361,7 @@ export class MessagePlanner {
     if (!correction || !isCorrectable || !this.#chance.is(CORRECTED_SHARE)) return
     const { call, subject, fields: example } = failed
     const signer = correction.signer ?? failed.signer
-    this.#enqueue({ ...alone(this.#attempt(call, { subject, example, signer, correction })), correction })
+    this.#enqueue({ ...planOf(this.#attempt(call, { subject, example, signer, correction })), correction })
   }
 
   /** Keeps the answer to a query of parameters, from which proposals start. */
@@ -345,7 +383,7 @@ export class MessagePlanner {
       to_address: own,
       amount: [{ denom: this.#parts.view.denom, amount: `1${'0'.repeat(70)}` }],
     }
-    const messages = [...attempts.map(typed), ...(isRolledBack ? [{ '@type': BANK_SEND, ...overdraft }] : [])]
+    const messages = [...attempts.map(typedMessageOf), ...(isRolledBack ? [{ '@type': BANK_SEND, ...overdraft }] : [])]
     const gas = attempts.reduce((sum, { call }) => sum + this.#gasOf(call), isRolledBack ? MESSAGE_GAS : 0)
     const content = {
       messages: asItems(withSmallStake(messages, stakePerMessage)),
@@ -392,7 +430,7 @@ export class MessagePlanner {
     const wantsOwn = this.#chance.is(OWN_SHARE)
     const wanted = all.filter(({ name }) => isStandard(name) !== wantsOwn)
     const call: ChainCall | undefined = this.#chance.pick(wanted.length > 0 ? wanted : all)
-    return call ? [{ ...alone(this.#attempt(call)), action: 'query' }] : []
+    return call ? [{ ...planOf(this.#attempt(call)), action: 'query' }] : []
   }
 
   #planSimulation(): Plan[] {
@@ -409,15 +447,18 @@ export class MessagePlanner {
     const script = this.#unstartedScripts.shift() ?? (chance.is(SCRIPT_SHARE) ? chance.pick(SCRIPTS) : undefined)
     const account = anyAccount(chance)
     const shownBy = (label: number, name: string) => this.#parts.shownBy(label, name) ?? ''
-    if (script) this.#continue(script({ chance, view, codec, account, shownBy }), account)
+    if (script) this.#continueScript(script({ chance, view, codec, account, shownBy }), account)
     const type = this.#chooseType(({ needsProposal }) => mayPropose || !needsProposal)
     if (!type) return
     const first = this.#attempt(type)
-    if (type.needsProposal) this.#enqueue({ ...alone(first), settings: { governance: true } })
+    if (type.needsProposal) this.#enqueue({ ...planOf(first), settings: { governance: true } })
     else this.#planAround(first)
   }
 
-  /** Puts a message into one of the arrangements in which modules go wrong. */
+  /**
+   * Plans a message in one of the arrangements in which modules go wrong: alone, repeated, with followers, rolled back,
+   * with little gas, or through a grant.
+   */
   #planAround(first: Attempt): void {
     const chance = this.#chance
     const { signer: from } = first
@@ -431,19 +472,19 @@ export class MessagePlanner {
       attempts: [first, ...this.#followers(first, followers, from)],
     })
     const arrangements: [weight: number, plan: () => void][] = [
-      [60, () => this.#enqueue(alone(first))],
-      [(hasTerm ? 30 : 10) * works, () => this.#enqueue(alone(first), ...this.#repetitions(first).map(alone))],
-      [7 * works, () => this.#enqueue(alone(first), ...this.#followers(first, chance.whole(1, 2)).map(alone))],
+      [60, () => this.#enqueue(planOf(first))],
+      [(hasTerm ? 30 : 10) * works, () => this.#enqueue(planOf(first), ...this.#repetitions(first).map(planOf))],
+      [7 * works, () => this.#enqueue(planOf(first), ...this.#followers(first, chance.whole(1, 2)).map(planOf))],
       [7 * works, () => this.#enqueue(together(chance.whole(1, 2)))],
       [10 * works, () => this.#enqueue({ ...together(chance.is(0.2) ? 1 : 0), isRolledBack: true })],
-      [2 * works, () => this.#enqueue({ ...alone(first), settings: { gas: chance.whole(40_000, 120_000) } })],
+      [2 * works, () => this.#enqueue({ ...planOf(first), settings: { gas: chance.whole(40_000, 120_000) } })],
       [
         3 * works * has('cosmos.authz.v1beta1.MsgExec'),
-        () => this.#continue(throughGrant(typed(first), from, other), from),
+        () => this.#continueScript(throughGrant(typedMessageOf(first), from, other), from),
       ],
       [
         2 * works * has('cosmos.feegrant.v1beta1.MsgGrantAllowance'),
-        () => this.#continue(withFeeGrant(typed(first), from, other), from),
+        () => this.#continueScript(withFeeGrant(typedMessageOf(first), from, other), from),
       ],
     ]
     pickWeighted(chance, arrangements, ([weight]) => weight)?.[1]()
@@ -465,15 +506,15 @@ export class MessagePlanner {
     const given = this.#parts.knowledge.givenBy(first)
     const subject = subjectMadeBy({ ...first, subject: undefined, given, shown: [] }, first.subject)
     return Array.from({ length: count }).flatMap(() => {
-      const type = this.#chooseStep(subject, this.#messages())
+      const type = this.#chooseStep(subject, this.#sendableMessages())
       if (!type) return []
-      // What they teach belongs to the subject that is kept.
+      // The followers' results are credited to the stored subject, and not to the temporary one above.
       return { ...this.#attempt(type, { subject, signer }), subject: first.subject }
     })
   }
 
-  /** Plans the next step of a script. It ends at a message that the chain lacks or the file leaves out. */
-  #continue(steps: MessageScript, account: number, label = 0): void {
+  /** Plans the next step of a script. The script ends at a message that the chain lacks or the file leaves out. */
+  #continueScript(steps: MessageScript, account: number, label = 0): void {
     const next = nextStep(steps, label)
     if (!next) return
     const { from = account, feeGranter, tries = SCRIPT_TRIES } = next

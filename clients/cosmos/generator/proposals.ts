@@ -6,7 +6,10 @@ import { type Typed, textAt, valuesAt } from './codec.ts'
 
 const QUERY = 'cosmos.gov.v1.Query'
 const SUBMIT_PROPOSAL = 'cosmos.gov.v1.MsgSubmitProposal'
-/** An operator's last vote may still be in the mempool, so that the next one has the wrong sequence. */
+/**
+ * A vote is retried, because an operator's last vote may still be in the mempool, so that the next one has the wrong
+ * sequence.
+ */
 const VOTE = { tries: 4, pauseMs: 1_500 }
 /** Each vote starts the chain's program, so few proposals are open at a time. */
 const MAX_OPEN = 5
@@ -17,7 +20,7 @@ export type OperatorVote = (proposal: number) => Promise<void>
 export class Proposals {
   readonly #application: Application
   readonly #voters: readonly OperatorVote[]
-  /** The outcomes of their submissions, by their ids. */
+  /** This maps the id of each open proposal to the outcome of its submission. */
   readonly #open = new Map<string, DraftOutcome>()
   #voting: Promise<void> = Promise.resolve()
   #awaitingVotes = 0
@@ -31,7 +34,7 @@ export class Proposals {
     return this.#awaitingVotes === 0 && this.#open.size < MAX_OPEN
   }
 
-  /** Returns the message that proposes these, with a deposit that starts the vote. */
+  /** Returns the message that proposes `messages`, with a deposit that starts the vote. */
   async proposalOf(messages: readonly DraftValue[], proposer: string): Promise<Typed> {
     // SDK 0.47 demands a type, and answers with all parameters.
     const answer = await this.#application.ask(`${QUERY}.Params`, { params_type: 'deposit' })
@@ -68,7 +71,9 @@ export class Proposals {
   }
 }
 
-/** A vote that cannot be sent shows as a proposal that did not pass. */
+/**
+ * Sends a vote, with retries. It never throws: a vote that cannot be sent shows later as a proposal that did not pass.
+ */
 async function vote(voter: OperatorVote, id: number, triesLeft = VOTE.tries): Promise<void> {
   try {
     await voter(id)

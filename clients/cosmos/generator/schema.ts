@@ -1,4 +1,4 @@
-// The protobuf types of a chain, from the file descriptors that its node serves. Pure.
+// Reads the protobuf types of a chain from the file descriptors that its node serves. Pure.
 import protobuf from 'protobufjs'
 
 /**
@@ -30,7 +30,10 @@ const DESCRIPTORS = `
   message Method { optional string name = 1; optional string input = 2; optional string output = 3; }
 `
 const REPEATED = 3
-/** In the order of their numbers in a descriptor, from 1 on. A group is encoded in a way that proto3 does not have. */
+/**
+ * The kinds of fields are in the order of their numbers in a descriptor, from 1 on. The gap is the group, whose
+ * encoding proto3 does not have.
+ */
 // biome-ignore format: a list of words
 const KINDS = [
   'double', 'float', 'int64', 'uint64', 'int32', 'fixed64', 'fixed32', 'bool', 'string', undefined, 'message', 'bytes',
@@ -45,31 +48,31 @@ export interface ProtoField {
   readonly name: string
   readonly number: number
   readonly kind: NonNullable<(typeof KINDS)[number]>
-  /** The full name of its message or enum. */
+  /** The full name of the field's message or enum. */
   readonly typeName?: string | undefined
   readonly isRepeated?: boolean
-  /** Whether gogoproto makes it a value, and not a pointer. */
+  /** Whether gogoproto makes the field a value, and not a pointer. */
   readonly isRequired?: boolean
   readonly isDeprecated?: boolean | undefined
-  /** The fields of a `oneof` have the same. */
+  /** All fields of one `oneof` have the same number here. */
   readonly oneof?: number | undefined
-  /** The type that gogoproto gives it, such as `cosmossdk.io/math.Int`. */
+  /** The Go type that gogoproto gives the field, such as `cosmossdk.io/math.Int`. */
   readonly goType?: string | undefined
-  /** Such as `cosmos.AddressString`. */
+  /** The annotation of cosmos_proto, such as `cosmos.AddressString`. */
   readonly scalar?: string | undefined
-  /** The interface of an `Any`. */
+  /** The interface that the content of an `Any` must implement. */
   readonly accepts?: string | undefined
 }
 
 export interface ProtoShape {
   readonly name: string
   readonly fields: readonly ProtoField[]
-  /** The names of the fields that say who signs it. */
+  /** The names of the fields that say who signs the message. */
   readonly signers: readonly string[]
 }
 
 interface ProtoMethod {
-  /** Such as `cosmos.bank.v1beta1.Query.Balance`. */
+  /** The full name, such as `cosmos.bank.v1beta1.Query.Balance`. */
   readonly name: string
   readonly input: string
   readonly output: string

@@ -1,18 +1,24 @@
-// Sequences of the standard modules that random fields would seldom find. What they leave is varied like everything else. Pure.
+// Fixed sequences of messages for the standard modules, which random fields would seldom find. Later random messages
+// use the objects that they leave like any others. Pure.
 import type { Chance } from '../../../foundation/math/chance.ts'
 import type { ProtoCodec, Typed } from './codec.ts'
 import { anyAccount, type ChainOverview, randomBytes } from './inventions.ts'
 
 export interface ScriptStep {
   readonly messages: readonly Typed[]
-  /** Default: the account of the script. */
+  /** This account signs the step. The default is the account of the script. */
   readonly from?: number
   readonly feeGranter?: string
-  /** How often it is sent until it succeeds. One that waits for a time needs more than the default. */
+  /**
+   * The step is sent at most this often until it succeeds. A step that waits for a time needs more than the default.
+   */
   readonly tries?: number
 }
 
-/** Yields one transaction after the other, and gets the label of each once it has succeeded or was given up. */
+/**
+ * A script yields one transaction after another. Each `yield` returns the transaction's label once it has succeeded or
+ * was given up.
+ */
 export type MessageScript = Generator<ScriptStep, void, number>
 
 export interface ScriptParts {
@@ -24,11 +30,12 @@ export interface ScriptParts {
   readonly shownBy: (label: number, name: string) => string
 }
 
+/** Returns a step with a single message. */
 export const step = (type: string, fields: Omit<Typed, '@type'>): ScriptStep => ({
   messages: [{ '@type': type, ...fields }],
 })
 
-/** A validator without a node is jailed for lack of its own stake, returns, and earns a commission. */
+/** Creates a validator without a node, which is jailed for lack of its own stake, returns, and earns a commission. */
 export function* validatorLife({ chance, view: { denom }, account }: ScriptParts): MessageScript {
   const delegator_address = `{account.${account}}`
   const validator_address = `{operator.${account}}`
@@ -65,7 +72,9 @@ export function* validatorLife({ chance, view: { denom }, account }: ScriptParts
   yield step('cosmos.staking.v1beta1.MsgRotateConsPubKey', { validator_address, new_pubkey: newKey() })
 }
 
-/** An account makes a payment whose outputs add up, and a proposal whose deposit starts the vote. */
+/**
+ * Lets an account make a payment to several outputs, and a proposal whose deposit starts the vote, and then vote on it.
+ */
 export function* accountLife({ chance, view: { denom, holdings }, account }: ScriptParts): MessageScript {
   const part = (holder: number, amount: string) => ({ address: `{account.${holder}}`, coins: [{ denom, amount }] })
   const outputs = [part(anyAccount(chance), '1'), part(anyAccount(chance), '2')]
@@ -84,7 +93,7 @@ export function* accountLife({ chance, view: { denom, holdings }, account }: Scr
   yield { messages: votes }
 }
 
-/** The granter lets another account send this message for it. */
+/** Lets the grantee send a message for the granter, through the authz module. */
 export function* throughGrant(message: Typed, granter: number, grantee: number): MessageScript {
   const parties = { granter: `{account.${granter}}`, grantee: `{account.${grantee}}` }
   const authorization = { '@type': 'cosmos.authz.v1beta1.GenericAuthorization', msg: `/${message['@type']}` }
@@ -96,7 +105,10 @@ export function* throughGrant(message: Typed, granter: number, grantee: number):
   }
 }
 
-/** Another account pays the fee of this message. The allowance soon expires, because two accounts can have only one. */
+/**
+ * Lets another account pay the fee of a message. The allowance expires soon, because a pair of accounts can have only
+ * one.
+ */
 export function* withFeeGrant(message: Typed, sender: number, payer: number): MessageScript {
   const granter = `{account.${payer}}`
   const allowance = { '@type': 'cosmos.feegrant.v1beta1.BasicAllowance', expiration: '{now+20s}' }

@@ -1,4 +1,5 @@
-// A generator that is prepared: it signs and asks drafts, finds their results in the blocks, and tells the planner.
+// Does the I/O of a prepared generator: it signs drafts, runs queries and simulations, finds results in the blocks, and
+// reports them to the planner. README.md explains the terms.
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
 import type {
@@ -26,12 +27,15 @@ import { whyUnsafeStake } from './stake.ts'
 import type { ChainClock } from './subjects.ts'
 
 const DROPPED_AFTER_BLOCKS = 20
-/** A transaction that its account's node does not know after so many blocks is lost, as it is when a restart empties a mempool. */
+/**
+ * A transaction counts as lost if its account's node does not know it after this many blocks, as happens when a restart
+ * empties a mempool.
+ */
 const LOST_AFTER_BLOCKS = 3
 const MAX_BLOCKS_PER_CALL = 20
 const REFRESH_BLOCKS = 5
 const MAX_REASON_CHARS = 300
-/** No account has sent so many transactions. */
+/** This sequence is always wrong, because no account has sent that many transactions. */
 const WRONG_SEQUENCE = 1_000_000_000
 
 const contentSchema = z.strictObject({
@@ -87,7 +91,10 @@ export class GeneratorSession {
   readonly #ledger = new DraftLedger<TransactionContent>()
   readonly #planner: MessagePlanner
   readonly #proposals: Proposals
-  /** It is part of each memo. A node would take a transaction that an earlier run has sent in vain for a duplicate. */
+  /**
+   * This random text is part of each memo. Otherwise a node would reject a transaction as a duplicate of one that an
+   * earlier run sent in vain.
+   */
   readonly #mark = randomUUID().slice(0, 8)
   #head: ChainClock
   #readHeight: number
@@ -119,7 +126,7 @@ export class GeneratorSession {
     if (this.#ledger.pending.length === 0) this.#readHeight = head.height
     const moment = { lists: accounts.view.lists, height: head.height, nowMs: head.timeMs }
     const states = new Map<Draft['from'], SigningState>()
-    /** The last transaction of each account that this call has signed. */
+    /** This has the last transaction of each account that this call has signed. */
     const unsent = new Map<Draft['from'], Draft>()
     return await this.#ledger.carryOut(drafts, moment, async draft => {
       const { action = 'send', from } = draft
@@ -140,7 +147,7 @@ export class GeneratorSession {
   async outcomes(request: OutcomeRequest): Promise<DraftOutcome[]> {
     const { application, accounts } = this.#parts
     const pending = new Map(this.#ledger.pending.map(each => [each.draft.label, each]))
-    const missed = (outcome: DraftOutcome): DraftOutcome => {
+    const noteMiss = (outcome: DraftOutcome): DraftOutcome => {
       const { label, result, reason = '' } = outcome
       const content = pending.get(label)?.detail
       if (result === 'refused' && content) accounts.noteRefusal(reason, gasOf(content))
@@ -148,7 +155,7 @@ export class GeneratorSession {
       this.#planner.learn(label, { error, filled: content?.messages ?? [], shown: [] })
       return { ...outcome, reason: reasonOf(reason) }
     }
-    const outcomes = this.#ledger.settleRefused(request).map(missed)
+    const outcomes = this.#ledger.settleRefused(request).map(noteMiss)
     try {
       this.#head = await application.head()
       const { height } = this.#head
@@ -156,8 +163,8 @@ export class GeneratorSession {
       for (; this.#readHeight < last; this.#readHeight++)
         outcomes.push(...(await this.#readBlock(this.#readHeight + 1)))
       for (const { label, reason } of request.refused)
-        outcomes.push(...this.#dropLost(pending.get(label)?.draft.from, reason).map(missed))
-      outcomes.push(...this.#ledger.dropOverdue(this.#readHeight, DROPPED_AFTER_BLOCKS).map(missed))
+        outcomes.push(...this.#dropLost(pending.get(label)?.draft.from, reason).map(noteMiss))
+      outcomes.push(...this.#ledger.dropOverdue(this.#readHeight, DROPPED_AFTER_BLOCKS).map(noteMiss))
       if (height >= this.#refreshedHeight + REFRESH_BLOCKS) outcomes.push(...(await this.#refresh(height)))
     } catch {
       // A fault may have stopped the node. The outcomes so far must not be lost, and the next call goes on from here.
@@ -165,7 +172,10 @@ export class GeneratorSession {
     return outcomes
   }
 
-  /** Gives up the transactions of an account that a node lacks, as its refusal of a later one shows. That frees their sequences. */
+  /**
+   * Gives up the transactions of an account that a node does not have, as its refusal of a later one shows. That frees
+   * their sequences.
+   */
   #dropLost(account: Draft['from'], refusal: string): DraftOutcome[] {
     const expected = expectedSequenceIn(refusal)
     if (expected === undefined) return []
@@ -176,8 +186,8 @@ export class GeneratorSession {
   }
 
   /**
-   * Returns whether a node would take the transaction. It is checked with a wrong sequence, to which the SDK objects after
-   * the messages and the fee. So the check executes nothing and leaves no trace.
+   * Returns whether a node would take the transaction. It is checked with a wrong sequence, which the SDK rejects only
+   * after it has checked the messages and the fee. So the check executes nothing and leaves no trace.
    */
   async #isAcceptable(draft: Draft, state: SigningState): Promise<boolean> {
     const sign = await this.#signerOf(draft, this.#checked(draft))
@@ -232,7 +242,10 @@ export class GeneratorSession {
     return (state: SigningState) => accounts.sign(signer, state, envelope)
   }
 
-  /** Returns the content of a transaction that leaves the quorum and the workload alone. @throws ImpossibleDraft */
+  /**
+   * Checks the content of a draft and returns it.
+   * @throws ImpossibleDraft if it is malformed, or could disturb the quorum or the balances that the workload follows
+   */
   #checked({ content, action }: Draft): TransactionContent {
     const { accounts, findFollowed, voters } = this.#parts
     const { data, error } = contentSchema.safeParse(content)
@@ -259,7 +272,8 @@ export class GeneratorSession {
       this.#planner.learn(label, { filled, shown })
       return { kind: 'asked', shown: byName(shown) }
     } catch (error) {
-      // An error of the RPC server, such as a request that is too large, would come again too.
+      // An error of the RPC server, such as for a request that is too large, is final too, because a retry would get it
+      // again.
       if (!(error instanceof ApplicationError || error instanceof RpcError)) throw error
       const message = withoutTrace(error.message).replace(/^failed to simulate tx: /, '')
       this.#planner.learn(label, { error: message, filled, shown: [] })
@@ -267,7 +281,7 @@ export class GeneratorSession {
     }
   }
 
-  /** Returns the outcomes of the drafts in a block. One that the node has pruned has none. */
+  /** Returns the outcomes of the drafts in a block, or none if the node has pruned the block. */
   async #readBlock(height: number): Promise<DraftOutcome[]> {
     const pending = new Map(this.#ledger.pending.map(each => [each.id, each]))
     if (pending.size === 0) return []

@@ -1,4 +1,5 @@
-// The values that the messages of a transaction showed in their responses and events. Pure.
+// Extracts the values that the messages of a transaction *showed* in their responses and events. Later drafts can refer
+// to them. Pure.
 import { TxMsgData } from 'cosmjs-types/cosmos/base/abci/v1beta1/abci'
 import { tryParseJson } from '../../../foundation/json/json.ts'
 import type { ShownValues } from '../../generator/ledger.ts'
@@ -8,13 +9,16 @@ import type { ProtoCodec } from './codec.ts'
 import { withoutPackage } from './schema.ts'
 import { type SlotValue, slotOfText, slotValuesOf, wordsOfName } from './slots.ts'
 
-/** These come with every payment, and say nothing about the module. */
+/** These events come with every payment, and say nothing about the module. */
 const COMMON_EVENTS = new Set(['tx', 'coin_spent', 'coin_received', 'transfer', 'coinbase', 'burn'])
 const COMMON_ATTRIBUTES = new Set(['action', 'module', 'sender', 'msg_index', 'authz_msg_index'])
 const MAX_VALUES_PER_MESSAGE = 48
 const NAME = /^[A-Za-z_][\w.-]{0,63}$/
 
-/** Each message's events begin with one that names it. Only SDK 0.50 and later also number them. */
+/**
+ * Groups the events by message. The events of each message begin with one that names it, and only SDK 0.50 and later
+ * also number them.
+ */
 function eventsByMessage(events: readonly ChainEvent[]): ChainEvent[][] {
   const groups: ChainEvent[][] = []
   for (const event of events) {
@@ -50,7 +54,7 @@ function valuesOfResponses(codec: ProtoCodec, data: string): SlotValue[][] {
       return slotValuesOf(codec.schema, type, codec.decode(type, value))
     })
   } catch {
-    // An application may put anything there. Its events still tell something.
+    // An application may put anything into `data`. Its events are still useful.
     return []
   }
 }
@@ -74,7 +78,7 @@ export function shownValuesOf(
   })
 }
 
-/** Returns the values by their names. The keys come first, because the ledger keeps only some. */
+/** Returns the values by their names. The keys come first, because the ledger keeps only a limited number of values. */
 export const byName = (shown: readonly (readonly SlotValue[])[]): ShownValues =>
   Object.fromEntries(
     shown

@@ -1,4 +1,4 @@
-// What a field means, as far as its type, its options and its name tell, and which known values suit it. Pure.
+// Guesses what a field means from its type, its options and its name, and how well a known value suits it. Pure.
 import type { DraftValue } from '../../../api/workload/generator.ts'
 import { asItems, isFields, isIntegerKind, isTyped } from './codec.ts'
 import {
@@ -15,13 +15,13 @@ import {
 export type ValueForm =
   | 'account' | 'validator' | 'denom' | 'amount' | 'integer' | 'decimal' | 'time' | 'duration' | 'text' | 'bytes' | 'enum' | 'flag'
 
-/** A place for a single value. */
+/** A slot is a place for a single value in a message. */
 export interface ValueSlot {
   readonly name: string
   readonly form: ValueForm
-  /** The words of the messages and fields around it. They say whose `id` it is. */
+  /** These are the words in the names of the enclosing messages and fields. They say whose `id` it is. */
   readonly context: readonly string[]
-  /** Whether its value identifies an object, as an id or a name does. */
+  /** Whether the value identifies an object, as an id or a name does. */
   readonly isKey: boolean
 }
 
@@ -31,7 +31,10 @@ export interface SlotValue extends ValueSlot {
   readonly text: string
 }
 
-/** An answer may list a hundred objects, and the first ones tell enough. */
+/**
+ * At most this many values are read from one message. An answer may list a hundred objects, and the first ones tell
+ * enough.
+ */
 const MAX_VALUES = 200
 const MAX_SPLIT_NAMES = 10_000
 const wordList = (words: string): ReadonlySet<string> => new Set(words.split(' '))
@@ -61,7 +64,7 @@ export const splitWords = (text: string): string[] =>
 
 const wordsByName = new Map<string, readonly string[]>()
 
-/** Returns the words of a name. They are kept, because each choice of a value compares hundreds of names. */
+/** Returns the words of a name. They are cached, because each choice of a value compares hundreds of names. */
 export function wordsOfName(name: string): readonly string[] {
   if (wordsByName.size >= MAX_SPLIT_NAMES) wordsByName.clear()
   return wordsByName.getOrInsertComputed(name, splitWords)
@@ -80,7 +83,7 @@ export const namesHeight = (name: string): boolean => /height|block$/.test(name)
 export const namesMoment = (name: string): boolean =>
   /time(?!out)|deadline|expir|until|_at$|^(end|start)|unlock|matur/.test(name)
 
-/** Returns whether the slot has a height or a time, which is another one in each run. */
+/** Returns whether the slot has a height or a time, which differs between runs. */
 export const isMoment = ({ form, name }: ValueSlot): boolean =>
   form === 'time' || (form === 'integer' && (namesHeight(name) || namesMoment(name)))
 
@@ -127,21 +130,26 @@ function isKeyOf(name: string, form: ValueForm, context: readonly string[]): boo
   return form === 'integer' && (KEY_WORDS.has(last) || context.at(-1) === last)
 }
 
-/** Where a message is within another one. */
+/** Describes where a nested message is within the outer one. */
 export interface Surroundings {
   readonly context: readonly string[]
-  /** The name of the field that has it. */
+  /** The name of the field that contains the message. */
   readonly holder?: string
 }
 
+/** Returns the surroundings of the top-level fields of a message type. */
 export const atTopOf = (typeName: string): Surroundings => ({ context: wordsOfName(withoutPackage(typeName)) })
 
+/** Returns the surroundings of the fields that are nested in this field. */
 export const within = ({ context }: Surroundings, { name }: ProtoField): Surroundings => ({
   context: [...context, ...wordsOfName(name)],
   holder: name,
 })
 
-/** The parts of a coin are named after the field that has it, so `min_deposit` suits `initial_deposit`. */
+/**
+ * Returns the slot of a field. The parts of a coin are named after the field that contains the coin, so that
+ * `min_deposit` suits `initial_deposit`.
+ */
 export function slotOf(shape: ProtoShape, field: ProtoField, { context, holder = 'coin' }: Surroundings): ValueSlot {
   if (isCoin(shape.name) && field.name === 'denom')
     return { name: `${holder}_denom`, form: 'denom', context, isKey: false }
@@ -224,11 +232,17 @@ export function affinity(wanted: ValueSlot, seen: ValueSlot): number {
   return isOtherKind ? 0.5 : Math.max(byName ** 1.5, isNamedByKind ? 0.7 : 0, byForm)
 }
 
-/** The last word around a value is most often the kind of its object, as in `MsgCancelOrder`. */
+/**
+ * Returns whether two slots are about the same kind of object. That kind is most often the last word around a value, as
+ * in `MsgCancelOrder`.
+ */
 const shareNoun = ({ context }: ValueSlot, { context: other }: ValueSlot): boolean =>
   other.includes(context.at(-1) ?? '') || context.includes(other.at(-1) ?? '')
 
-/** What values of one form have in common whatever their names are. A bid has to do with a reserve price. */
+/**
+ * Values of one form suit each other this well, whatever their names are. For example, a bid is related to a reserve
+ * price.
+ */
 const FORM_AFFINITY: Partial<Record<ValueForm, number>> = {
   validator: 0.7,
   denom: 0.3,

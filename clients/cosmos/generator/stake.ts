@@ -4,25 +4,33 @@ import type { DraftValue } from '../../../api/workload/generator.ts'
 import { USUAL_STAKE } from '../preset/accounts.ts'
 import { asItems, isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'
 
-/** The accounts stop staking at this part of a unit of power. As much again is left for what is signed before they notice. */
+/**
+ * The accounts stop staking at a unit of power divided by this number. The same amount again is left as a margin for
+ * transactions that are signed before they notice.
+ */
 const TOTAL_DIVISOR = 20n
 const MESSAGE_DIVISOR = 2_000n
 
 interface ValidatorStake {
   readonly address: string
   readonly tokens: bigint
-  /** The part of them that the generator's accounts have delegated. */
+  /** The generator's accounts have delegated this many of the tokens. */
   readonly own: bigint
 }
 
 export interface StakeLimits {
   readonly perMessage: bigint
   readonly isFull: boolean
-  /** The validators whose tokens are so close to another power that the generator's stake could make the difference. */
+  /**
+   * These validators' tokens are so close to another voting power that the generator's stake could make the difference.
+   */
   readonly untouchable: readonly string[]
 }
 
-/** Returns the limits beside these bonded validators, when the accounts have delegated `staked` to anybody. */
+/**
+ * Returns the limits on staking, given the bonded validators and the amount `staked` that the accounts have delegated
+ * in all.
+ */
 export function stakeLimits(validators: readonly ValidatorStake[], staked: bigint): StakeLimits {
   // The SDK's unit of power is a million tokens. A chain with a larger one has a multiple of it.
   const unit = validators.reduce((least, { tokens }) => (tokens < least ? tokens : least), USUAL_STAKE)
@@ -33,7 +41,7 @@ export function stakeLimits(validators: readonly ValidatorStake[], staked: bigin
   return { perMessage: unit / MESSAGE_DIVISOR, isFull: staked >= most, untouchable }
 }
 
-/** Returns whether a field names a validator. Those of a nested message with a type of its own do not count. */
+/** Returns whether any field names a validator. The fields of a nested message with its own `@type` do not count. */
 const namesValidator = (fields: MessageFields): boolean =>
   Object.entries(fields).some(
     ([name, value]) =>
@@ -41,7 +49,10 @@ const namesValidator = (fields: MessageFields): boolean =>
       asItems(value).some(item => isFields(item) && !isTyped(item) && namesValidator(item)),
   )
 
-/** A module of the team's own may stake on behalf of an account in any message that names a validator. */
+/**
+ * Returns whether a message may move stake. A team's own module may stake on behalf of an account in any message that
+ * names a validator.
+ */
 const movesStake = (message: MessageFields): boolean =>
   isTyped(message) &&
   /\.Msg/.test(message['@type']) &&
@@ -55,7 +66,7 @@ const isAbove = (most: bigint, amount: DraftValue | undefined): boolean =>
   (typeof amount === 'string' || typeof amount === 'number') &&
   !(/^-?\d+$/.test(String(amount)) && BigInt(amount) <= most)
 
-/** Returns the value with smaller amounts in the messages within it that would stake too much. */
+/** Returns a copy of the value in which no message stakes more than `most`. */
 export function withSmallStake(value: DraftValue, most: bigint, isStaking = false): DraftValue {
   if (Array.isArray(value)) return value.map(item => withSmallStake(item, most, isStaking))
   if (!isFields(value)) return value

@@ -1,29 +1,41 @@
-// The objects that transactions have made or changed, such as an order or a delegation, each with what was done to it.
-// Sequences grow on them: a message is filled from one subject, and that is preferred where the message would be news. Pure.
+// Tracks the *subjects*: objects that transactions have made or changed, such as an order or a delegation, each with
+// its history. A message is filled with the values of one subject, so sequences of messages grow around it. A subject
+// is preferred if the message has not yet been tried after such a history. README.md explains the other terms. Pure.
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import type { ChainCall } from './catalog.ts'
 import { Odds, type OddsDecision, pickWeighted } from './odds.ts'
 import { affinity, isSerial, namesSpan, qualifiedName, type ValueSlot } from './slots.ts'
 
-/** Enough that some are older than a restart of a node, or than their own expiry. */
+/**
+ * Each module keeps this many subjects. That is enough for some to outlive a restart of a node, or their own expiry.
+ */
 const MAX_PER_MODULE = 150
 const MAX_NAMES = 48
 const MAX_VALUES_PER_NAME = 6
-/** The steps before a message that make it a new sequence. With the first and the message, that is five. */
+/**
+ * This many earlier steps decide whether a message makes a new sequence. With the step that made the subject and the
+ * message itself, a sequence has five.
+ */
 const REMEMBERED_STEPS = 3
-/** The newest subjects of each other module compete too, as a validator of staking does for a message of distribution. */
+/**
+ * This many of the newest subjects of each other module are candidates too. For example, a message of distribution
+ * needs a validator of staking.
+ */
 const OF_OTHER_MODULES = 3
-/** A subject is half as likely after so many others have changed. */
+/** A subject is half as likely to be chosen once this many others have changed after it. */
 const RECENT_SUBJECTS = 15
-/** A subject is half as likely after so many changes. A failure with a short past shrinks to few transactions. */
+/**
+ * A subject is half as likely to be chosen after this many changes, because a failure with a short history shrinks to
+ * few transactions.
+ */
 const SHORT_PAST = 5
 const MAX_ERROR_CHARS = 60
 /** Two keys with at least this affinity are taken to name objects of one kind. */
 const SAME_KIND = 0.45
-/** The part of its weight that a subject keeps if only a simulation or a rolled back message has made it. */
+/** A subject keeps this part of its weight if only a simulation or a rolled back message has made it. */
 const UNREAL_WEIGHT = 0.1
-/** The same if the call asks for its parent, and for each id that the call asks for and the subject lacks. */
+/** A subject keeps this part of its weight if the call asks for its parent, or for an id that the subject lacks. */
 const INDIRECT_WEIGHT = 0.15
 
 export interface ChainClock {
@@ -42,34 +54,39 @@ export interface KnownValue extends ValueSlot {
 
 export interface Subject {
   readonly module: string
-  /** The account that made it. */
+  /** The account that made the subject. */
   readonly owner: number
-  /** Whether it was made in a block. */
+  /** Whether the subject was made in a block, and not only in a simulation or before a rollback. */
   readonly isReal: boolean
   readonly hasParent: boolean
-  /** The keys that tell it from its parent. */
+  /** These keys distinguish the subject from its parent. */
   readonly ownKeys: readonly KnownValue[]
   /** The newest values of each name. */
   readonly facts: Map<string, readonly KnownValue[]>
-  /** The names of the keys that identify it and its parents. Their values never change. */
+  /** The names of the keys that identify the subject and its parents. Their values never change. */
   readonly identity: ReadonlySet<string>
-  /** The last calls about it that went through, also in a simulation or before a rollback. */
+  /**
+   * These are the last calls about the subject that succeeded, including simulations and calls that were rolled back.
+   */
   steps: readonly string[]
-  /** The last of them that changed the state. */
+  /** This is the last of those calls that changed the state. */
   state: string
-  /** How many messages have changed it since it was made. */
+  /** How many messages have changed the subject since it was made. */
   changes: number
   /** The kind of error of the last call, if it failed. After "the auction has ended" few calls are worth a try. */
   error: string
-  /** How often each call has failed on it since that call last went through. */
+  /** This counts how often each call has failed on the subject since that call last succeeded. */
   readonly failures: Map<string, number>
-  /** When it was made or last given a deadline, and in how many blocks or seconds that was. */
+  /**
+   * This says when the subject was made or last given a deadline. `span` is the distance to that deadline, in blocks or
+   * seconds.
+   */
   term: ChainClock & { readonly span?: number | undefined }
-  /** How well it suits each call. It is computed when it is needed. */
+  /** This caches how well the subject suits each call. */
   readonly relevance: Map<ChainCall, number>
 }
 
-/** A call that went through. */
+/** A deed is a call that succeeded, with the values that it was given and those that it showed. */
 export interface Deed {
   readonly call: ChainCall
   readonly signer: number
@@ -77,7 +94,7 @@ export interface Deed {
   readonly subject: Subject | undefined
   readonly given: readonly KnownValue[]
   readonly shown: readonly KnownValue[]
-  /** Why it has left no trace in the state, if the chain is sound. */
+  /** This says why the call has left no trace in the state, provided that the chain is sound. */
   readonly undone?: 'simulated' | 'rolled back' | 'asked' | undefined
 }
 
@@ -86,7 +103,10 @@ const factsOf = (subject: Subject | undefined): KnownValue[] => [...(subject?.fa
 const hasKey = (facts: readonly KnownValue[], key: KnownValue, leastAffinity: number): boolean =>
   facts.some(fact => fact.isKey && fact.actual === key.actual && affinity(key, fact) >= leastAffinity)
 
-/** Small ids of different kinds are often equal. So the names must agree well, unless the key was copied from the subject. */
+/**
+ * Returns whether the subject has this key. Small ids of different kinds are often equal, so the names must agree well
+ * unless the key was copied from the subject.
+ */
 const knows = (subject: Subject | undefined, key: KnownValue): boolean =>
   hasKey(factsOf(subject), key, isSerial(key) ? SAME_KIND : 0.1) ||
   (key.text !== key.actual && factsOf(subject).some(({ text }) => text === key.text))
@@ -100,7 +120,10 @@ export function spanIn(given: readonly KnownValue[]): number | undefined {
   return spans.length > 0 ? Math.max(...spans.map(Number)) : undefined
 }
 
-/** Returns whether the subject's deadline has passed if it is in blocks, and if it is in seconds. Without one, it tells its age. */
+/**
+ * Returns a label for the subject's phase: whether its deadline has passed when read as blocks, and when read as
+ * seconds. Without a deadline, the label is its rough age.
+ */
 function phaseOf({ term: { height, timeMs, span } }: Subject, now: ChainClock): string {
   const blocks = now.height - height
   if (span === undefined) return String(Math.round(Math.log2(1 + Math.max(0, blocks))))
@@ -118,7 +141,10 @@ function addFacts({ facts, relevance }: Subject, added: readonly KnownValue[]): 
   }
 }
 
-/** Returns the subject that a deed makes. A child, such as a bid in an auction, also knows what its parent does. */
+/**
+ * Returns the subject that a deed makes. A child, such as a bid in an auction, also inherits the known values of its
+ * parent.
+ */
 export function subjectMadeBy({ call, signer, at, given, shown, undone }: Deed, parent?: Subject): Subject {
   const own = [...shown.filter(({ isKey }) => isKey), ...given, ...shown]
   const step = undone ? `${undone} ${call.name}` : call.name
@@ -165,7 +191,10 @@ const relevanceTo = (call: ChainCall, subject: Subject): number =>
 /** Returns whether the subject has one of the keys that the call asks for, if it asks for any. */
 export const suits = (call: ChainCall, subject: Subject): boolean => relevanceTo(call, subject) > 0.1
 
-/** Returns what may decide whether the call succeeds on this subject. What holds for the whole module is learned sooner. */
+/**
+ * Returns the circumstances that may decide whether the call succeeds on this subject. Two are counted for the whole
+ * module, which learns them sooner.
+ */
 function circumstancesOf({ name, module }: ChainCall, subject: Subject, now: ChainClock): OddsDecision[] {
   const phase = phaseOf(subject, now)
   const parties = [...subject.facts].flatMap(([party, [first]]) => (first?.form === 'account' ? party : []))
@@ -182,13 +211,14 @@ function circumstancesOf({ name, module }: ChainCall, subject: Subject, now: Cha
 
 const sequenceOf = ({ name }: ChainCall, { steps }: Subject): OddsDecision => ({ question: name, name: steps.join() })
 
+/** Stores the subjects of all modules, and learns in which circumstances each call succeeds on them. */
 export class Subjects {
-  /** The one that was changed last comes last. */
+  /** In each set, the subject that was changed last comes last. */
   readonly #byModule = new Map<string, Set<Subject>>()
   readonly #circumstances = new Odds()
   readonly #sequences = new Odds()
 
-  /** Prefers a subject that is recent, and on which the call is promising. */
+  /** Draws a subject for the call. It prefers one that is recent, and on which the call is promising. */
   choose(chance: Chance, call: ChainCall, now: ChainClock): Subject | undefined {
     const candidates = [...this.#byModule].flatMap(([module, all]) =>
       [...all]
@@ -201,7 +231,10 @@ export class Subjects {
     return pickWeighted(chance, candidates, weightOf)?.subject
   }
 
-  /** Returns a weight that is high in circumstances in which the call has worked, and after a past that it has not met. */
+  /**
+   * Returns a weight that is high in circumstances in which the call has worked, and after a history with which the
+   * call has not been tried.
+   */
   promiseOf(call: ChainCall, subject: Subject, now: ChainClock): number {
     const relevance = relevanceTo(call, subject) * (subject.isReal ? 1 : UNREAL_WEIGHT)
     if (relevance === 0) return 0
@@ -221,20 +254,23 @@ export class Subjects {
     return this.#realOnesOf(module).findLast(({ ownKeys }) => hasKey(ownKeys, key, SAME_KIND))
   }
 
-  /** A call that has named another object tells nothing about its subject. */
+  /**
+   * Records that a call has failed on its subject. A call that has named another object tells nothing about the
+   * subject, and is ignored.
+   */
   noteFailure({ call, at, subject, given }: Omit<Deed, 'shown'>, error: string): void {
     const keys = given.filter(({ isKey }) => isKey)
     const isNamed = factsOf(subject).some(fact => fact.isKey && keys.some(({ text }) => text === fact.text))
     if (!subject || (call.keys.length > 0 && !isNamed)) return
     this.#noteResult(call, subject, at, 'failed')
-    // The words with digits or in quotes are its values.
+    // The kind of error is its text without the values, which are the words with digits or in quotes.
     const words = error.split(' ').filter(word => !/[\d"']/.test(word) && !keys.some(({ text }) => word.includes(text)))
     subject.error = words.join(' ').slice(0, MAX_ERROR_CHARS)
   }
 
   /**
-   * Adds the deed to the past of the subject that it was about, and keeps a new subject if it has named a new object.
-   * Returns the new subject, or else the one that it was about.
+   * Adds the deed to the history of the subject that it was about, and stores a new subject if it has named a new
+   * object. Returns the new subject, or else the one that it was about.
    */
   noteDeed(deed: Deed): Subject | undefined {
     const { call, at, given, shown, undone } = deed

@@ -1,4 +1,5 @@
-// One chain as the IBC bridges of a run use it. They share its account, and the packets that were read from its blocks.
+// Represents one chain for the IBC bridges of a run. They share its account, and the packets that were read from its
+// blocks.
 
 import { MsgTransfer } from 'cosmjs-types/ibc/applications/transfer/v1/tx'
 import pLimit from 'p-limit'
@@ -9,12 +10,16 @@ import { type CosmosAccount, transferSigner } from '../transfer.ts'
 import { type PacketStep, packetSteps } from './events.ts'
 import { IbcState, TRANSFER_PORT } from './queries.ts'
 
-/** A packet has two steps on its source and one on its destination. */
+/** This bounds the stored steps. A packet has two steps on its source and one on its destination. */
 const MAX_STEPS = 3 * MAX_TRANSFERS * MAX_BRIDGES
-/** A node may correct the sequence, and then the fee. */
+/** A transfer is sent at most this often, because a node may correct first the sequence and then the fee. */
 const MAX_ATTEMPTS = 3
 
-/** Returns the account that sends and receives the transfers of a run: the last of those for applications. @throws Error without it */
+/**
+ * Returns the account that sends and receives the transfers of a run, which is the last of the accounts for
+ * applications.
+ * @throws Error if the testnet has no such account
+ */
 export function transferAccount(variables: ChainVariables): CosmosAccount {
   let last = 0
   while (variables[`TRELLIS_ACCOUNT_${last + 1}_PRIVATE_KEY`]) last++
@@ -40,9 +45,13 @@ export class IbcChain {
     return this.#denom
   }
 
-  /** Returns the newest state, and the steps in all blocks from the first call until that state. An index may lack some, so it reads blocks. */
+  /**
+   * Returns the newest state, and the steps of packets in all blocks from the first call until that state. It reads the
+   * blocks, because an index may lack some transactions.
+   */
   read(variables: ChainVariables, signal: AbortSignal): Promise<{ state: IbcState; steps: readonly PacketStep[] }> {
-    const node = { url: variables.TRELLIS_RPC_URL! }
+    const { TRELLIS_RPC_URL: url = '' } = variables
+    const node = { url }
     return this.#reading(async () => {
       const { last_block_height: executed } = (await askCometbft(node, 'abci_info')).response
       if (!executed) throw new Error(`${variables.TRELLIS_TESTNET} has no block yet`)
@@ -67,7 +76,8 @@ export class IbcChain {
     return this.#sending(async () => {
       const account = transferAccount(variables)
       const denom = await this.denom(variables)
-      const sign = (await transferSigner(account))!
+      const sign = await transferSigner(account)
+      if (!sign) throw new Error(`write the key of ${account.address} as 64 hex digits in \`exec.accounts\``)
       const transfer = MsgTransfer.fromPartial({
         sourcePort: TRANSFER_PORT,
         sourceChannel: order.channel,

@@ -18,17 +18,23 @@ const steps = {
   timeout_packet: 'refunded',
 } as const
 
-/** What one message did with one packet. A redundant relay, and the acknowledgement of a success, pay nothing. */
+/**
+ * A step is what one message did with one packet. A redundant relay, and the acknowledgement of a success, pay nothing.
+ */
 export interface PacketStep {
-  /** The field of the transfer to which it adds. */
+  /** The step adds to this field of the transfer. */
   readonly step: (typeof steps)[keyof typeof steps]
   /** The end of the channel on the chain that has the event. */
   readonly channel: string
   readonly sequence: string
-  /** Absent if the event has no transfer in JSON. */
+  /** This is undefined if the event contains no transfer in JSON. */
   readonly data: z.infer<typeof packetDataSchema> | undefined
   readonly payments: readonly { readonly to: string; readonly amount: string; readonly denom: string }[]
 }
+
+/** Parses a list such as `5stake,20ufee`. */
+const parseCoins = (text: string) =>
+  [...text.matchAll(/(\d+)([^,]+)/g)].flatMap(([, amount, denom]) => (amount && denom ? { amount, denom } : []))
 
 /** Returns the steps in the events of a transaction that has succeeded. */
 export function packetSteps(events: unknown): PacketStep[] {
@@ -39,13 +45,11 @@ export function packetSteps(events: unknown): PacketStep[] {
     if (type === 'message' && fields.action) messages.push([])
     messages.at(-1)?.push({ type, fields })
   }
-  return messages.flatMap(own => {
-    const payments = own.flatMap(({ type, fields: { receiver: to = '', amount: coins = '' } }) =>
-      type === 'coin_received'
-        ? [...coins.matchAll(/(\d+)([^,]+)/g)].map(([, amount, denom]) => ({ to, amount: amount!, denom: denom! }))
-        : [],
+  return messages.flatMap(messageEvents => {
+    const payments = messageEvents.flatMap(({ type, fields: { receiver: to = '', amount: coins = '' } }) =>
+      type === 'coin_received' ? parseCoins(coins).map(coin => ({ to, ...coin })) : [],
     )
-    return own.flatMap(({ type, fields }) => {
+    return messageEvents.flatMap(({ type, fields }) => {
       if (!Object.hasOwn(steps, type)) return []
       const step = steps[type as keyof typeof steps]
       const channel = (step === 'arrived' ? fields.packet_dst_channel : fields.packet_src_channel) ?? ''

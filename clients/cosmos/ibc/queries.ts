@@ -19,7 +19,10 @@ const end = (channelId: string) => ({ portId: TRANSFER_PORT, channelId })
 const toMs = ({ seconds, nanos }: { seconds: bigint; nanos: number }): number =>
   Number(seconds) * 1_000 + Math.round(nanos / 1e6)
 
-/** The state of a chain after one block, or with the height 0 after its last. All calls reject with the node's reason. */
+/**
+ * Reads the state of a chain after the block at `height`, or after its last block if that is 0. All calls reject with
+ * the node's reason.
+ */
 export class IbcState {
   readonly #testnet: string
   readonly #rpc: ConstructorParameters<typeof Bank>[0]
@@ -37,7 +40,7 @@ export class IbcState {
   }
 
   /** Returns both ends of the first open channel for transfers to the chain with this id, this chain's first. */
-  async findChannel(chainId: string, wanted: string | undefined): Promise<readonly [string, string]> {
+  async findChannel(chainId: string | undefined, wanted: string | undefined): Promise<readonly [string, string]> {
     const { channels } = await new Channels(this.#rpc).Channels({ pagination })
     for (const { state, portId, channelId, counterparty } of channels) {
       const isCandidate = state === State.STATE_OPEN && portId === TRANSFER_PORT && (wanted ?? channelId) === channelId
@@ -69,7 +72,9 @@ export class IbcState {
   }
 
   async account(address: string) {
-    const { accountNumber, sequence } = (await new Accounts(this.#rpc).AccountInfo({ address })).info!
+    const { info } = await new Accounts(this.#rpc).AccountInfo({ address })
+    if (!info) throw new Error(`${this.#testnet} shows no account ${address}`)
+    const { accountNumber, sequence } = info
     return { accountNumber, sequence }
   }
 
@@ -79,13 +84,15 @@ export class IbcState {
     const clients = new LightClients(this.#rpc)
     if ((await clients.ClientStatus({ clientId })).status !== 'Expired') return []
     const { consensusState } = await clients.ConsensusState({ clientId, ...latestHeight, latestHeight: false })
-    const from = toMs(ConsensusState.decode(consensusState!.value).timestamp)
+    if (!consensusState) throw new Error(`${this.#testnet} shows no consensus state of the light client ${clientId}`)
+    const from = toMs(ConsensusState.decode(consensusState.value).timestamp)
     return [{ id: clientId, testnet: this.#testnet, from, to: from + toMs(trustingPeriod) }]
   }
 
   async #lightClient(channel: string) {
-    const { clientId, clientState } = (await new Channels(this.#rpc).ChannelClientState(end(channel)))
-      .identifiedClientState!
+    const { identifiedClientState } = await new Channels(this.#rpc).ChannelClientState(end(channel))
+    if (!identifiedClientState) throw new Error(`${this.#testnet} shows no light client of ${channel}`)
+    const { clientId, clientState } = identifiedClientState
     const isTendermint = clientState?.typeUrl === ClientState.typeUrl
     return { clientId, ...(isTendermint ? ClientState.decode(clientState.value) : ClientState.fromPartial({})) }
   }

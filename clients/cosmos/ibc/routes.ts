@@ -1,14 +1,19 @@
-// Both directions of an IBC channel as routes. All is read from the chains, because a relayer may not know what it has skipped.
+// Turns the two directions of an IBC channel into routes of a bridge. Everything is read from the chains, because a
+// relayer may not know what it has skipped.
 
 import { hash } from 'node:crypto'
 import type { BridgeRoute, BridgeSettings, RouteEnds, Transfer } from '../../../api/testnet/bridge.ts'
+import { required } from '../../../foundation/required.ts'
 import { IbcChain, transferAccount } from './chain.ts'
 import type { PacketStep } from './events.ts'
 import { IbcState, TRANSFER_PORT } from './queries.ts'
 
-/** A relayer needs about four blocks, so some of the short timeouts are met, some are missed, and some are a race. */
+/**
+ * An urgent transfer times out after this range of blocks. A relayer needs about four, so some timeouts are met, some
+ * are missed, and some are a race.
+ */
 const URGENT_BLOCKS = { least: 2, choices: 8 }
-/** No run takes so long, so a packet that the relayer has skipped stays pending. */
+/** No run takes this long, so a packet that the relayer has skipped stays pending. */
 const USUAL_TIMEOUT_MS = 48 * 3_600_000
 
 /** Returns the function that opens the two routes of a bridge. All bridges of a run must use the same one. */
@@ -21,7 +26,10 @@ export function ibcRouteOpener() {
       /** Returns the end of the channel on the source, and that on the destination. */
       async function channelsOf({ source, destination }: RouteEnds): Promise<readonly [string, string]> {
         const [first, second] = from === bridge.from ? [source, destination] : [destination, source]
-        found ??= await new IbcState(first).findChannel(second.TRELLIS_CHAIN_ID!, bridge.ibc!.channel)
+        found ??= await new IbcState(first).findChannel(
+          second.TRELLIS_CHAIN_ID,
+          required(bridge.ibc, "the bridge's field `ibc`").channel,
+        )
         return from === bridge.from ? found : [found[1], found[0]]
       }
       return {
@@ -79,18 +87,18 @@ export function transfersIn(
   pending: ReadonlySet<string>,
   payees: Record<'arrived' | 'refunded', { readonly to: string; readonly denom: string }>,
 ): Transfer[] {
-  const own = new Map<string, Transfer>()
+  const ownTransfers = new Map<string, Transfer>()
   const unpaid = (id: string): Transfer => ({ id, arrived: [], refunded: [], isPending: pending.has(id) })
   for (const { step, sequence, data, payments } of steps) {
     if (step !== 'sent') {
       const paid = payments.filter(({ to, denom }) => to === payees[step].to && denom === payees[step].denom)
-      own.get(sequence)?.[step].push(...paid.map(({ amount }) => amount))
+      ownTransfers.get(sequence)?.[step].push(...paid.map(({ amount }) => amount))
     } else if (
       data?.sender === payees.refunded.to &&
       data.denom === payees.refunded.denom &&
       data.receiver === payees.arrived.to
     )
-      own.set(sequence, { ...unpaid(sequence), sent: data.amount })
+      ownTransfers.set(sequence, { ...unpaid(sequence), sent: data.amount })
   }
-  return [...own.values(), ...[...pending.difference(own)].map(unpaid)]
+  return [...ownTransfers.values(), ...[...pending.difference(ownTransfers)].map(unpaid)]
 }

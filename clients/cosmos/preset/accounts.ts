@@ -1,4 +1,5 @@
 // The accounts that the genesis of a Cosmos SDK chain funds. All their keys are public.
+
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { ripemd160 } from '@noble/hashes/legacy.js'
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -6,8 +7,9 @@ import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { HDKey } from '@scure/bip32'
 import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../../api/access.ts'
+import { required } from '../../../foundation/required.ts'
 
-/** The seed of DEVELOPER_MNEMONIC by BIP 39, which would take a tenth of a second at every start. */
+/** This is the BIP 39 seed of DEVELOPER_MNEMONIC. Computing it would take a tenth of a second at every start. */
 const SEED =
   '9dfc3c64c2f8bede1533b6a79f8570e5943e0b8fd1cf77107adf7b72cef42185d564a3aee24cab43f80e3c4538087d70fc824eabbad596a23c97b6ee8322ccc0'
 /** The path that `keys add --recover` and CosmJS take by default, without the index. */
@@ -15,21 +17,21 @@ export const USER_PATH = "m/44'/118'/0'/0"
 const USER_ACCOUNTS = 10
 const WORKLOAD_ACCOUNTS = 64
 
-/** What the setup found out about the chain. It writes this to FACTS_FILE in every node's folder. */
+/** The setup writes these facts about the chain to FACTS_FILE in every node's folder. */
 export interface ChainFacts {
   readonly chainId: string
   /** The prefix of account addresses. */
   readonly prefix: string
   /** The denominations of which every account has funds; the staking denomination is first. */
   readonly denoms: readonly [string, ...string[]]
-  /** A price such as `0.025uatom`; absent when no fee is known. */
+  /** A price such as `0.025uatom`. It is absent when no fee is known. */
   readonly gasPrice?: string
   /** The tokens for one unit of `weight`. Testnets that an older release has saved lack it. */
   readonly stake?: string
-  /** The coin of its EVM. It is present only if the program serves Ethereum's JSON-RPC. */
+  /** The coin of the chain's EVM. It is present only if the program serves Ethereum's JSON-RPC. */
   readonly evmDenom?: string
 }
-/** The tokens of one unit of voting power, unless a program changes that. */
+/** This many tokens make one unit of voting power, unless a program changes that. */
 export const USUAL_STAKE = 1_000_000n
 export const FACTS_FILE = 'config/trellis.json'
 
@@ -39,7 +41,10 @@ export const cosmosPublicKey = (privateKey: Uint8Array): Uint8Array => secp256k1
 export const bech32Address = (publicKey: Uint8Array, prefix: string): string =>
   bech32.encodeFromBytes(prefix, ripemd160(sha256(publicKey)))
 
-/** Returns the private keys of the accounts of the runs, in hex. Saved testnets have funded the keys of these words. */
+/**
+ * Returns the private keys of the workload's accounts, in hex. Do not change the text that is hashed, because saved
+ * testnets have funded these keys.
+ */
 export const workloadKeys = (): string[] =>
   Array.from({ length: WORKLOAD_ACCOUNTS }, (_, index) => sha256(utf8ToBytes(`trellis canary ${index}`)).toHex())
 
@@ -62,8 +67,8 @@ export async function evmAccounts(prefix: string): Promise<(ApplicationAccount &
 
 export const userAccounts = (prefix: string): ApplicationAccount[] =>
   userKeys().map(({ publicKey, privateKey, index }) => ({
-    address: bech32Address(publicKey!, prefix),
-    privateKey: privateKey!.toHex(),
+    address: bech32Address(required(publicKey, 'the public key of account', index), prefix),
+    privateKey: required(privateKey, 'the private key of account', index).toHex(),
     mnemonic: DEVELOPER_MNEMONIC,
     hdPath: `${USER_PATH}/${index}`,
   }))

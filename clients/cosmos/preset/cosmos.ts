@@ -1,9 +1,11 @@
-// Any application of the Cosmos SDK: CometBFT's preset, with a genesis that the application makes (clients/cosmos/setup/recipe.ts).
+// The preset for any application of the Cosmos SDK. It is CometBFT's preset, with a genesis that the application makes
+// (clients/cosmos/setup/recipe.ts).
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { Variations } from '../../../api/experiment/variations.ts'
 import { mergeLayers } from '../../../api/testnet/config-layers.ts'
+import { required } from '../../../foundation/required.ts'
 import { cometbft } from '../../cometbft/preset/cometbft.ts'
 import type { ClientNode, Fields, GoPreset } from '../../presets/client.ts'
 import type { CosmosSettings } from '../spec.ts'
@@ -14,18 +16,23 @@ type Port = 'metrics' | 'grpc' | 'rest' | 'evm-rpc' | 'evm-websocket'
 /** The input of the setup. */
 export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'loadKeys' | 'maxBlockBytes'> {
   readonly chainId: string
-  /** Milliseconds since the epoch. */
+  /** The time of the genesis, in milliseconds since the epoch. */
   readonly time: number
   readonly settings: Omit<CosmosSettings, 'genesisFile'>
-  /** The path of the export is no part of the input, because it does not identify the chain. */
+  /**
+   * The input only says that there is an export. Its path is left out, because the path does not identify the chain.
+   */
   readonly isExport?: true
 }
 
-/** A request costs both ends more than the calls in it. */
+/** Transfers are sent in batches of this size, because an HTTP request costs both ends more than the calls in it. */
 export const TRANSFERS_PER_REQUEST = 64
 /** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
-/** A node offers its newest ten. A peer that has chosen one may be cut off for a while before it gets the chunks. */
+/**
+ * A node keeps its ten newest snapshots, because a peer that has chosen one may be cut off for a while before it gets
+ * the chunks.
+ */
 const SNAPSHOTS = { 'snapshot-interval': USUAL_SNAPSHOT_INTERVAL, 'snapshot-keep-recent': 10 }
 
 const inAppToml = (fields: Fields) => ({ client: { files: { 'config/app.toml': fields } } })
@@ -33,7 +40,7 @@ const EVIDENCE = { evidence: { max_age_num_blocks: '30' } }
 
 const stateVariations: Variations = {
   sync: { share: '40%', oneOf: { snapshot: { sync: 'snapshot' } } },
-  // This is what `everything` means, which the SDK refuses beside snapshots.
+  // These values equal `pruning: everything`, which the SDK refuses when snapshots are on.
   statePruning: {
     oneOf: { tight: inAppToml({ pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': '10' }) },
   },
@@ -52,7 +59,8 @@ const stateVariations: Variations = {
   },
 }
 
-// Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
+// Three parts of CometBFT's preset do not apply. Every application knows bank transfers, and its state changes in each
+// block, so it has empty blocks whatever its settings say.
 const { hasOtherApplication: _, image: __, keepsAbsentValidators: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
@@ -84,13 +92,12 @@ export const cosmos: GoPreset<Port> = {
     const { evmAccounts, userAccounts } = await import('./accounts.ts')
     return evmDenom ? await evmAccounts(prefix) : userAccounts(prefix)
   },
-  // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   variations: {
     size: true,
     weights: true,
     load: true,
     lateNode: true,
-    // Nodes that differ in these must still compute the same state.
+    // Nodes that differ in these caches must still compute the same state.
     cache: {
       nodes: 'some',
       oneOf: {
@@ -104,12 +111,12 @@ export const cosmos: GoPreset<Port> = {
   launch(node) {
     const input = setupInput(node.chain)
     const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files
-    const settings = settingsOf(node, input.chainId, files['config/config.toml']!)
+    const settings = settingsOf(node, input.chainId, required(files['config/config.toml'], "CometBFT's config.toml"))
     return {
       args: ['start', '--home', node.home],
       files: { ...files, ...settings },
       setup: { name: 'cosmos', input, changes: Object.keys(settings), file: node.chain.cosmos?.genesisFile },
-      // Without names, which change when a testnet is scaled.
+      // The hash leaves out the validators' names, which change when a testnet is scaled.
       genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
       initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
       keep: [LAST_SIGNATURE],
@@ -140,7 +147,7 @@ function setupInput({
 
 const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
 
-/** What differs from the files that the program's `init` writes. */
+/** Returns the settings that differ from the files that the program's `init` writes. */
 function settingsOf(
   { listen, outerHost, firstSnapshotHeight }: ClientNode<Port>,
   chainId: string,
@@ -153,7 +160,7 @@ function settingsOf(
     priv_validator_state_file: LAST_SIGNATURE,
     // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
     rpc: { pprof_laddr: '', max_request_batch_size: TRANSFERS_PER_REQUEST },
-    // A program may turn these off to save space. Only they tell whether a transfer succeeded.
+    // A program may turn the index and the results off to save space, but only they tell whether a transfer succeeded.
     tx_index: { indexer: 'kv' },
     storage: { discard_abci_responses: false },
   }
@@ -165,7 +172,7 @@ function settingsOf(
       api: { enable: true, address: `tcp://${host}:${rest}` },
       grpc: { enable: true, address: `${grpcHost}:${grpc}` },
       'grpc-web': { enable: false },
-      // The setup turns it on if the program has an EVM. Any other ignores it.
+      // The setup turns this server on if the program has an EVM. Any other program ignores the section.
       'json-rpc': { address: `${host}:${listen['evm-rpc']}`, 'ws-address': `${host}:${listen['evm-websocket']}` },
       ...(firstSnapshotHeight && { 'state-sync': SNAPSHOTS }),
     },

@@ -1,10 +1,11 @@
-// What a Cosmos SDK chain with an EVM needs. The files that its `init` writes show that it has one. Pure.
+// Adapts the setup to a Cosmos SDK chain with an EVM. The files that the program's `init` writes show whether it has
+// one. Pure.
 
 import { valueAt } from '../../../api/parsing/explain.ts'
 import { type ConfigLayer, mergeLayers } from '../../../api/testnet/config-layers.ts'
 import type { CosmosGenesis } from './genesis.ts'
 
-/** The decimals of ether, which Ethereum's tools assume. */
+/** Ether has this many decimals, which Ethereum's tools assume. */
 const DECIMALS = 18
 export const EVM_COIN = 10n ** BigInt(DECIMALS)
 
@@ -24,9 +25,10 @@ export function withCoinMetadata(genesis: CosmosGenesis, base: string): CosmosGe
   return mergeLayers(genesis, { app_state: { bank: { denom_metadata: [...listed, metadata] } } }) as CosmosGenesis
 }
 
-/** Returns the changes to the program's app.toml and config.toml, whose texts these are. */
+/** Returns the changes to the program's app.toml and config.toml, given their present texts. */
 export function evmSettings(appConfig: string, cometConfig: string): { app: ConfigLayer; comet: ConfigLayer } {
-  // Where CometBFT can leave the pool to the application, an EVM with a pool refuses to start without that.
+  // If CometBFT can leave the mempool to the application, an EVM with its own pool refuses to start without that
+  // setting.
   const hasOwnPool = /^\[evm\.mempool\]/m.test(appConfig) && /^#.*"app"/m.test(cometConfig)
   return {
     app: { 'json-rpc': { enable: true } },

@@ -1,9 +1,11 @@
 // Gives the validators of a testnet all voting power in the exported state of a Cosmos SDK chain (ADR 25). Pure.
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { z } from 'zod'
 import { mergeLayers } from '../../../api/testnet/config-layers.ts'
+import { required } from '../../../foundation/required.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { CosmosGenesis } from './genesis.ts'
 
@@ -36,29 +38,30 @@ type ExportedValidator = ExportedState['staking']['validators'][number]
 
 interface OwnValidator {
   readonly name: string
-  /** The address of its operator's account. */
+  /** The address of the operator's account. */
   readonly operator: string
-  /** Its ed25519 key, in hex. */
+  /** The validator's ed25519 key, in hex. */
   readonly publicKey: string
 }
 
 /**
- * Returns the export with only our validators in the active set, and those of ours that it lacks, which each need a gentx. A validator
- * whose operator is ours keeps its stake and gets our consensus key. Every other is jailed, and keeps its delegations and rewards.
- * @throws SetupError
+ * Returns the export with only the testnet's validators in the active set. `lacking` lists those of them that the
+ * export does not have, which each need a gentx. An exported validator whose operator is ours keeps its stake and gets
+ * our consensus key. Every other one is jailed, and keeps its delegations and rewards.
+ * @throws SetupError if the export cannot be used
  */
 export function withOwnValidators<Own extends OwnValidator>(
   exported: CosmosGenesis,
-  own: readonly Own[],
+  ownValidators: readonly Own[],
 ): { genesis: CosmosGenesis; lacking: Own[] } {
   const { staking, bank } = readState(exported)
-  const prefix = bech32.decodeToBytes(own[0]!.operator).prefix
+  const prefix = bech32.decodeToBytes(required(ownValidators[0], 'the first validator').operator).prefix
   checkPrefix(bank, prefix)
-  const byOperator = new Map(own.map(each => [bytesOf(each.operator), each]))
+  const byOperator = new Map(ownValidators.map(each => [bytesOf(each.operator), each]))
   const ownerOf = ({ operator_address }: ExportedValidator) => byOperator.get(bytesOf(operator_address))
-  for (const validator of staking.validators) if (!ownerOf(validator)) checkKeyIsFree(validator, own)
+  for (const validator of staking.validators) if (!ownerOf(validator)) checkKeyIsFree(validator, ownValidators)
   const adopted = new Set(staking.validators.map(ownerOf))
-  const lacking = own.filter(each => !adopted.has(each))
+  const lacking = ownValidators.filter(each => !adopted.has(each))
 
   // Only one module may name the first validators. With a gentx that is genutil, which bonds all that are not jailed.
   const leaving = new Set(
@@ -97,7 +100,7 @@ export function withOwnValidators<Own extends OwnValidator>(
     },
     bank: { balances: withAdded(withdrawn, pool('not_bonded_tokens_pool'), denom, moved) },
   }
-  // Without a list of its own, CometBFT takes that of the application.
+  // If the genesis has no list of validators for CometBFT, it takes the application's list.
   const consensus = 'consensus_params' in exported ? { validators: [] } : { consensus: { validators: [] } }
   return { genesis: mergeLayers(exported, { app_state }, consensus) as CosmosGenesis, lacking }
 }
@@ -119,8 +122,11 @@ function checkPrefix({ balances }: ExportedState['bank'], prefix: string): void 
     )
 }
 
-function checkKeyIsFree({ operator_address, consensus_pubkey }: ExportedValidator, own: readonly OwnValidator[]): void {
-  const same = own.find(each => base64Of(each) === consensus_pubkey.key)
+function checkKeyIsFree(
+  { operator_address, consensus_pubkey }: ExportedValidator,
+  ownValidators: readonly OwnValidator[],
+): void {
+  const same = ownValidators.find(each => base64Of(each) === consensus_pubkey.key)
   if (same)
     throw new SetupError(
       `in ${EXPORT_FIELD}, the key of ${same.name} belongs to another operator, ${operator_address}`,

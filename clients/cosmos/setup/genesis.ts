@@ -1,14 +1,16 @@
 // Changes the genesis that the `init` of a Cosmos SDK program wrote. Pure.
+
 import { z } from 'zod'
 import { didYouMean, valueAt } from '../../../api/parsing/explain.ts'
 import { type ConfigLayer, mergeLayers } from '../../../api/testnet/config-layers.ts'
+import { required } from '../../../foundation/required.ts'
 import { USUAL_EVIDENCE_FIELDS } from '../../cometbft/spec.ts'
 import { SetupError } from '../../setup/error.ts'
 import { COIN, USUAL_PARAMETERS, VOTING_SECONDS } from '../spec.ts'
 
 export const CHANGES_FIELD = 'spec.chain.cosmos.genesis'
 
-/** The modules that Trellis needs. Everything else passes through. */
+/** This checks only the modules that Trellis needs. Everything else passes through. */
 const genesisSchema = z.looseObject({
   chain_id: z.string(),
   app_state: z.looseObject({
@@ -24,7 +26,7 @@ const genesisSchema = z.looseObject({
 export type CosmosGenesis = z.infer<typeof genesisSchema>
 
 export interface GenesisChanges {
-  /** Milliseconds since the epoch. */
+  /** The time of the genesis, in milliseconds since the epoch. */
   readonly time: number
   readonly maxBlockBytes: number
   /** The fields from the testnet's file. */
@@ -33,7 +35,10 @@ export interface GenesisChanges {
   readonly isExport?: true
 }
 
-/** Returns the genesis with the changes. @throws SetupError that names the field, if the result is none that Trellis can use */
+/**
+ * Returns the genesis with the changes.
+ * @throws SetupError that names the field, if Trellis cannot use the result
+ */
 export function changedGenesis(
   initial: ConfigLayer,
   { time, maxBlockBytes, fields, isExport }: GenesisChanges,
@@ -44,7 +49,7 @@ export function changedGenesis(
       `the program's genesis has no ${lacking.path.join('.')}, and Trellis needs the SDK's modules auth, bank, staking and genutil`,
       'run other chains with `protocol: exec`',
     )
-  // The SDK ignores what it does not know at these two levels.
+  // The SDK silently ignores unknown fields at these two levels, so a misspelled one is reported here.
   for (const path of [[], ['app_state']]) {
     const known = Object.keys(valueAt(initial, path) ?? {})
     const unknown = Object.keys(valueAt(fields, path) ?? {}).find(name => !known.includes(name))
@@ -52,7 +57,7 @@ export function changedGenesis(
     const fix = didYouMean(unknown, known) ?? `write one of ${known.join(', ')}`
     throw new SetupError(`${[CHANGES_FIELD, ...path, unknown].join('.')} is not in the program's genesis`, fix)
   }
-  // Evidence is part of a block.
+  // Evidence must fit into a block.
   const params = {
     block: { max_bytes: String(maxBlockBytes) },
     evidence: { max_bytes: String(Math.min(maxBlockBytes, 1_048_576)), ...(!isExport && USUAL_EVIDENCE_FIELDS) },
@@ -67,7 +72,7 @@ export function changedGenesis(
     mergeLayers(initial, isExport ? {} : usualPeriods(initial), own, fields),
   )
   if (data) return data
-  const { path, message } = error.issues[0]!
+  const { path, message } = required(error.issues[0], 'the first issue of an invalid genesis')
   throw new SetupError(`${[CHANGES_FIELD, ...path].join('.')}: ${message}`, 'correct or remove it')
 }
 
@@ -115,7 +120,7 @@ export function withAccounts(
   return mergeLayers(genesis, { app_state }) as CosmosGenesis
 }
 
-/** Yields account numbers that none of the accounts has. Those of an export have gaps. */
+/** Yields account numbers that none of the accounts has. The numbers in an export have gaps. */
 function* freeNumbers(accounts: readonly unknown[]): Generator<string, never> {
   const taken = new Set(accounts.map(account => numberIn(account, 'account_number')))
   for (let number = accounts.length; ; number++) if (!taken.has(String(number))) yield String(number)
@@ -125,7 +130,10 @@ function* freeNumbers(accounts: readonly unknown[]): Generator<string, never> {
 const numberIn = (account: unknown, field: 'account_number' | 'sequence'): string =>
   new RegExp(`"${field}":"?(\\d+)`).exec(JSON.stringify(account))?.[1] ?? '0'
 
-/** Returns the flags with which this account signs a gentx. Only in a chain that begins at height 1 is its number not signed. */
+/**
+ * Returns the flags with which this account signs a gentx. The account number is part of the signature, except in a
+ * chain that begins at height 1.
+ */
 export function signerFlags({ initial_height, app_state }: CosmosGenesis, address: string): string[] {
   const account = app_state.auth.accounts.find(each => JSON.stringify(each).includes(`"${address}"`)) ?? {}
   const number = Number(initial_height) > 1 ? numberIn(account, 'account_number') : '0'
@@ -141,7 +149,7 @@ export function gasPriceOf(
 ): string | undefined {
   const coinAt = (module: string, path: readonly (string | number)[], amount: string, denom: string): string =>
     [amount, denom].map(field => valueAt(state, [module, 'params', ...path, field])).join('')
-  // The module of an EVM has the same name as the other, and other fields.
+  // The fee module of an EVM is also called feemarket, but has other fields.
   const market = (field: string): unknown => valueAt(state, ['feemarket', 'params', field])
   const [evmPrice] = [market('min_gas_price'), !market('no_base_fee') && market('base_fee')]
     .filter(price => typeof price === 'string')

@@ -1,11 +1,13 @@
 // Makes the genesis of a Cosmos SDK chain with the chain's own program, which alone knows its modules, addresses and defaults. The
 // nodes also get its default configuration, and a keyring with the keys of all operators.
+
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
 import { DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ConfigLayer } from '../../../api/testnet/config-layers.ts'
+import { required } from '../../../foundation/required.ts'
 import { parseKeepingNumbers, patchFile } from '../../presets/files.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { Recipe, RecipeParts } from '../../setup/recipe.ts'
@@ -28,12 +30,12 @@ import { CHANGES_FIELD, type CosmosGenesis, changedGenesis, gasPriceOf, signerFl
 const GENESIS_FILE = 'config/genesis.json'
 const APP_FILE = 'config/app.toml'
 const COMET_FILE = 'config/config.toml'
-/** Every node has its own. */
+/** These files are removed from the shared result, because every node has its own. */
 const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'data']
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
 /** The files of a setup have at most 64 MiB (archive.ts). */
 const MAX_EXPORT_MEBIBYTES = 60
-/** A balance in units of the stake: a thousand times the largest weight. */
+/** Each account gets this many times the stake, which is a thousand times the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
 /** In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default of 200,000. */
 const GENTX_GAS = 1_000_000
@@ -53,9 +55,12 @@ export const setUpCosmos: Recipe = async parts => {
   const exported = parts.file && { ...readExport(parts.file), chain_id: input.chainId }
 
   const initial = init(parts, input.chainId)
-  // While the program runs.
+  // The keys are derived while `init` runs.
   const ownKeys = [...workloadKeys(), ...loadKeys].map(key => Uint8Array.fromHex(key))
-  const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(cosmosPublicKey)]
+  const publicKeys = [
+    ...userKeys().map(({ publicKey }) => required(publicKey, 'the public key of an account')),
+    ...ownKeys.map(cosmosPublicKey),
+  ]
   const usual = await initial
   const changed = changedGenesis(exported || usual, { ...input, fields: settings.genesis ?? {} })
   const appConfig = readFileSync(path(APP_FILE), 'utf8')
@@ -68,16 +73,17 @@ export const setUpCosmos: Recipe = async parts => {
   writeFileSync(path(APP_FILE), `${priceLine}\n${appConfig.replace(MINIMUM_PRICES, '')}`)
   if (evmDenom) configureEvm(parts.folder)
 
-  const own = await forEach(validators, async (each, index) => ({
+  const operated = await mapInParallel(validators, async (each, index) => ({
     ...each,
     operator: await addOperatorKey(parts, each, index),
   }))
-  const prefix = own[0]!.operator.slice(0, own[0]!.operator.lastIndexOf('1'))
-  const { genesis, lacking } = exported ? withOwnValidators(changed, own) : { genesis: changed, lacking: own }
+  const firstOperator = required(operated[0], 'the first validator').operator
+  const prefix = firstOperator.slice(0, firstOperator.lastIndexOf('1'))
+  const { genesis, lacking } = exported ? withOwnValidators(changed, operated) : { genesis: changed, lacking: operated }
   const others = new Set([COIN.exec(gasPrice ?? '')?.[2] ?? denom, evmDenom ?? denom]).difference(new Set([denom]))
   const denoms: ChainFacts['denoms'] = [denom, ...others]
   const addresses = [
-    ...own.map(({ operator }) => operator),
+    ...operated.map(({ operator }) => operator),
     ...publicKeys.map(key => bech32Address(key, prefix)),
     ...(evmDenom ? await evmAccounts(prefix) : []).map(({ cosmosAddress }) => cosmosAddress),
   ]
@@ -85,7 +91,9 @@ export const setUpCosmos: Recipe = async parts => {
   const balance = (evmDenom && stake < EVM_COIN ? EVM_COIN : stake) * BALANCE_STAKES
   const funded = withAccounts(evmDenom ? withCoinMetadata(genesis, evmDenom) : genesis, addresses, denoms, balance)
   write(GENESIS_FILE, funded)
-  funded.app_state.genutil.gen_txs = await forEach(lacking, each => signGentx(parts, each, funded, stake, gasPrice))
+  funded.app_state.genutil.gen_txs = await mapInParallel(lacking, each =>
+    signGentx(parts, each, funded, stake, gasPrice),
+  )
   write(GENESIS_FILE, funded)
 
   const facts: ChainFacts = {
@@ -100,7 +108,10 @@ export const setUpCosmos: Recipe = async parts => {
   for (const file of NODE_FILES) rmSync(path(file), { recursive: true, force: true })
 }
 
-/** @throws SetupError */
+/**
+ * Reads an exported state.
+ * @throws SetupError if the file is missing, too large or no export
+ */
 function readExport(file: string): ConfigLayer {
   const stats = statSync(file, { throwIfNoEntry: false })
   if (!stats?.isFile())
@@ -154,7 +165,10 @@ async function init({ program, folder, run }: RecipeParts, chainId: string): Pro
   }
 }
 
-/** Returns its address. The operators have the mnemonic's second account, so that they share no key with applications. */
+/**
+ * Adds the key of a validator's operator, and returns its address. The operators use the mnemonic's second account, so
+ * that they share no key with applications.
+ */
 async function addOperatorKey({ program, folder, run }: RecipeParts, { name }: Validator, index: number) {
   const key = ['keys', 'add', name, '--recover', '--account', '1', '--index', String(index), '--output', 'json']
   const { stdout, stderr } = await run([program, ...key, ...KEYRING, '--home', folder], `${DEVELOPER_MNEMONIC}\n`)
@@ -189,7 +203,7 @@ async function signGentx(
     JSON.stringify(key),
     '--output-document',
     file,
-    // These two become the memo, which must be the same whenever the setup runs.
+    // These two flags become the memo, which must be the same whenever the setup runs.
     '--node-id',
     '0',
     '--ip',
@@ -223,8 +237,11 @@ async function signGentx(
 const withoutLogQuotes = (text: string): string =>
   text.replace(/\berr="(.*)"$/, (_, quoted: string) => quoted.replaceAll(/\\(["\\])/g, '$1'))
 
-/** Runs one step on each core. After a failure it starts no more, and rejects when those that run have ended. */
-async function forEach<Each extends Validator, Result>(
+/**
+ * Runs `step` for each validator, one per core at a time. After a failure it starts no more, and rejects when the
+ * running steps have ended.
+ */
+async function mapInParallel<Each extends Validator, Result>(
   validators: readonly Each[],
   step: (validator: Each, index: number) => Promise<Result>,
 ): Promise<Result[]> {

@@ -1,4 +1,5 @@
-// How the observer reads an execution client: like any client of Ethereum, but it must show what its node has chosen.
+// Reads an execution client for the observer. It is read like any client of Ethereum, but it must also show the blocks
+// that its consensus node has chosen.
 import type { ChainApi, ChainApiParts } from '../../observer/chain-api.ts'
 import { ethereumApi } from '../api.ts'
 import { prefixedHash } from '../beacon-requests.ts'

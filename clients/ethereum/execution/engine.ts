@@ -1,4 +1,5 @@
-// The node's execution port over the engine API of Ethereum (execution-apis, engine/paris.md to osaka.md).
+// Lets the built-in node build and execute its blocks in an execution client, over the engine API of Ethereum. Source:
+// execution-apis, engine/paris.md to osaka.md.
 
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
@@ -6,6 +7,7 @@ import { REFUSED_BLOCK } from '../../../api/observing/executed-block.ts'
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { firstWhere } from '../../../foundation/async/first-where.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { required } from '../../../foundation/required.ts'
 import type {
   ExecutionPort,
   Payload,
@@ -27,9 +29,9 @@ import {
 } from './payload.ts'
 import type { SnapSync } from './snap-sync.ts'
 
-/** Executed blocks that are remembered, which saves two calls for each new block. */
+/** This many executed blocks are remembered, which saves two calls for each new block. */
 const MAX_EXECUTED = 64
-/** geth moves its head back to an ancestor by at most so many blocks at a time (`--engine.maxreorgdepth`). */
+/** geth moves its head back to an ancestor by at most this many blocks at a time (`--engine.maxreorgdepth`). */
 const MAX_REWIND_BLOCKS = 32
 const MAX_HEIGHT = 2 ** 32
 
@@ -44,6 +46,7 @@ type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'blockNumber' | 'times
 /** Block hashes with `0x`, by the tags under which the client shows these blocks. */
 export type TaggedBlocks = Readonly<Record<'latest' | 'safe' | 'finalized', string>>
 
+/** Builds and executes payloads in the client, and keeps the client's head at the block that the node has chosen. */
 export class ExecutionEngine implements ExecutionPort {
   readonly transactionIds = payloadTransactionIds
   readonly #rpc: Pick<PatientRpc, 'ask' | 'attempt'>
@@ -55,22 +58,23 @@ export class ExecutionEngine implements ExecutionPort {
   #genesis: PayloadHeader | undefined
   #started: Promise<void> | undefined
   #hasLostClient = false
-  /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
+  /** This is the fork choice that the client has confirmed. It is undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
   /**
-   * Open from a start of the client, or a move of its head to an old block, until the next fork choice. Each change
-   * replaces it.
+   * On a *detour*, the client's head may differ from its node's. One is open from a start of the client, or a move of
+   * its head to an old block, until the next fork choice. Each change replaces the object, so a caller can compare it
+   * before and after a request.
    */
   detour = { isOpen: true }
   /** Whether the client has taken a fork choice, or has answered and cannot get one yet because of its snap sync. */
   hasStarted = false
-  /** Why the client did not build the last payload that it was asked for. */
+  /** This says why the client did not build the last payload that it was asked for. */
   #buildFailure: string | undefined
   #mismatch: string | undefined
 
   /**
-   * `onRefusal`: the client refuses a block that a validator has signed. `restart` shuts the client down and starts it again.
-   * `lastForkHeight`: that of the calendar's last fork at a height.
+   * `onRefusal` is called when the client refuses a block that a validator has signed. `restart` shuts the client down
+   * and starts it again. `lastForkHeight` is the height of the calendar's last fork that is given as a height.
    */
   constructor(
     rpc: PatientRpc,
@@ -89,12 +93,15 @@ export class ExecutionEngine implements ExecutionPort {
     this.#onRefusal = onRefusal
   }
 
-  /** What is wrong with the client at this moment. */
+  /** Returns what is wrong with the client at this moment, if anything. */
   get failure(): string | undefined {
     return this.#mismatch ?? this.#buildFailure
   }
 
-  /** Compares the blocks that the client shows with its confirmed fork choice. One without a hash is the genesis. */
+  /**
+   * Compares the blocks that the client shows with its confirmed fork choice, and sets `failure` if they differ. A
+   * block without a hash is the genesis.
+   */
   compare(shown: Record<'latest' | 'finalized', Partial<BlockRef> | undefined>): void {
     if (!this.chosen) return
     this.#mismatch = undefined
@@ -132,16 +139,16 @@ export class ExecutionEngine implements ExecutionPort {
     const isBeforeFork = Number(below.blockNumber) + 1 < this.#lastForkHeight
     const attributes = {
       timestamp: quantity(Math.max(Number(below.timestamp) + 1, isBeforeFork ? 0 : Math.floor(timestamp / 1_000))),
-      // There is no beacon chain. Every node knows this value, and each block has another.
+      // There is no beacon chain, so the parent's hash stands in. Every node knows it, and it differs for each block.
       prevRandao: below.blockHash,
       parentBeaconBlockRoot: below.blockHash,
       suggestedFeeRecipient: feeRecipient(producer),
       withdrawals: [],
     }
-    /** `null`: the client selects them. */
+    /** Builds a payload with these transactions. With `null`, the client selects them. */
     const buildWith = async (transactions: readonly string[] | null): Promise<Payload | undefined> => {
-      const given = [below.blockHash, attributes, transactions, null]
-      const built = await this.#rpc.attempt(builtPayloadSchema, 'testing_buildBlockV1', ...given)
+      const params = [below.blockHash, attributes, transactions, null]
+      const built = await this.#rpc.attempt(builtPayloadSchema, 'testing_buildBlockV1', ...params)
       this.#buildFailure = built instanceof EthereumError ? built.message : undefined
       if (built instanceof EthereumError) return undefined
       const payload = encodePayload(built)
@@ -208,7 +215,10 @@ export class ExecutionEngine implements ExecutionPort {
     return this.#started
   }
 
-  /** After its start, geth does not move along its stored chain until its own head was confirmed (eth/catalyst/api.go). */
+  /**
+   * Confirms the client's own head to it. After a start, geth does not move along its stored chain until that is done
+   * (eth/catalyst/api.go).
+   */
   async #confirmHead(): Promise<void> {
     await this.#snapSync?.run(async () => {
       const height = Number((await this.#headerAt('latest')).blockNumber)
@@ -240,14 +250,15 @@ export class ExecutionEngine implements ExecutionPort {
     { blobHashes, executionRequests, ...fields }: ExecutionPayload,
     parent: PayloadHeader,
   ): Promise<PayloadStatus> {
-    const given = [fields, blobHashes, fields.parentHash, ...(executionRequests ? [executionRequests] : [])]
+    const params = [fields, blobHashes, fields.parentHash, ...(executionRequests ? [executionRequests] : [])]
     // The client refuses a version that does not belong to the fork of the block.
     const method = executionRequests ? 'engine_newPayloadV4' : 'engine_newPayloadV3'
-    const send = (): Promise<PayloadStatus> => this.#rpc.attempt(statusSchema, method, ...given).then(errorAsRefusal)
+    const send = (): Promise<PayloadStatus> => this.#rpc.attempt(statusSchema, method, ...params).then(errorAsRefusal)
     const first = await send()
     if (first.status === 'VALID' || first.status === 'INVALID') return first
-    // The client lacks the state of the parent, or that of its head: geth keeps 128 states on top of each other. It computes the
-    // state of a block that becomes its head. The next `choose` moves the head back, because that may execute a whole branch again.
+    // The client lacks the state of the parent, or that of its head, because geth keeps only 128 states on top of each
+    // other. It computes the state of a block that becomes its head, so the parent is made the head. Moving the head
+    // back is left to the next `choose`, because that may execute a whole branch again.
     await this.#rewindTowards(parent)
     const isHead = (await this.#headerAt('latest')).blockHash === parent.blockHash
     const height = Number(parent.blockNumber)
@@ -256,7 +267,10 @@ export class ExecutionEngine implements ExecutionPort {
     return await send()
   }
 
-  /** If the block is an ancestor of the client's head, moves the head so near to it that one more fork choice reaches it. */
+  /**
+   * If the block is an ancestor of the client's head, moves the head near enough to it that one more fork choice
+   * reaches it.
+   */
   async #rewindTowards({ blockHash, blockNumber }: PayloadHeader): Promise<void> {
     const from = Number((await this.#headerAt('latest')).blockNumber) - MAX_REWIND_BLOCKS
     if (from <= Number(blockNumber) || (await this.#headerAt(blockNumber)).blockHash !== blockHash) return
@@ -264,7 +278,7 @@ export class ExecutionEngine implements ExecutionPort {
       await this.#moveHead((await this.#headerAt(quantity(height))).blockHash)
   }
 
-  /** Leaves the checkpoints as they are. */
+  /** Moves the client's head, and leaves its safe and finalized blocks as they are. */
   async #moveHead(latest: string): Promise<void> {
     this.detour = { isOpen: true }
     await this.#forkchoiceUpdated({ latest, safe: ZERO_HASH, finalized: ZERO_HASH })
@@ -278,7 +292,7 @@ export class ExecutionEngine implements ExecutionPort {
 
   /** Returns the header of a block that the client has. */
   async #headerOf(payload: PayloadOrGenesis): Promise<PayloadHeader> {
-    if (payload !== 'genesis') return decodePayload(payload)!
+    if (payload !== 'genesis') return required(decodePayload(payload), 'the decoded payload of a stored block')
     this.#genesis ??= await this.#headerAt(quantity(0))
     return this.#genesis
   }

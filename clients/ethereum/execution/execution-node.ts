@@ -1,5 +1,5 @@
-// A node of Trellis' own chain as the consensus layer of an execution client. A `ClientLife` runs and observes that
-// client like any other, with the node's events and under its link rows.
+// Runs a built-in node as the consensus layer of an execution client, such as geth. A `ClientLife` runs and observes
+// that client like any other. The client shares the node's events and link rules.
 
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import type { ExecutionConfig } from '../../../api/configs/execution-config.ts'
 import type { SidecarRoster } from '../../../api/configs/sidecar-config.ts'
 import { WIPE_FILE } from '../../../api/control/wipe.ts'
 import { StandingLoad } from '../../../chaos/workload/standing-load.ts'
+import { required } from '../../../foundation/required.ts'
 import { Node } from '../../../node/node.ts'
 import type { NodeReader } from '../../../runtime/http/view.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
@@ -28,13 +29,13 @@ import { SnapSync } from './snap-sync.ts'
 import { executionView } from './view.ts'
 import { type CarryingBlock, executionWallet } from './wallet.ts'
 
-/** One shutdown stores the state of the client, unless a fault hits it. */
+/** The client is restarted at most this often to store its state. One shutdown is enough, unless a fault hits it. */
 const MAX_RESTARTS = 3
 
 export interface ExecutionNodeParts {
   readonly config: ExecutionConfig
   readonly log: Log
-  /** Ends the process, when the client has ended or hangs. */
+  /** Ends the process. It is called when the client has ended or hangs. */
   readonly onEnd: (end: ClientEnd) => never
 }
 
@@ -47,8 +48,8 @@ export class ExecutionNode {
   readonly #snapSync: SnapSync | undefined
   readonly #node: Node
   readonly #load: StandingLoad | undefined
-  /** The view of the node without its client, once it has started. */
-  #own: NodeReader | undefined
+  /** This is the view of the node without its client. It is set once the node has started. */
+  #nodeView: NodeReader | undefined
   #restarts = 0
 
   constructor(parts: ExecutionNodeParts) {
@@ -95,22 +96,27 @@ export class ExecutionNode {
         },
         unsupported: () => host().unsupported(),
         apply: faults => host().apply(faults),
-        hasRunUnwatched: () => host().hasRunUnwatched!(),
+        hasRunUnwatched: () => required(host().hasRunUnwatched, "the host's `hasRunUnwatched`")(),
         counters: () => host().counters(),
-        handOver: atExit => host().handOver!(atExit),
+        handOver: atExit => required(host().handOver, "the host's `handOver`")(atExit),
       },
       adminRoutes,
       yieldLoad: ms => this.#load?.yieldFor(ms),
-      view: own => {
-        this.#own = own
-        return executionView(own, { client: this.#life.view, failure, snapSync: this.#snapSync })
+      view: nodeView => {
+        this.#nodeView = nodeView
+        return executionView(nodeView, { client: this.#life.view, failure, snapSync: this.#snapSync })
       },
     })
     const { events, links } = this.#node
     events.subscribe(({ event }) => event.kind === 'exit' && event.process === client.name && engine.loseClient())
-    // The node syncs its client and sends the load. The observer would also do both.
+    // These two settings are removed, because the node syncs its client and sends the load. Otherwise the observer
+    // would do both too.
     const { stateSync: _sync, load, ...observed } = client
-    const { peerId, p2p } = config.nodes.find(({ name }) => name === config.name)!
+    const { peerId, p2p } = required(
+      config.nodes.find(({ name }) => name === config.name),
+      'node',
+      config.name,
+    )
     this.#life = new ClientLife({
       ...parts,
       node: podProcess,
@@ -120,7 +126,8 @@ export class ExecutionNode {
       observe: observeQuietly,
     })
     adminRoutes.use(this.#life.commandRoutes())
-    adminRoutes.use(codeRoutes(this.#life.host.code!))
+    const { code } = this.#life.host
+    if (code) adminRoutes.use(codeRoutes(code))
     adminRoutes.use(walletRoutes(executionWallet(this.#life.wallet(), engine, id => this.#findBlock(id))))
     if (!load) return
     const wallet = executionWallet(this.#life.wallet(load), engine, id => this.#findBlock(id))
@@ -128,22 +135,28 @@ export class ExecutionNode {
       ...load,
       wallet: () => wallet,
       blockIntervalMs: config.genesis.blockIntervalMs,
-      isReady: () => this.#life.view.ready() && this.#own!.ready(),
-      recent: () => this.#own!.status().recent,
+      isReady: () => this.#life.view.ready() && required(this.#nodeView, 'the view of the node').ready(),
+      recent: () => required(this.#nodeView, 'the view of the node').status().recent,
       metrics: this.#node.metrics,
       log,
     })
   }
 
   async #findBlock(id: string | number): Promise<CarryingBlock | undefined> {
-    const block = await this.#own?.block(id)
+    const block = await this.#nodeView?.block(id)
     if (!block || block.height === 0) return undefined
     const bytes = await this.#node.payloadOf(block.hash)
     const payload = bytes && decodePayload(bytes)
-    return payload ? { hash: block.hash, parent: block.parents[0]!, payloadHash: payload.blockHash } : undefined
+    return payload
+      ? {
+          hash: block.hash,
+          parent: required(block.parents[0], 'the parent of block', block.hash),
+          payloadHash: payload.blockHash,
+        }
+      : undefined
   }
 
-  /** Throws as `Node.start` does. */
+  /** Starts the client, and then the node. Throws as `Node.start` does. */
   async start(): Promise<void> {
     await this.#life.host.startWatch()
     this.#rpc.removeEmptySecret()
@@ -172,7 +185,7 @@ export class ExecutionNode {
     return this.#parts.config.client.stopTimeoutMs
   }
 
-  /** The node first: its last imports need the client. */
+  /** Stops the node first, because its last imports need the client. */
   async stop(): Promise<void> {
     await this.#life.connections.stop()
     this.#snapSync?.stop()
@@ -181,7 +194,10 @@ export class ExecutionNode {
     clientReportFile(this.#parts.config.dataDir).write({ exits: await this.#life.stopClient() })
   }
 
-  /** Node and client each remove the request from their own folder when they have deleted their chain. */
+  /**
+   * Copies a request for a wipe into the client's folder. The node and the client each remove the request from their
+   * own folder when they have deleted their chain.
+   */
   #passOnWipe(): void {
     const { dataDir, clientDir } = this.#parts.config
     const request = join(dataDir, WIPE_FILE)

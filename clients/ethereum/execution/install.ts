@@ -6,7 +6,7 @@ import { filesOfProgram, installBundle } from '../../sidecar/install.ts'
 /** Installs the bundle of the node, as `installBundle` does. */
 export function installNode(folder: string): void {
   installBundle(folder, [...filesOfProgram('execution'), 'signature-worker.js', 'node_modules'])
-  // In an image of Alpine this package looks only for a build for musl, although Node.js runs with our C library there.
+  // On Alpine, sodium-native looks only for a musl build, although Node.js runs with our own C library there.
   const build = join(folder, 'node_modules/sodium-native/prebuilds', `linux-${process.arch}`)
   cpSync(build, `${build}-musl`, { recursive: true })
 }

@@ -1,5 +1,5 @@
-// The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process group.
-// Exit codes: those of a node, and 3 when the client cannot be started, 1 when it has ended.
+// The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process
+// group. The exit codes are those of a node, plus 3 if the client cannot be started and 1 if it has ended.
 
 import { executionConfigSchema } from '../../../api/configs/execution-config.ts'
 import { sidecarRosterSchema } from '../../../api/configs/sidecar-config.ts'

@@ -6,12 +6,15 @@ import { steadyNow } from '../../../runtime/clock.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from '../rpc.ts'
 
 const RETRY_MS = 200
-/** The engine API allows a call so long (execution-apis, engine/paris.md). */
+/** The engine API allows a call this much time (execution-apis, engine/paris.md). */
 const FAILED_AFTER_MS = 8_000
-/** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */
+/**
+ * The node gives up after this time, because blocks and votes queue up behind a call. A client that hangs must also not
+ * go unnoticed just because it recovers.
+ */
 const GIVE_UP_AFTER_MS = { starting: 120_000, running: 16_000 }
 
-/** An error that the client gives so often in a row is its answer. */
+/** An error that the client gives this many times in a row counts as its answer. */
 const MAX_ERRORS = 5
 
 interface Call {
@@ -35,12 +38,12 @@ export class PatientRpc {
     this.#isSlowed = isSlowed
   }
 
-  /** From now on the client has less time for each call. */
+  /** Notes that the client has started. From now on it has less time for each call. */
   started(): void {
     this.#phase = 'running'
   }
 
-  /** Describes the oldest call if it has waited for too long. */
+  /** Describes the oldest open call if it has waited for too long. */
   silence(startTimeoutMs: number): string | undefined {
     const afterMs = this.#phase === 'starting' ? startTimeoutMs : FAILED_AFTER_MS
     const [oldest] = this.#waiting

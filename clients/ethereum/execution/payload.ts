@@ -11,7 +11,7 @@ const number = z.string().regex(/^0x[0-9a-f]{1,13}$/)
 
 const byteStrings = z.array(z.string().startsWith('0x'))
 
-/** The client checks the other fields. */
+/** Only these fields are parsed. The client checks the others. */
 const blockSchema = z.looseObject({
   blockHash: hash,
   parentHash: hash,
@@ -22,7 +22,10 @@ const blockSchema = z.looseObject({
 const executionPayloadSchema = blockSchema.extend({ executionRequests: byteStrings.nullish(), blobHashes: byteStrings })
 export type ExecutionPayload = z.infer<typeof executionPayloadSchema>
 
-/** The payload of a block that the client has built. Its blobs are left out, as on mainnet: they are no part of the block. */
+/**
+ * This parses the payload of a block that the client has built. The blobs are left out, because as on mainnet they are
+ * no part of the block.
+ */
 export const builtPayloadSchema = z
   .object({
     executionPayload: blockSchema,
@@ -35,15 +38,16 @@ export const builtPayloadSchema = z
     blobHashes: blobsBundle.commitments.map(versionedHash),
   }))
 
-/** EIP-4844. */
+/** Returns the versioned hash of a blob's commitment (EIP-4844). */
 const versionedHash = (commitment: string): string => `0x01${bytesToHex(sha256(bytesOf(commitment)).subarray(1))}`
 const bytesOf = (text: string): Uint8Array => Buffer.from(text.slice(2), 'hex')
 
+/** Returns whether a signed transaction is of type 3, which carries blobs. */
 export const hasBlobs = (signed: string): boolean => signed.startsWith('0x03')
 
 export const encodePayload = (fields: ExecutionPayload): Payload => Buffer.from(JSON.stringify(fields))
 
-/** Undefined for other bytes. The size of a block bounds them. */
+/** Parses a payload, and returns undefined for any other bytes. The size of a block bounds the input. */
 export function decodePayload(payload: Payload): ExecutionPayload | undefined {
   try {
     return executionPayloadSchema.parse(JSON.parse(new TextDecoder().decode(payload)))
@@ -52,6 +56,6 @@ export function decodePayload(payload: Payload): ExecutionPayload | undefined {
   }
 }
 
-/** 64 hex digits each, without `0x`. */
+/** Returns the ids of a payload's transactions, as 64 hex digits without `0x`. */
 export const payloadTransactionIds = (payload: Payload): string[] =>
   (decodePayload(payload)?.transactions ?? []).map(signed => bytesToHex(keccak_256(bytesOf(signed))))

@@ -1,5 +1,5 @@
-// The first block that an execution client refused although another one had built it. It is kept on disk until a wipe, so that
-// neither a restart nor a reorg hides that clients disagree.
+// Keeps the first block that an execution client refused although another client had built it. The reason stays on disk
+// until a wipe, so that neither a restart nor a reorg hides that clients disagree.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 

@@ -13,9 +13,12 @@ import { type EthereumRpc, ethereumBlock, ZERO_HASH } from '../rpc.ts'
 import { GETH_PIVOT_BLOCKS } from '../spec.ts'
 
 const RETRY_MS = 1_000
-/** Each new target interrupts the download, but peers serve only their last 128 states. */
+/**
+ * The target moves only after this many blocks. Each new target interrupts the download, but peers serve only their
+ * last 128 states.
+ */
 const RETARGET_BLOCKS = 16
-/** The limit is the same as for other clients (state-sync.ts). */
+/** A sync is reported as a problem after this time, which is the same as for CometBFT (cometbft/state-sync.ts). */
 const OVERDUE_MS = 30_000
 const limits = { withinMs: 1_500, maxBytes: 1_024 * 1_024 }
 
@@ -34,11 +37,11 @@ export interface SnapSyncParts {
 export class SnapSync {
   readonly #parts: SnapSyncParts
   readonly #stopped = new AbortController()
-  /** Keeps `base` over restarts. No fault touches its folder. */
+  /** This file keeps `base` over restarts. No fault touches its folder. */
   readonly #file: string
   /** geth has the final blocks up to this height, and may lack the states below it. */
   base: number
-  /** Says what the sync waits for, once it is overdue. */
+  /** This says what the sync waits for, once it is overdue. */
   problem: string | undefined
 
   constructor(parts: SnapSyncParts) {
@@ -101,7 +104,10 @@ export class SnapSync {
     return next
   }
 
-  /** Returns the status that geth answers with, or the error. geth first asks its peers for the header, so a slow answer is not its fault. */
+  /**
+   * Tells geth the target, and returns the status that it answers with, or the error. geth first asks its peers for the
+   * header, so a slow answer is not its fault.
+   */
   #announce({ hash }: Target): Promise<string> {
     const state = { headBlockHash: `0x${hash}`, safeBlockHash: ZERO_HASH, finalizedBlockHash: `0x${hash}` }
     return this.#parts.rpc.ask(answerSchema, 'engine_forkchoiceUpdatedV3', state, null).then(

@@ -7,7 +7,7 @@ import type { SnapSync } from './snap-sync.ts'
 export interface ExecutionViewParts {
   /** What the observer shows of the client. */
   readonly client: NodeReader
-  /** What is wrong with the client. */
+  /** Returns what is wrong with the client, if anything. */
   readonly failure: () => string | undefined
   readonly snapSync: Pick<SnapSync, 'problem'> | undefined
 }
@@ -20,7 +20,7 @@ export const executionView = (node: NodeReader, { client, failure, snapSync }: E
     const reason = failure()
     if (reason !== undefined) throw new HttpError('busy', reason)
     const { pid, pool, state, closedPorts, timestamps } = client.status()
-    // The accounts of the node itself never change.
+    // The node's own state root is dropped, because its accounts never change.
     const { state: _, ...status } = node.status()
     return {
       ...status,

@@ -3,6 +3,7 @@
 
 import type { QueryResult } from '../../../api/workload/operations.ts'
 import type { Wallet } from '../../../api/workload/wallet.ts'
+import { required } from '../../../foundation/required.ts'
 import type { ExecutionEngine } from './engine.ts'
 
 /** A block of the node, with the client's hash of its payload. */
@@ -12,7 +13,10 @@ export interface CarryingBlock {
   readonly payloadHash: string
 }
 
-/** `findBlock` takes a hash, or a height on the main chain. */
+/**
+ * Wraps the client's wallet so that it names the node's blocks. `findBlock` takes a hash, or a height on the main
+ * chain.
+ */
 export function executionWallet(
   client: Wallet,
   engine: Pick<ExecutionEngine, 'detour'>,
@@ -35,7 +39,7 @@ export function executionWallet(
     },
     async survey(request) {
       const { detour } = engine
-      const result = await client.survey!(request)
+      const result = await required(client.survey, "the survey of the client's wallet").call(client, request)
       // On a detour the client has other blocks at some heights for a moment, which its observer does not see.
       return result && (detour.isOpen || detour !== engine.detour) ? { ...result, blocks: [], answers: [] } : result
     },

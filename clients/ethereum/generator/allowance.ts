@@ -1,22 +1,31 @@
-// How much gas a generated transaction gets, and how much of a block all of them may take. Pure.
+// Decides how much gas a generated transaction gets, and how much of a block all of them may take. Pure.
 
 import type { ChainState } from './chain-state.ts'
 import type { EthereumContent } from './content.ts'
 
-/** Those that are signed at one height may use this share of a block. Ethereum raises its base fee above a half. */
+/**
+ * The transactions that are signed at one height may use this share of a block. Ethereum raises its base fee when a
+ * block is more than half full.
+ */
 const BLOCK_SHARE = 1 / 4
-/** Their limits may add up to this share, which leaves room for the transfers even on a chain that counts limits. */
+/**
+ * Their gas limits may add up to this share, which leaves room for the workload's transfers even on a chain that counts
+ * limits.
+ */
 const RESERVED_SHARE = 3 / 4
-/** The weight of the newest receipt in the average use. */
+/** The newest receipt has this weight in the average use of gas. */
 const NEWEST_WEIGHT = 0.05
-/** The limit of EIP-7825. */
+/** EIP-7825 allows a transaction at most this much gas. */
 const MAX_TRANSACTION_GAS = 2 ** 24
-/** Each is a little above the highest price that a fork of Ethereum has had. */
+/** Each of these amounts is a little above the highest that any fork of Ethereum has charged. */
 const INTRINSIC_GAS = { call: 25_000, creation: 60_000, byte: 70, listed: 4_000, authorization: 40_000 }
 
 const gasPerHeight = ({ blockGas }: ChainState): number => blockGas * BLOCK_SHARE
 
-/** Counts the gas that is signed at one height. Most transactions use a small part of their limit, and it learns which. */
+/**
+ * Counts the gas that is signed at one height. Most transactions use only a small part of their limit, and it learns
+ * that part from the receipts.
+ */
 export class GasAllowance {
   #reserved = 0
   readonly #average = { limit: 0, used: 0 }
@@ -34,7 +43,10 @@ export class GasAllowance {
     this.#average.used += NEWEST_WEIGHT * (used - this.#average.used)
   }
 
-  /** Whether one more transaction with this limit fits. One that is alone at its height may take more than the share. */
+  /**
+   * Returns whether one more transaction with this limit fits. The first one at a height always fits, even if it takes
+   * more than the share.
+   */
   hasRoomFor(limit: number, { blockGas }: Pick<ChainState, 'blockGas'>): boolean {
     const usedPart = this.#average.limit > 0 ? this.#average.used / this.#average.limit : 1
     const limits = this.#reserved + limit

@@ -2,16 +2,16 @@
 
 import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
-import { givenValues } from '../../generator/options.ts'
+import { configuredValues } from '../../generator/options.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
 import { hexOf } from './assembly.ts'
 import { type AbiParameter, type AbiValue, arrayOf, type OwnFunction } from './own-contracts.ts'
 import { edgeNumber, randomHex, several, sizeBetween } from './random-values.ts'
 
-/** Few enough that one call often uses what another has registered. */
+/** There are few words on purpose, so that one call often uses what another has registered. */
 const WORDS = ['alpha', 'beta', 'gamma', 'delta']
 const TIME = /deadline|expir|until|timestamp|time$/i
-/** Such an address must usually be that of the caller. */
+/** An address parameter with such a name must usually be the caller's. */
 const CALLER = /^_?from$|owner_?$|admin_?$|sender_?$/i
 const MAX_FIXED_ITEMS = 256
 
@@ -20,7 +20,10 @@ export interface ShownDraft {
   readonly values: readonly AbiValue[]
 }
 
-/** The addresses in it are the only ones that a contract is told to pay or call, besides those that it has shown. */
+/**
+ * The context in which arguments are chosen. A contract is told to pay or call only these addresses, and those that it
+ * has shown itself.
+ */
 export interface ArgumentStage {
   readonly chance: Chance
   /** The draft whose values are preferred. */
@@ -30,7 +33,7 @@ export interface ArgumentStage {
   readonly contracts: readonly string[]
 }
 
-/** `orderId`, `_order_id` and `id` name the same thing. */
+/** Returns the last word of a name, because `orderId`, `_order_id` and `id` name the same thing. */
 const lastWordOf = (name = ''): string => (name.match(/[A-Z]?[a-z]+|[A-Z]+/g)?.at(-1) ?? '').toLowerCase()
 
 const isTime = ({ name = '', type }: AbiParameter): boolean => TIME.test(name) && /^uint(?!(8|16|24)$)/.test(type)
@@ -49,7 +52,7 @@ export class ArgumentChoice {
     this.#options = options
   }
 
-  /** Takes note of what a draft has shown. */
+  /** Remembers the values that a draft has shown in its events or its result. */
   learn({ label, values }: ShownDraft): void {
     for (const value of values) for (const key of keysOf(value)) this.#shown.add(key, `{${label}.${value.name}}`)
   }
@@ -59,8 +62,8 @@ export class ArgumentChoice {
   }
 
   #valueOf(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
-    const given = givenValues(this.#options, called.type, parameter.name ?? '')
-    return given?.length ? stage.chance.pick(given) : this.#generated(called, parameter, stage)
+    const fileValues = configuredValues(this.#options, called.type, parameter.name ?? '')
+    return fileValues?.length ? stage.chance.pick(fileValues) : this.#generated(called, parameter, stage)
   }
 
   #generated(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {

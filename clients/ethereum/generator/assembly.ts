@@ -8,23 +8,26 @@
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import { opcodeBytes } from './opcodes.ts'
 
-/** Twice what geth takes in one transaction. */
+/** Code and data may have twice the bytes that geth takes in one transaction. */
 const MAX_BYTES = 256 * 1_024
 const MAX_NESTING = 16
 /** A position is pushed as two bytes. */
 const MAX_POSITION = 0xffff
 
-/** Bytes in hex, or the place for the position of a label. */
+/** A piece is either bytes in hex, or the place for the position of a label. */
 type Piece = string | { readonly label: string }
 
-/** Returns a number as so many bytes in hex, without `0x`. */
+/** Returns a number in hex, padded to `bytes`, without `0x`. */
 export const hexOf = (value: number | bigint, bytes = 32): string => value.toString(16).padStart(2 * bytes, '0')
 
 /** Returns the numbers as words of 32 bytes, in this notation. */
 export const wordsInAssembly = (...values: readonly (number | bigint)[]): string =>
   values.map(value => (BigInt(value) < 256n ? `0x00*31 0x${hexOf(value, 1)}` : `0x${hexOf(value)}`)).join(' ')
 
-/** Returns the bytes in hex, with `0x`. @throws ImpossibleDraft */
+/**
+ * Assembles a text into bytes in hex, with `0x`.
+ * @throws ImpossibleDraft if the text is malformed or too long
+ */
 export function assemble(text: string): string {
   return `0x${assembleBlock(text.split(/\s+/).filter(Boolean).values(), 0)}`
 }

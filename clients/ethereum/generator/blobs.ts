@@ -12,22 +12,29 @@ import { hexOf } from './assembly.ts'
 
 const { Fr } = bls12_381.fields
 const G1 = bls12_381.G1.Point
-/** The second point of `g1_monomial` in the result of Ethereum's KZG ceremony. */
+/** This is the second point of `g1_monomial` in the result of Ethereum's KZG ceremony. */
 const TAU_G = 'ad3eb50121139aa34db1d545093ac9374ab7bca2c0f3bf28e27c8dcd8fc7cb42d25926fc0c97b336e9f0fb35e5a04c81'
-/** The library builds large tables for the first multiple of its own generator, and none for a copy. */
+/**
+ * This is a copy of the curve's generator, because the library builds large tables for the first multiple of the
+ * original.
+ */
 const generator = G1.fromAffine(G1.BASE.toAffine())
 const firstCommitment = generator.add(G1.fromHex(TAU_G))
 /** A blob has the values of its polynomial at these 2^12 points. */
 const domain = rootsOfUnity(Fr, 7n).brp(12)
 const CELLS = 128
 
-/** 0 has a proof for each blob. 1 has one for each cell, and is the rule since Osaka. */
+/**
+ * With version 0, a sidecar has a proof for each blob. With version 1, which is the rule since Osaka, it has one for
+ * each cell.
+ */
 export type SidecarVersion = 0 | 1
 
 const commitmentOf = (blob: number): Uint8Array => firstCommitment.multiplyUnsafe(BigInt(blob)).toBytes()
 const proofOf = (blob: number): Uint8Array => generator.multiplyUnsafe(BigInt(blob)).toBytes()
 const valueAt = (blob: number, point: bigint): string => hexOf(Fr.create(BigInt(blob) * (1n + point)))
 
+/** Returns the hash by which a transaction names the blob with this number. */
 export const versionedHashOf = (blob: number): string => `0x01${hash('sha256', commitmentOf(blob)).slice(2)}`
 
 /** Returns the input of the precompile that checks the value of this blob at a point, without `0x`. */

@@ -1,4 +1,5 @@
-// The filler of an EVM chain. The treasury of the generator sends it, because no draft uses that account (ADR 22).
+// Makes the filler of an EVM chain: transactions that only take room in blocks and mempools.
+// The treasury of the generator sends them, because no draft uses that account (ADR 22).
 
 import { Transaction } from 'micro-eth-signer'
 import { type Filler, HEAVY_PER_BLOCK } from '../../generator/filling.ts'
@@ -12,7 +13,7 @@ import { readChainState } from './chain-state.ts'
 
 /** A creation with the instruction INVALID uses all its gas, and takes no time. */
 const BURNER = '0xfe'
-/** A creation needs at most so many times the gas of a payment before its first instruction. */
+/** Before its first instruction, a creation needs at most this many times the gas of a payment. */
 const CREATION_FACTOR = 3n
 /**
  * Each full block raises the base fee by an eighth. The filler stops paying at this multiple of the first price, which is

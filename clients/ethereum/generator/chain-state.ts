@@ -1,4 +1,4 @@
-// What the generator reads of the chain for each new block, and the prices that follow from it.
+// Reads the state of the chain that the generator needs at each new block, and computes prices from it.
 
 import { z } from 'zod'
 import type { EthereumAccount } from '../preset/accounts.ts'
@@ -7,7 +7,10 @@ import { ethereumAmount as amount, type BatchingRpc } from '../wallet/batches.ts
 import type { GasOffer } from '../wallet/sender.ts'
 import type { GasPrices } from './signing.ts'
 
-/** Some chains name no limit, or one that no block ever reaches. This is that of mainnet. */
+/**
+ * A block is assumed to hold at most this much gas, as on mainnet. Some chains name no limit, or one that no block ever
+ * reaches.
+ */
 const MAX_BLOCK_GAS = 60_000_000n
 
 const headSchema = z.object({
@@ -29,7 +32,7 @@ export interface ChainState {
   readonly hash: string
   readonly height: number
   readonly timeMs: number
-  /** As the header names it. */
+  /** This is the limit in the header. */
   readonly gasLimit: bigint
   /** The gas that a block can be expected to have room for. */
   readonly blockGas: number
@@ -39,7 +42,7 @@ export interface ChainState {
   readonly accounts: readonly AccountState[]
 }
 
-/** Returns the state at the node's head, which is `known` if that has not moved. */
+/** Returns the state at the node's head. If the head has not moved, it returns `known` without further requests. */
 export async function readChainState(
   rpc: BatchingRpc,
   accounts: readonly EthereumAccount[],
@@ -73,14 +76,20 @@ export async function readChainState(
   }
 }
 
-/** What gas cost before the first generated transaction. A node's suggestion follows what was paid, so it is asked once. */
+/**
+ * What gas cost before the first generated transaction. The node is asked only once, because its suggestion follows
+ * what was paid.
+ */
 export interface FirstPrices {
   readonly baseFee: bigint
   /** What a transaction must offer above the base fee. Without a base fee, that is the whole price. */
   readonly tip: bigint
 }
 
-/** `offer`: what a transfer of the workload offers. `suggested`: the node's answer to `eth_gasPrice`. */
+/**
+ * Returns the first prices, from the offer for a transfer of the workload and the node's answer to `eth_gasPrice`
+ * (`suggested`).
+ */
 export function firstPricesOf({ price, tip }: GasOffer, suggested: bigint, { baseFee }: ChainState): FirstPrices {
   if (tip === undefined) return { baseFee, tip: price - baseFee }
   // Some chains have a lowest price besides the base fee.
@@ -93,7 +102,10 @@ export function pricesAt({ baseFee, blobFee }: ChainState, { tip }: FirstPrices,
   return { most: factor * most, tip: factor * tip, mostForBlobs: factor * (2n * blobFee + most + 1n) }
 }
 
-/** Returns why nothing is generated now, because it could crowd out the transfers of the workload or make them dear. */
+/**
+ * Returns why nothing is generated now, if more transactions could crowd out the workload's transfers or make them
+ * expensive.
+ */
 export function whyCrowded({ gasUsed, blockGas, baseFee }: ChainState, first: FirstPrices): string | undefined {
   if (gasUsed > blockGas / 2) return 'the newest block is more than half full'
   return 2n * baseFee > 3n * first.baseFee + first.tip ? 'the base fee has risen' : undefined

@@ -4,15 +4,15 @@ import { z } from 'zod'
 import type { Draft } from '../../../api/workload/generator.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 
-/** The types of transactions. `unprotected` is a legacy one without the chain's id, as before EIP-155. */
+/** An *envelope* is a type of transaction. `unprotected` is a legacy one without the chain's id, as before EIP-155. */
 export const ENVELOPES = ['legacy', 'unprotected', 'access-list', 'dynamic-fee', 'blob', 'delegation'] as const
-/** What makes a node refuse a transaction. */
+/** Each of these flaws makes a node refuse a transaction. */
 export const FLAWS = ['too-little-gas', 'too-much-gas', 'too-much-value', 'other-chain', 'used-nonce'] as const
-/** A block takes an authorization with one of these, and skips it. */
+/** A block may contain an authorization with one of these flaws, but skips it. */
 export const AUTHORIZATION_FLAWS = ['other-chain', 'other-nonce', 'bad-signature'] as const
 export const SIMULATIONS = ['eth_call', 'eth_estimateGas', 'eth_createAccessList', 'eth_simulateV1'] as const
 
-/** Each takes 275 kB in hex, and passes through the runner. */
+/** A transaction has few blobs, because each takes 275 kB in hex and passes through the runner. */
 export const MAX_BLOBS = 2
 const MAX_LIST_ITEMS = 64
 

@@ -10,24 +10,29 @@ import { TRANSFER } from './scenarios.ts'
 const MAX_SUGGESTIONS = 3
 
 /**
- * Returns the function of the team's contracts that a draft calls; undefined if its content alone says what is sent. Only a draft
- * with `data` may have a type of its own. Any other would be an empty call, which may succeed although it calls nothing.
- * @throws ImpossibleDraft
+ * Returns the function of the team's contracts that a draft calls, or undefined if its content alone says what is sent.
+ * Only a draft with `data` may have a type that the generator does not know. Any other would be an empty call, which
+ * may succeed although it calls nothing.
+ * @throws ImpossibleDraft if the type is unknown, or the call has no address
  */
-export function findCalledFunction(own: OwnContracts, type: string, content: EthereumContent): OwnFunction | undefined {
-  const called = own.find(type)
+export function findCalledFunction(
+  ownContracts: OwnContracts,
+  type: string,
+  content: EthereumContent,
+): OwnFunction | undefined {
+  const called = ownContracts.find(type)
   if (called && !called.isConstructor && !content.to)
     throw new ImpossibleDraft(
       `it calls ${type} at no address: add content.to, such as '{1.contract}' if draft 1 deploys the contract`,
     )
   if (called) return called
   if (content.args) {
-    const functions = own.functions.map(each => each.type)
+    const functions = ownContracts.functions.map(each => each.type)
     const fix = suggest(type, functions) ?? 'add its contract to `spec.load.generator.contracts`'
     throw new ImpossibleDraft(`it has content.args, but no contract has its type \`${type}\`: ${fix}`)
   }
   if (content.data !== undefined) return undefined
-  const known = typeNamesWith(own)
+  const known = typeNamesWith(ownContracts)
   if (known.includes(type)) return undefined
   const fix =
     suggest(type, known) ??

@@ -1,4 +1,5 @@
-// Finds out what a chain has, with fixed requests that change nothing on it.
+// Finds out which instructions, precompiles and types of transactions a chain has. The requests are fixed, and change
+// nothing on the chain.
 
 import { z } from 'zod'
 import { Chance } from '../../../foundation/math/chance.ts'
@@ -13,15 +14,18 @@ import { opcodes } from './opcodes.ts'
 import { precompiles } from './precompiles.ts'
 import { type GasPrices, signAuthorization, signEthereumTransaction } from './signing.ts'
 
-/** The feature that an account may create contracts. The others have the names of instructions and of types. */
+/**
+ * This feature says that an account may create contracts. The other features are named after instructions and types.
+ */
 export const CREATION = 'creation'
+/** Returns the name of the feature, and of the generator's type, for a type of transaction such as `legacy`. */
 export const envelopeType = (envelope: EthereumEnvelope): string => `transaction.${envelope}`
 
 const MAX_REASON_CHARS = 160
 const ETHEREUM_GAS = { transfer: 21_000, creation: 53_000 }
-/** Enough for each instruction and precompile that is tried. */
+/** This much gas is enough for each instruction and precompile that is tried. */
 const PROBE_GAS = 1_000_000
-/** No call can end well with one of these, so each is taken to exist with another of its fork. */
+/** No call can succeed with one of these instructions, so each is assumed to exist if another one of its fork does. */
 const triedAs: Readonly<Record<string, string>> = { REVERT: 'RETURNDATASIZE', INVALID: 'STOP', JUMP: 'STOP' }
 const ABOUT_NONCE = /nonce|sequence|replace|already/i
 
@@ -34,15 +38,17 @@ export interface ProbeTerms {
 export class ChainFeatures {
   readonly #rpc: BatchingRpc
   readonly #accounts: EthereumAccounts
-  /** Why the chain lacks a feature, or undefined if it has it. */
+  /**
+   * This maps each feature that was tried to the reason why the chain lacks it, or to undefined if the chain has it.
+   */
   readonly #findings = new Map<string, string | undefined>()
   #hasTriedEnvelopes = false
-  /** How many times as much gas as on Ethereum a simple transaction takes. */
+  /** A simple transaction takes this many times as much gas as on Ethereum. */
   gasScale = 1
   /** The form in which the node takes blobs. */
   sidecarVersion: SidecarVersion = 0
 
-  /** The treasury of the accounts has tried to create their contract, and has funded them. */
+  /** The treasury of `accounts` must already have funded them, and have tried to create their contract. */
   constructor(rpc: BatchingRpc, accounts: EthereumAccounts) {
     this.#rpc = rpc
     this.#accounts = accounts
@@ -101,8 +107,8 @@ export class ChainFeatures {
   }
 
   /**
-   * Sends one transaction of each type with a nonce that is used up. A node looks at the type first. So it takes the type if
-   * it objects to the nonce, or says the same as for the oldest type.
+   * Sends one transaction of each type with a nonce that is used up. A node checks the type first. So it supports the
+   * type if it objects to the nonce, or gives the same error as for the oldest type.
    */
   async #tryEnvelopes({ chainId, prices }: ProbeTerms): Promise<void> {
     const { treasury } = this.#accounts

@@ -27,7 +27,10 @@ import { OwnContracts } from './own-contracts.ts'
 import { explainWrongEthereumOptions } from './proposer.ts'
 import { EthereumSession, USUAL_GAS } from './session.ts'
 
-/** The funding takes a quarter of a balance. A quarter of this much gas lasts for some 40,000 generated transactions. */
+/**
+ * A funder counts as rich if it can pay for this much gas. The funding takes a quarter of a balance, which then lasts
+ * for some 40,000 generated transactions.
+ */
 const AMPLE_GAS = 5n * 10n ** 10n
 
 interface GeneratorStart {
@@ -60,13 +63,13 @@ export class EthereumGenerator implements TransactionGenerator {
     const { senders, contract, treasury } = this.#workload
     const funder = senders[request.funder]
     if (!funder) return { state: 'unable', reason: `the wallet has no account ${request.funder}` }
-    let own: OwnContracts
+    let ownContracts: OwnContracts
     try {
-      own = new OwnContracts(request.options.contracts ?? [])
+      ownContracts = new OwnContracts(request.options.contracts ?? [])
     } catch (error) {
       return { state: 'unable', reason: (error as Error).message }
     }
-    const reason = explainWrongEthereumOptions(own, request.options)
+    const reason = explainWrongEthereumOptions(ownContracts, request.options)
     if (reason) return { state: 'unable', reason }
     const offer = await this.#sender.offer(request.budget !== undefined)
     this.#start ??= await this.#begin(funder, offer, request)
@@ -80,7 +83,7 @@ export class EthereumGenerator implements TransactionGenerator {
       await features.probe({ chainId, prices: pricesAt(state, firstPrices), blockGas: state.blockGas })
       const followed = [contract, ...[treasury, ...senders].map(({ address }) => address)]
       const chain = { rpc: this.#rpc, chainId, firstPrices, features, accounts, followed }
-      this.#session = new EthereumSession(chain, state, request.options, own)
+      this.#session = new EthereumSession(chain, state, request.options, ownContracts)
       return { state: 'ready', types: this.#session.types }
     } catch (error) {
       // A client loads large tables when it first checks a KZG proof.

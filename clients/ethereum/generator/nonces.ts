@@ -3,7 +3,10 @@
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import type { EthereumContent } from './content.ts'
 
-/** The nonce that the chain expects of an account, and those of its drafts that wait for a block, the oldest first. */
+/**
+ * `onChain` is the nonce that the chain expects of an account. `pending` has the nonces of its drafts that wait for a
+ * block, the oldest first.
+ */
 export interface AccountNonces {
   readonly onChain: number
   readonly pending: readonly number[]
@@ -15,7 +18,7 @@ function firstFree({ pending }: AccountNonces, from: number): number {
   return nonce
 }
 
-/** Whether a pending transaction waits behind a free nonce. */
+/** Returns whether a pending transaction waits behind an unused nonce. */
 export const hasGap = (nonces: AccountNonces): boolean =>
   nonces.pending.some(nonce => nonce > firstFree(nonces, nonces.onChain))
 

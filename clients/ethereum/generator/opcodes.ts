@@ -1,12 +1,15 @@
 // The instructions of the EVM up to Osaka (Yellow Paper, appendix H, and the EIPs of the later forks). Pure.
 
 /**
- * A byte, the operands from the top of the stack down, and the number of results. An operand is a word `w`, a slot `s`,
- * an offset in memory `m`, a length `n`, an address to read `a`, an address to call or pay `t`, gas `g`, or wei `v`.
+ * A row has an instruction's byte, its operands from the top of the stack down, and its number of results. An operand
+ * is a word `w`, a slot `s`, an offset in memory `m`, a length `n`, an address to read `a`, an address to call or pay
+ * `t`, gas `g`, or wei `v`.
  */
 type Row = readonly [byte: number, operands: string, results: 0 | 1]
 
-/** These can stand anywhere, because execution goes on after them and they run no code that is in memory. */
+/**
+ * These instructions can stand anywhere, because execution goes on after them and they run no code that is in memory.
+ */
 const ordinary: Readonly<Record<string, Row>> = {
   ADD: [0x01, 'ww', 1],
   MUL: [0x02, 'ww', 1],
@@ -108,7 +111,7 @@ export interface Opcode {
 
 const rows = Object.entries({ ...ordinary, ...special })
 
-/** All but those that push a constant or rearrange the stack, which every chain has. */
+/** This lists all instructions except those that push a constant or rearrange the stack, which every chain has. */
 export const opcodes: readonly Opcode[] = rows.map(([name, [, operands, results]]) => ({
   name,
   operands,

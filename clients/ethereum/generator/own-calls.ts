@@ -9,11 +9,14 @@ import type { EthereumContent } from './content.ts'
 import type { AbiValue, OwnContracts, OwnFunction } from './own-contracts.ts'
 import { sizeBetween } from './random-values.ts'
 
-/** It deploys the contracts, so it is usually their owner. */
+/** This account deploys the contracts, so it is usually their owner. */
 const OWNER = accountRoles.plain.indexes[0]
-/** A call may pause a contract for good, and a reorg may take it away. So new ones keep coming. */
+/**
+ * A contract that exists is deployed again in this share of the draws, because a call may pause it for good, and a
+ * reorg may take it away.
+ */
 const REDEPLOYMENT_SHARE = 0.2
-/** The share of calls that follow up on an earlier one. */
+/** This share of the calls follows up on an earlier one. */
 const FOLLOW_UP_SHARE = 0.6
 
 /** What a draft that has succeeded showed in its events or in its result. */
@@ -23,7 +26,10 @@ export interface DraftShowing {
   readonly accounts: readonly number[]
 }
 
-/** An earlier draft. A call that follows up on it goes to the same address, from one of its parties, with its values. */
+/**
+ * A precedent is an earlier draft. A call that follows up on it goes to the same address, from one of its parties, with
+ * its values.
+ */
 interface Precedent extends ShownDraft {
   readonly address: string
   readonly parties: readonly number[]
@@ -32,7 +38,7 @@ interface Precedent extends ShownDraft {
 export class OwnCallChoice {
   readonly #own: OwnContracts
   readonly #arguments: ArgumentChoice
-  /** Both are kept by the name of the contract. */
+  /** This pool and the next one are keyed by the name of the contract. */
   readonly #deployed = new ValuePool()
   readonly #precedents = new ValuePool<Precedent>()
 
@@ -41,7 +47,7 @@ export class OwnCallChoice {
     this.#arguments = new ArgumentChoice(options)
   }
 
-  /** Takes note of a draft that has succeeded. One that is in a block still has its placeholders. */
+  /** Learns from a draft that has succeeded. A draft that is in a block still has its placeholders. */
   learn({ label, type, from = OWNER, content }: Draft, { values, accounts }: DraftShowing, isInBlock: boolean): void {
     const called = this.#own.find(type)
     if (!called || !(isInBlock || called.isView)) return
@@ -49,12 +55,13 @@ export class OwnCallChoice {
     const address = called.isConstructor ? `{${label}.contract}` : String(content.to)
     if (called.isConstructor) this.#deployed.add(name, address)
     this.#arguments.learn({ label, values })
-    // There are many more results than events, and they would push those out.
+    // Only drafts in blocks become precedents. There are many more results of simulations than events, and they would
+    // push the events out.
     if (isInBlock && values.length > 0)
       this.#precedents.add(name, { label, values, address, parties: accounts.length > 0 ? accounts : [from] })
   }
 
-  /** `senders`: the accounts that can send now. */
+  /** Returns whether the function can be called now. `senders` are the accounts that can send. */
   isPossible(called: OwnFunction, senders: readonly number[], chance: Chance): boolean {
     const exists = this.#addressesOf(called).length > 0
     if (!called.isConstructor) return exists && senders.length > 0
@@ -83,7 +90,7 @@ export class OwnCallChoice {
     return { from, content }
   }
 
-  /** The oldest comes first. */
+  /** Returns the addresses of the function's contract, the oldest first. */
   #addressesOf({ contract }: OwnFunction): string[] {
     return contract.address ? [contract.address] : this.#deployed.values(contract.name)
   }

@@ -36,7 +36,10 @@ type AbiEntry = z.infer<typeof abiSchema>[number]
 
 /** A function or the constructor of a contract. */
 export interface OwnFunction extends Pick<AbiEntry, 'name' | 'inputs' | 'outputs'> {
-  /** Such as `Token.transfer`. One of several with the same name has the types of its parameters after that. */
+  /**
+   * The name of its type of transaction, such as `Token.transfer`. An overloaded function also has the types of its
+   * parameters there.
+   */
   readonly type: string
   readonly contract: OwnContract
   readonly isConstructor: boolean
@@ -69,7 +72,9 @@ export class OwnContracts {
   readonly functions: readonly OwnFunction[]
   readonly #events: readonly AbiEntry[]
 
-  /** @throws Error for an ABI that is none */
+  /**
+   * @throws Error if an ABI is not valid
+   */
   constructor(contracts: readonly OwnContract[]) {
     const parsed = contracts.map(contract => {
       const { data: entries, error } = abiSchema.safeParse(contract.abi)
@@ -85,7 +90,7 @@ export class OwnContracts {
     return this.functions.find(each => each.type === type)
   }
 
-  /** The parameters as `TYPE.name`. The fields of a tuple count as parameters of their function. */
+  /** Returns the parameters as `TYPE.name`. The fields of a tuple count as parameters of their function. */
   get fields(): string[] {
     const namesOf = ({ name = '', components = [] }: AbiParameter): string[] => [name, ...components.flatMap(namesOf)]
     return this.functions.flatMap(({ type, inputs }) => inputs.flatMap(namesOf).map(name => `${type}.${name}`))
@@ -127,7 +132,7 @@ function functionsOf(contract: OwnContract, entries: readonly AbiEntry[]): OwnFu
   })
 }
 
-/** Without names, the library takes and returns lists. */
+/** Removes the names of parameters, so that the library takes and returns lists. */
 const withoutNames = ({ type, indexed, components }: AbiParameter): AbiParameter => ({
   type,
   indexed,
@@ -177,7 +182,10 @@ function fromJson(parameter: AbiParameter, value: unknown): unknown {
   return /^(bytes|function)/.test(type) ? Uint8Array.fromHex(String(value).replace(/^0x/, '')) : value
 }
 
-/** Returns the simple values among those that `decode` returns, or none if it throws. `usualName` stands in for a missing one. */
+/**
+ * Returns the simple values among those that `decode` returns, or none if it throws. A parameter without a name gets
+ * `usualName`.
+ */
 function namedValues(parameters: readonly AbiParameter[], usualName: string, decode: () => unknown[]): AbiValue[] {
   try {
     const values = decode()
@@ -187,7 +195,7 @@ function namedValues(parameters: readonly AbiParameter[], usualName: string, dec
       return SIMPLE.test(type) ? [{ name: (name || usualName).replace(/\W/g, '_'), type, value: text }] : []
     })
   } catch {
-    // It is another event, or the contract does not follow its ABI.
+    // The log is another event, or the contract does not follow its ABI.
     return []
   }
 }

@@ -22,7 +22,7 @@ interface CurvePoint<Coordinate> {
   toAffine(): Record<'x' | 'y', Coordinate>
 }
 
-/** Few enough that sums often double a point or cancel it. */
+/** The multiples are small, so that sums often double a point or cancel it. */
 const MAX_MULTIPLE = 4
 
 /** Returns a function that encodes a multiple of the generator. It encodes 0 as the point at infinity. */
@@ -56,7 +56,7 @@ const pairingsOf = (first: Group, second: Group) => (chance: Chance) => {
   return first(a) + second(b) + first(chance.is(0.5) ? -b : b) + second(a)
 }
 
-/** Returns a number of so many bytes. It often has leading zeros. */
+/** Returns a random number of this many bytes, in hex. It often has leading zeros. */
 const numberOf = (chance: Chance, bytes: number): string =>
   randomHex(chance, chance.is(0.6) ? bytes : chance.whole(0, Math.min(2, bytes))).padStart(2 * bytes, '0')
 

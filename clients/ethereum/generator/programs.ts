@@ -10,10 +10,10 @@ import type { Chance } from '../../../foundation/math/chance.ts'
 import { type Opcode, opcodeBytes, opcodes } from './opcodes.ts'
 import { edgeNumber, randomHex, several, sizeBetween, unusedAddress } from './random-values.ts'
 
-/** Few enough that programs meet what others have stored. */
+/** There are few slots, so that programs read what others have stored. */
 const SLOTS = 4
 const MAX_EXPRESSION_DEPTH = 2
-/** More than any account has. */
+/** No account has this much. */
 const UNAFFORDABLE_WEI = 2n ** 128n
 const CALLS = ['CALL', 'CALLCODE', 'DELEGATECALL', 'STATICCALL']
 
@@ -24,20 +24,23 @@ export const REVERT_WITH_CHECKSUM = '0 MSTORE 32 0 REVERT'
 /** Returns the code that creates a contract with this code. */
 export const creationOf = (code: string, before = ''): string => `${before} [ ${code} ] 0 RETURN`.trim()
 
+/** Writes the statements of one scenario's programs. It uses only the instructions that the chain has. */
 export class ProgramWriter {
   readonly #chance: Chance
   readonly #opcodes: readonly Opcode[]
   readonly #targets: readonly string[]
   #labels = 0
 
-  /** `has`: whether the chain has an instruction. `targets`: addresses, or their placeholders. */
+  /** `has` says whether the chain has an instruction. `targets` are addresses, or their placeholders. */
   constructor(chance: Chance, has: (opcode: string) => boolean, targets: readonly string[]) {
     this.#chance = chance
     this.#opcodes = opcodes.filter(({ name }) => has(name))
     this.#targets = targets
   }
 
-  /** Returns a checksum and up to so many statements. They contain no SELFDESTRUCT, so an account can delegate to them. */
+  /**
+   * Returns a checksum and up to `most` statements. They contain no SELFDESTRUCT, so an account can delegate to them.
+   */
   body(most: number): string {
     return `0 ${this.#statements(most, 2)}`
   }
@@ -187,7 +190,7 @@ export class ProgramWriter {
   /** Returns code that pushes the address of a new contract. */
   #create(creation: string): string {
     const isSalted = this.#has('CREATE2') && this.#chance.is(0.3)
-    // A collision would use up all gas, and GAS differs between any two creations of a call.
+    // The salt is GAS, which differs between any two creations of a call. A collision would use up all gas.
     return isSalted ? `GAS [ ${creation} ] 0 0 CREATE2` : `[ ${creation} ] 0 0 CREATE`
   }
 

@@ -18,9 +18,9 @@ import { several } from './random-values.ts'
 import { queries } from './requests.ts'
 import { DEPLOYMENT, type Scenario, type ScenarioStage, scenarios, TRANSFER } from './scenarios.ts'
 
-/** The share of scenarios that come with a simulation, and with a query. */
+/** This share of the scenarios comes with a simulation, and the same share with a query. */
 const ASKING_SHARE = 0.15
-/** A reorg can take a contract away, so new ones keep coming. */
+/** A scenario makes a new contract in this share of the cases, because a reorg can take the old ones away. */
 const NEW_CONTRACT_SHARE = 0.05
 /** The team's contracts get at least this share of the scenarios, however few functions they have. */
 const OWN_SHARE = 0.3
@@ -32,7 +32,7 @@ const GENERAL_ENVELOPES = ENVELOPES.filter(envelope => envelope !== 'blob' && en
 export interface ProposalRoom {
   /** Returns the accounts of a role that can send a transaction now. */
   senders(role: AccountRole): readonly number[]
-  /** Accounts whose pending transactions wait behind a free nonce. */
+  /** The pending transactions of these accounts wait behind an unused nonce. */
   readonly withGaps: readonly number[]
   readonly bytes: number
 }
@@ -43,43 +43,48 @@ type PlannedDraft = Omit<Draft, 'label'> & { readonly creates?: ContractRole }
 type Features = Pick<ChainFeatures, 'has' | 'whyLacking'>
 
 const scenariosByName = new Map(scenarios.map(scenario => [scenario.name, scenario]))
-/** The schema's optional fields are absent, and never undefined. */
+/**
+ * Converts content to the type of a draft. That is safe because the optional fields are absent, and never undefined.
+ */
 const asContent = (content: EthereumContent): Draft['content'] => content as Draft['content']
 
+/** Plays one scenario of scenarios.ts after another, or calls the team's own contracts, and hands out the drafts. */
 export class DraftProposer {
   readonly #features: Features
   readonly #options: GeneratorOptions
-  readonly #own: OwnContracts
+  readonly #ownContracts: OwnContracts
   readonly #ownCalls: OwnCallChoice
   readonly #choice: TypeChoice
   readonly #excluded: ReadonlySet<string>
   readonly #contracts = new ValuePool()
   readonly #awaitedContracts = new Map<number, ContractRole>()
   readonly #missingMethods = new Set<string>()
-  /** The rest of the present scenario. */
+  /** These are the remaining drafts of the current scenario. */
   #planned: PlannedDraft[] = []
 
-  constructor(features: Features, options: GeneratorOptions, own: OwnContracts) {
+  constructor(features: Features, options: GeneratorOptions, ownContracts: OwnContracts) {
     this.#features = features
     this.#options = options
-    this.#own = own
-    this.#ownCalls = new OwnCallChoice(own, options)
+    this.#ownContracts = ownContracts
+    this.#ownCalls = new OwnCallChoice(ownContracts, options)
     const wanted = selectTypes(
-      typeNamesWith(own).map(name => ({ name })),
+      typeNamesWith(ownContracts).map(name => ({ name })),
       options,
     )
-    // A fork can bring what the chain lacks now.
+    // The choice includes the types that the chain lacks now, because a fork can bring them.
     this.#choice = new TypeChoice(wanted)
     this.#excluded = new Set(wanted.filter(({ whyLeftOut }) => whyLeftOut).map(({ name }) => name))
   }
 
-  /** The types of transactions. A function that only reads is none, because it is only ever simulated. */
+  /**
+   * Returns the types of transactions. A function that only reads is not among them, because it is only ever simulated.
+   */
   get types(): TransactionType[] {
     const builtIn = scenarios.map(({ name, needs }) => ({ name, whyLeftOut: this.#whyLacking(needs) }))
-    const own = this.#own.functions
+    const ofContracts = this.#ownContracts.functions
       .filter(({ isView }) => !isView)
       .map(called => ({ name: called.type, whyLeftOut: this.#whyUnreachable(called) }))
-    return selectTypes([...builtIn, ...own], this.#options)
+    return selectTypes([...builtIn, ...ofContracts], this.#options)
   }
 
   propose({ seed, count, firstLabel }: ProposalRequest, room: ProposalRoom): Draft[] {
@@ -87,7 +92,7 @@ export class DraftProposer {
     const drafts: Draft[] = []
     const gaps = [...room.withGaps]
     let sends = 0
-    // A scenario that only asks takes a turn too, so that this ends.
+    // A draft that only asks takes a turn too, so that this loop ends.
     for (let turns = 0; sends < count && turns < 4 * count; turns++) {
       const label = firstLabel + drafts.length
       if (this.#planned.length === 0) this.#planned = this.#plan(label, chance, room, gaps.pop())
@@ -105,7 +110,7 @@ export class DraftProposer {
   /** Takes note of a draft that has succeeded. */
   learn(draft: Draft, showing: DraftShowing, isInBlock: boolean): void {
     const { label, type } = draft
-    if (isInBlock || this.#own.find(type)?.isView) this.#choice.noteSuccess(type)
+    if (isInBlock || this.#ownContracts.find(type)?.isView) this.#choice.noteSuccess(type)
     this.#ownCalls.learn(draft, showing, isInBlock)
     const role = this.#awaitedContracts.get(label)
     if (role) this.#contracts.add(role, `{${label}.contract}`)
@@ -124,12 +129,15 @@ export class DraftProposer {
     return contract.bytecode ? this.#whyLacking([CREATION]) : `${contract.name} has neither an address nor bytecode`
   }
 
-  /** Returns the drafts of one scenario. The first will get this label. `gap`: an account whose gap is to be filled. */
+  /**
+   * Returns the drafts of one scenario, of which the first will get `label`. `gap` is an account whose gap in the
+   * nonces is to be filled.
+   */
   #plan(label: number, chance: Chance, room: ProposalRoom, gap: number | undefined): PlannedDraft[] {
     const sendersOf = (role: AccountRole = 'plain') =>
       room.senders(role).filter(index => gap === undefined || index === gap)
     const isPossibleOwn = (type: string): boolean => {
-      const called = this.#own.find(type)
+      const called = this.#ownContracts.find(type)
       return !!called && !this.#whyUnreachable(called) && this.#ownCalls.isPossible(called, sendersOf(), chance)
     }
     const isPossible = (type: string): boolean => {
@@ -141,7 +149,7 @@ export class DraftProposer {
     const type = preferred ?? this.#choice.next(chance, isPossible)
     if (type === undefined) return gap === undefined ? [] : this.#plan(label, chance, room, undefined)
     const scenario = scenariosByName.get(type)
-    const called = this.#own.find(type)
+    const called = this.#ownContracts.find(type)
     const planned: PlannedDraft[] = []
     if (scenario) {
       const from = chance.pick(sendersOf(scenario.sender))
@@ -213,7 +221,7 @@ export class DraftProposer {
     return { type, from, content: asContent(this.#inEnvelope(content, chance, [accountPlaceholder(from)])) }
   }
 
-  /** Returns a simulation of the last draft, and a query, each now and then. */
+  /** Returns the requests that follow a scenario: sometimes a simulation of its last draft, and sometimes a query. */
   #requestsAfter(planned: readonly PlannedDraft[], chance: Chance): PlannedDraft[] {
     const served = <Method extends string>(methods: readonly Method[]): Method | undefined =>
       chance.is(ASKING_SHARE) ? chance.pick(methods.filter(method => !this.#missingMethods.has(method))) : undefined
@@ -232,11 +240,13 @@ export class DraftProposer {
 }
 
 /** Returns the names of all types that the generator knows, also those that the chain lacks. */
-export const typeNamesWith = (own: OwnContracts): string[] => [
+export const typeNamesWith = (ownContracts: OwnContracts): string[] => [
   ...scenarios.map(({ name }) => name),
-  ...own.functions.map(({ type }) => type),
+  ...ownContracts.functions.map(({ type }) => type),
 ]
 
 /** Returns what is wrong with the first pattern of the file that matches no type, or no parameter of a contract. */
-export const explainWrongEthereumOptions = (own: OwnContracts, options: GeneratorOptions): string | undefined =>
-  explainUnmatched(options, typeNamesWith(own), own.fields)
+export const explainWrongEthereumOptions = (
+  ownContracts: OwnContracts,
+  options: GeneratorOptions,
+): string | undefined => explainUnmatched(options, typeNamesWith(ownContracts), ownContracts.fields)

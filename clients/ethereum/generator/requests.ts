@@ -8,7 +8,10 @@ import type { EthereumContent } from './content.ts'
 
 const slotOf = (chance: Chance): string => `0x${hexOf(chance.whole(0, 15))}`
 
-/** The methods that a query can name, with random parameters about an address. None changes anything. */
+/**
+ * These are the methods that a query can name, each with random parameters about an address. None of them changes
+ * anything.
+ */
 export const queries: Readonly<Record<string, (address: string, chance: Chance) => DraftValue[]>> = {
   eth_getProof: (address, chance) => [address, [slotOf(chance), slotOf(chance)], 'latest'],
   eth_getStorageAt: (address, chance) => [address, slotOf(chance), 'latest'],
@@ -28,6 +31,6 @@ export function simulationParams(method: NonNullable<EthereumContent['method']>,
   return method === 'eth_estimateGas' ? [call] : [call, 'latest']
 }
 
-/** Whether this error means that the node does not serve the method. */
+/** Returns whether an error means that the node does not serve the method. */
 export const lacksMethod = (error: string): boolean =>
   /method|not (supported|implemented|available)|unsupported/i.test(error)

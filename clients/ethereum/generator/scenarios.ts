@@ -1,4 +1,4 @@
-// The types of generated transactions, and the drafts that each consists of. Pure.
+// Lists the types of generated transactions. Each has a *scenario*, which writes the drafts that exercise it. Pure.
 
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { type AccountRole, accountRoles } from './accounts.ts'
@@ -13,9 +13,9 @@ import { randomHex, several, sizeBetween, unusedAddress } from './random-values.
 export const TRANSFER = 'transfer'
 export const DEPLOYMENT = 'contract.create'
 
-/** What a program gets, to pay others. */
+/** A program gets this many wei, with which it can pay others. */
 const POCKET_WEI = 100
-/** The mempool of geth takes 128 KiB. */
+/** The input stays below the 128 KiB that geth's mempool takes. */
 const MAX_INPUT_BYTES = 100_000
 const ZERO_ADDRESS = `0x${'0'.repeat(40)}`
 
@@ -35,7 +35,7 @@ export interface ScenarioStage {
   contract(role: ContractRole): string
   /** Sends the creation of a contract, and returns it. Call it before `send`. */
   create(role: ContractRole): string
-  /** `type`: of a draft that only prepares what the scenario is about. */
+  /** Adds a draft. `type` is given for a draft that only prepares what the scenario is about. */
   send(content: EthereumContent, type?: string): void
 }
 
@@ -43,7 +43,7 @@ export interface Scenario {
   readonly name: string
   /** The features that the chain must have. */
   readonly needs: readonly string[]
-  /** Default: `plain`. */
+  /** The role of the sending account. The default is `plain`. */
   readonly sender?: AccountRole
   play(stage: ScenarioStage): void
 }
@@ -173,7 +173,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'pool.replacement',
     needs: [],
     play(stage) {
-      // One that waits behind a gap is still there when its replacement comes.
+      // A transaction that waits behind a gap is still pending when its replacement comes.
       stage.send({ ...callOf(stage), ...(stage.chance.is(0.5) && { nonce: 'skip' }) }, TRANSFER)
       stage.send({ ...callOf(stage), nonce: 'replace' })
     },

@@ -29,12 +29,17 @@ import { DraftProposer } from './proposer.ts'
 import { lacksMethod, queries, simulationParams } from './requests.ts'
 import { signAuthorization, signEthereumTransaction, type UnsignedTransaction } from './signing.ts'
 
-/** The gas of a draft that names none and has no estimate. An account that cannot pay for twice as much is not used. */
+/**
+ * A draft gets this gas if it names none and has no estimate. An account that cannot pay for twice as much is not used.
+ */
 export const USUAL_GAS = 500_000n
-/** A draft is given up after both. */
+/** A draft is given up once both this many blocks and this time have passed. */
 const PATIENCE = { blocks: 10, ms: 30_000 }
 const PROBE_EVERY_MS = 15_000
-/** A replacement offers so many times the prices. geth wants twice as much for blobs, and the base fee may have fallen. */
+/**
+ * A replacement offers this many times the prices. geth wants twice as much for blobs, and the base fee may have
+ * fallen.
+ */
 const OUTBID = 3n
 const MAX_DECODED_LOGS = 16
 const MAX_SHOWN_VALUES = 32
@@ -71,28 +76,28 @@ type Attempt = DraftAttempt<Signing>
 const byName = (values: readonly AbiValue[]) => Object.fromEntries(values.map(({ name, value }) => [name, value]))
 
 /** Returns the first value of each name, as far as a draft can show them. */
-const kept = (values: readonly AbiValue[]): AbiValue[] =>
+const distinctValues = (values: readonly AbiValue[]): AbiValue[] =>
   values
     .filter((value, index) => values.findIndex(({ name }) => name === value.name) === index)
     .slice(0, MAX_SHOWN_VALUES)
 
 export class EthereumSession {
   readonly #chain: ProbedChain
-  readonly #own: OwnContracts
+  readonly #ownContracts: OwnContracts
   readonly #proposer: DraftProposer
   readonly #ledger = new DraftLedger<Signing>()
-  /** By account, the nonce of the last draft that was given up. A mempool may still have it. */
+  /** For each account, this has the nonce of the last draft that was given up. A mempool may still have that draft. */
   readonly #givenUp = new Map<number | undefined, number | undefined>()
   readonly #allowance = new GasAllowance()
   #state: ChainState
-  /** The height at which a draft of the last call had to wait for room in a block. */
+  /** This is the height at which a draft of the last call had to wait for room in a block. */
   #backlogAt: number | undefined
   #probedAtMs = Date.now()
 
   constructor(chain: ProbedChain, state: ChainState, options: GeneratorOptions, own: OwnContracts) {
     this.#chain = chain
     this.#state = state
-    this.#own = own
+    this.#ownContracts = own
     this.#proposer = new DraftProposer(chain.features, options, own)
   }
 
@@ -101,7 +106,8 @@ export class EthereumSession {
   }
 
   propose(request: ProposalRequest): Draft[] {
-    // The workload may give up the drafts that wait, and then makes no call that would end the backlog.
+    // A backlog ends by itself after a block, because the workload may give up the waiting drafts, and then makes no
+    // call that would end it.
     const hasBacklog = this.#backlogAt !== undefined && this.#state.height <= this.#backlogAt + 1
     if (hasBacklog || this.#whyWaiting(0) !== undefined) return []
     const { firstPrices, features } = this.#chain
@@ -124,7 +130,7 @@ export class EthereumSession {
       formatTime: (ms: number) => String(Math.floor(ms / 1_000)),
     }
     return await this.#ledger.carryOut(drafts, moment, async draft => {
-      // The same process observes the node.
+      // This yields to the event loop, because the same process observes the node.
       await setImmediate()
       if (draft.action === 'query') return await this.#query(draft)
       return draft.action === 'simulate' ? await this.#simulate(draft) : await this.#sign(draft)
@@ -166,7 +172,7 @@ export class EthereumSession {
     return this.#state.accounts[account ?? -1]?.nonce ?? 0
   }
 
-  /** Whether the chain has not reached its nonce yet. */
+  /** Returns whether the chain has not reached the draft's nonce yet. */
   #isAhead({ draft, sequence = 0 }: Pending): boolean {
     return sequence >= this.#nonceOnChain(draft.from)
   }
@@ -176,7 +182,7 @@ export class EthereumSession {
     return { onChain: this.#nonceOnChain(account), pending: own.flatMap(({ sequence }) => sequence ?? []) }
   }
 
-  /** Returns why a transaction with so much gas must wait. */
+  /** Returns why a transaction with this much gas must wait, or undefined if it need not. */
   #whyWaiting(gas: number): string | undefined {
     if (!this.#allowance.hasRoomFor(gas, this.#state)) return 'the rest of the next block is left to the transfers'
     return whyCrowded(this.#state, this.#chain.firstPrices)
@@ -204,7 +210,9 @@ export class EthereumSession {
       const reason = Number(gasUsed) >= detail.gas ? 'it used up its gas' : 'it reverted'
       return [this.#ledger.settle({ ...common, result: 'failed', reason }), ...replaced]
     }
-    const values = kept(this.#own.find(draft.type) ? this.#own.valuesIn(logs?.slice(0, MAX_DECODED_LOGS) ?? []) : [])
+    const values = distinctValues(
+      this.#ownContracts.find(draft.type) ? this.#ownContracts.valuesIn(logs?.slice(0, MAX_DECODED_LOGS) ?? []) : [],
+    )
     this.#proposer.learn(draft, this.#showingOf(values), true)
     const shown = { ...byName(values), ...(contractAddress && { contract: contractAddress.toLowerCase() }) }
     return [this.#ledger.settle({ ...common, result: 'succeeded' }, shown), ...replaced]
@@ -239,15 +247,20 @@ export class EthereumSession {
     const { content, data, call } = this.#read(draft)
     const { method = 'eth_call' } = content
     const gas = quantity(this.#gasOf(content, data, content.gas ?? Number(USUAL_GAS)))
-    const called = this.#own.find(draft.type)
+    const called = this.#ownContracts.find(draft.type)
     return await this.#ask(method, simulationParams(method, { ...call, gas }), result => {
-      const values = kept(called?.isView && method === 'eth_call' ? valuesInResult(called, String(result)) : [])
+      const values = distinctValues(
+        called?.isView && method === 'eth_call' ? valuesInResult(called, String(result)) : [],
+      )
       this.#proposer.learn(draft, this.#showingOf(values), false)
       return byName(values)
     })
   }
 
-  /** A request without an answer is not made again, because it may be the reason why the node does not answer. */
+  /**
+   * Makes a query or a simulation. A request without an answer is not repeated, because it may be the reason why the
+   * node does not answer.
+   */
   async #ask(
     method: string,
     params: readonly unknown[],
@@ -263,7 +276,7 @@ export class EthereumSession {
   /** Returns the content, its bytes, and the call as a node takes it for a simulation. @throws ImpossibleDraft */
   #read(draft: Draft) {
     const content = parseEthereumContent(draft)
-    const called = findCalledFunction(this.#own, draft.type, content)
+    const called = findCalledFunction(this.#ownContracts, draft.type, content)
     const data = called ? encodeCall(called, content.args ?? []) : assemble(content.data ?? '')
     // Where gas is free, the accounts may have no funds at all.
     const value = this.#state.accounts[draft.from ?? -1]?.balance ? BigInt(content.value ?? 0) : 0n
@@ -295,7 +308,7 @@ export class EthereumSession {
 
     const estimate =
       content.gas === undefined ? await unlessRefused(rpc.ask(amount, 'eth_estimateGas', call)) : undefined
-    // The state may change before the transaction meets it, so it gets the intrinsic gas twice.
+    // The state may change before the transaction runs, so the transaction gets the intrinsic gas twice.
     const forExecution = estimate ? Number(estimate) / features.gasScale : (content.gas ?? Number(USUAL_GAS))
     const gas = this.#gasOf(content, data, forExecution)
     const outbids = content.nonce === 'replace' || this.#givenUp.get(draft.from) === sequence

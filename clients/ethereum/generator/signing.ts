@@ -8,9 +8,9 @@ import { hexOf } from './assembly.ts'
 import { type SidecarVersion, versionedHashOf, withSidecar } from './blobs.ts'
 import type { EthereumContent, EthereumEnvelope } from './content.ts'
 
-/** In wei for a unit of gas. */
+/** All prices are in wei per unit of gas. */
 export interface GasPrices {
-  /** The most that it may cost. The oldest types pay all of it. */
+  /** A unit of gas may cost at most this. The oldest types of transactions pay all of it. */
   readonly most: bigint
   readonly tip: bigint
   readonly mostForBlobs: bigint
@@ -75,7 +75,10 @@ function prepare(unsigned: UnsignedTransaction) {
   }
 }
 
-/** Signs that the account runs the code of another (EIP-7702). `nonce`: the one that it will then have. */
+/**
+ * Signs an authorization that lets the account run the code of another (EIP-7702). `nonce` is the one that the account
+ * will have then.
+ */
 export function signAuthorization(
   { to, isForAnyChain, flaw }: Omit<DraftAuthorization, 'account'>,
   { privateKey = '' }: EthereumAccount,

@@ -1,5 +1,5 @@
-// geth (github.com/ethereum/go-ethereum): an execution client of Ethereum. It does not choose a chain: a node of Trellis is its
-// consensus layer (clients/execution/).
+// The preset for geth (github.com/ethereum/go-ethereum), an execution client of Ethereum. geth does not choose a chain
+// itself: a built-in node of Trellis is its consensus layer (clients/ethereum/execution/).
 
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../../api/configs/node-config.ts'
@@ -8,11 +8,11 @@ import { enodeId, nodeKey } from '../../presets/secp256k1.ts'
 import { gethExecution, gethPorts } from '../spec.ts'
 import { BLOCK_GAS_LIMIT, CHAIN_ID, developerAccounts, ethereumGenesis } from './ethereum.ts'
 
-/** Blocks that some nodes missed. */
+/** After a fault, nodes get this time to fetch the blocks that they missed. */
 const CATCH_UP_MS = 30_000
-/** A silent peer is dropped after this (p2p/peer.go). */
+/** geth drops a silent peer after this time (p2p/peer.go). */
 const SILENT_MS = 30_000
-/** The same peer is dialled at most so often (p2p/dial.go). */
+/** geth waits at least this time before it dials the same peer again (p2p/dial.go). */
 const REDIAL_MS = 35_000
 
 /** Returns the settings for an option of the store. `geth init` must know it too, and gets only the environment. */
@@ -45,8 +45,8 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     websocket: 'ws://{host}:{port.websocket}',
     metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
   },
-  // Its node needs `testing`, which can also commit blocks, and `debug` to trace a block that it has refused.
-  // The others are served only if the file's arguments ask for them.
+  // These methods are closed to applications. The consensus node needs `testing`, which can also commit blocks, and
+  // `debug` to trace a refused block. The others are served only if the file's arguments ask for them.
   closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
   takesPeerHost: true,
   chainId: String(CHAIN_ID),
@@ -130,7 +130,7 @@ const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string =>
 /** Returns the arguments for discovery. With seeds, geth knows only those, and finds its peers over UDP. */
 function discoveryArgs({ name, discovery, peers, listen, peerHost }: ClientNode): string[] {
   if (!discovery) return ['--nodiscover', '--nat', 'none']
-  // Nobody knows the address of a seed in a new pod, so it must find the others.
+  // Nobody knows the address of a seed in a new pod, so that seed must find the other nodes itself.
   const knowsAll = peerHost !== undefined && discovery.seeds.includes(name)
   const seeds = peers.filter(peer => knowsAll || discovery.seeds.includes(peer.name))
   return [

@@ -1,4 +1,4 @@
-// The accounts of Hardhat; Anvil has the first ten. Everybody knows their keys.
+// The private keys of Hardhat's accounts, of which Anvil has the first ten. Everybody knows them.
 
 /** The first keys of DEVELOPER_MNEMONIC. */
 export const developerKeys: readonly string[] = [

@@ -1,4 +1,4 @@
-// The accounts that have signed the authorizations of a transaction (EIP-7702). Pure.
+// Finds the accounts that have signed the authorizations of a transaction (EIP-7702). Pure.
 
 import { authorization } from 'micro-eth-signer'
 import { z } from 'zod'
@@ -13,7 +13,7 @@ const authorizationSchema = z.object({
   s: amount,
 })
 
-/** Returns their addresses in lower case. A block may have authorizations that are not valid, and skips them. */
+/** Returns the signers' addresses in lower case. It skips authorizations that are not valid, as a block does. */
 export const authoritiesOf = (authorizations: readonly unknown[]): string[] =>
   authorizations.flatMap(each => {
     try {

@@ -1,13 +1,14 @@
 // Joins the JSON-RPC calls of one turn of the event loop into batches, as far as the client takes them.
 
 import { z } from 'zod'
+import { required } from '../../../foundation/required.ts'
 import type { ApiTarget } from '../../observer/api-target.ts'
 import { onSendConnections, onWalletConnections, postJson, shownJson } from '../../observer/json-request.ts'
 import { parseResult } from '../../observer/json-rpc.ts'
 import { EthereumError } from '../rpc.ts'
 
 const MAX_BATCH = 64
-/** A client that mines for each transaction answers only after that. */
+/** The time limit is long, because a client that mines a block for each transaction answers only after that. */
 const limits = { withinMs: 5_000, maxBytes: 64 * 1_024 * 1_024 }
 
 const answerSchema = z.object({
@@ -33,10 +34,11 @@ const isWrite = ({ method }: Call): boolean => method.startsWith('eth_send')
 export class BatchingRpc {
   readonly #target: ApiTarget
   readonly #due: Call[] = []
-  /** Falls when the client refuses a batch. */
+  /** A batch of reads has at most this many calls. The limit falls when the client refuses a batch. */
   #readLimit = MAX_BATCH
   /**
-   * The largest batch that the client has answered. A transaction is never sent twice, so it cannot try a larger one.
+   * This is the largest batch that the client has answered. Writes never try a larger one, because a transaction must
+   * not be sent twice.
    */
   #writeLimit = 1
 
@@ -45,7 +47,8 @@ export class BatchingRpc {
   }
 
   /**
-   * The calls of a batch may run in any order. @throws EthereumError for the client's error, Error without an answer
+   * Makes a call. The calls of a batch may run in any order.
+   * @throws EthereumError for the client's error, Error without an answer
    */
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const call: Call = { method, params, ...Promise.withResolvers() }
@@ -69,16 +72,18 @@ export class BatchingRpc {
 
   async #post(calls: readonly Call[]): Promise<void> {
     const requests = calls.map(({ method, params }, index) => ({ jsonrpc: '2.0', id: index + 1, method, params }))
-    if (calls.length === 1)
-      return calls[0]!.resolve(answerSchema.parse(await postJson(this.#target, requests[0], limits)))
+    const [first] = calls
+    if (first && calls.length === 1)
+      return first.resolve(answerSchema.parse(await postJson(this.#target, requests[0], limits)))
     const isTrial = calls.length > this.#writeLimit
     const json = await postJson(this.#target, requests, limits).catch(error => {
       if (!isTrial || error.name === 'TimeoutError' || error.code === 'ECONNREFUSED') throw error
     })
     const answers = new Map(answersSchema.parse(json).map(answer => [answer.id, answer]))
-    if (requests.every(({ id }) => answers.has(id) && !/batch/i.test(answers.get(id)!.error?.message ?? ''))) {
+    if (requests.every(({ id }) => answers.has(id) && !/batch/i.test(answers.get(id)?.error?.message ?? ''))) {
       this.#writeLimit = Math.max(this.#writeLimit, calls.length)
-      for (const [index, { resolve }] of calls.entries()) resolve(answers.get(index + 1)!)
+      for (const [index, { resolve }] of calls.entries())
+        resolve(required(answers.get(index + 1), 'the answer to call', index + 1))
     } else if (isTrial) {
       this.#readLimit = Math.min(this.#readLimit, Math.ceil(calls.length / 2))
       this.#flush(calls)

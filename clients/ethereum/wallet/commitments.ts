@@ -4,9 +4,10 @@ import { hash as digest } from 'node:crypto'
 import { RLP, type RLPInput } from 'micro-eth-signer/core/rlp.js'
 import { MAX_HASH_CHARS } from '../../../api/values/hash.ts'
 import type { Commitments } from '../../../api/workload/operations.ts'
+import { required } from '../../../foundation/required.ts'
 import { keccak, trieRoot } from './trie-root.ts'
 
-/** An object of an answer. Its numbers may already be parsed. */
+/** These are the fields of an object in an answer. Its numbers may already be parsed. */
 type Fields = Readonly<Record<string, unknown>>
 
 /** Each encoder throws for a value that is missing or has another form. */
@@ -41,12 +42,13 @@ const headerFields = {
 }
 
 /**
- * Returns the commitments of a block that has transactions. It leaves out each that the answers do not suffice for, as
- * with an unknown type of transaction. `own` are the workload's transactions, and `receipts` those of all.
+ * Returns the commitments of a block that has transactions, as its header claims them and as they are computed. It
+ * leaves out those for which the answers are not enough, as with an unknown type of transaction. `workloadTransactions`
+ * are those that the workload sent, and `receipts` are those of all transactions.
  */
 export function ethereumCommitments(
   block: Fields & { readonly transactions: readonly Fields[] },
-  own: readonly Fields[],
+  workloadTransactions: readonly Fields[],
   receipts: readonly Fields[] | undefined,
 ): Commitments {
   const { transactions } = block
@@ -59,7 +61,7 @@ export function ethereumCommitments(
       claimed[field] = values[0]
       computed[field] = values[1]
     } catch {
-      // The chain does not have this field, or those from which it follows.
+      // The chain does not have this field, or lacks the fields from which it is computed.
     }
   }
   const addHash = (field: string, compute: () => Uint8Array) =>
@@ -71,13 +73,16 @@ export function ethereumCommitments(
   addHash('hash', () => keccak(encodeHeader(block)))
   addHash('transactionsRoot', () => {
     // The chain's own transactions, and those that a development node sends for any account, have other encodings.
-    const others = new Set(transactions).difference(new Set(own))
+    const others = new Set(transactions).difference(new Set(workloadTransactions))
     if (others.values().map(hashesOf).some(differ)) throw new Error('the standard has no such transaction')
     return trieRoot(transactions.map(encoded))
   })
-  add('transactions.hash', () => own.map(hashesOf).find(differ) ?? hashesOf(own[0]!))
+  const [first] = workloadTransactions
+  if (first) add('transactions.hash', () => workloadTransactions.map(hashesOf).find(differ) ?? hashesOf(first))
   if (receipts) {
-    addHash('receiptsRoot', () => trieRoot(receipts.map((each, index) => encodeReceipt(each, transactions[index]!))))
+    addHash('receiptsRoot', () =>
+      trieRoot(receipts.map((each, index) => encodeReceipt(each, required(transactions[index], 'transaction', index)))),
+    )
     // An EVM inside another chain has transactions that its API does not list. They add bits to the filter, and use gas.
     if (receipts.some(({ logs }) => Object(logs).length > 0))
       add('logsBloom', () => [
@@ -97,7 +102,7 @@ export function ethereumCommitments(
 /** Returns a hash in lower case. Its length is bounded, because it goes into the journal. */
 const hashText = (value: unknown): string => hex(bytes(value)).slice(0, MAX_HASH_CHARS)
 
-const differ = ([given, derived]: readonly [string, string]): boolean => given !== derived
+const differ = ([claimedHash, derived]: readonly [string, string]): boolean => claimedHash !== derived
 
 const typeOf = ({ type }: Fields): number => Number(type ?? 0)
 
@@ -144,5 +149,7 @@ function bloomOf(receipts: readonly Fields[]): bigint {
   return bloom
 }
 
-/** Describes a filter by its number of bits. That tells two apart if one contains the other. */
+/**
+ * Describes a filter by the number of its set bits. That is enough to tell two filters apart if one contains the other.
+ */
 const bloomText = (bloom: bigint): string => `${bloom.toString(2).replaceAll('0', '').length} bits set`

@@ -1,26 +1,31 @@
-// Funds the workload's accounts and creates its contract, where the genesis has not. The user's account sends one
-// transaction, to the treasury. Each step follows from the state of the chain, so a later run uses what is left.
+// Funds the workload's accounts and creates its contract, where the genesis has not done so. The user's account sends a
+// single transaction, to the *treasury*, an account of Trellis that shares the funds out. Each step follows from the
+// state of the chain, so a later run uses what is left.
 
 import { z } from 'zod'
 import type { FundingSend } from '../../../api/workload/operations.ts'
 import { type PreparationRequest, type WalletPreparation, withoutPermission } from '../../../api/workload/wallet.ts'
 import { MAX_PAYERS } from '../../../api/workload/wallet-calls.ts'
+import { required } from '../../../foundation/required.ts'
 import { COUNTER_CREATION, type EthereumAccount, type EthereumAccounts } from '../preset/accounts.ts'
 import { unlessRefused } from '../rpc.ts'
 import type { BatchingRpc } from './batches.ts'
 import type { EthereumCall, EthereumSender, GasOffer } from './sender.ts'
 
-/** For how many transactions the user's account pays in advance. */
+/**
+ * The user's account pays for this many transactions in advance: the thrifty number with a budget, and else the
+ * generous one.
+ */
 const ADVANCE = { thrifty: 10_000n, generous: 1_000_000n }
-/** An account is funded for at least so many transactions. Small funds go to fewer accounts. */
+/** An account is funded for at least this many transactions. Small funds go to fewer accounts. */
 const LEAST_SHARE = 4n
-/** Stands for the cost of a transaction where gas is free, so that there is money to move. */
+/** This is added to the cost of a transaction, so that there is money to move even where gas is free. */
 const LEAST_COST_WEI = 10n ** 6n
-/** Stands in where a client estimates nothing. It is usually enough for a payment, and for the contract. */
+/** This gas is used where a client estimates nothing. It is usually enough for a payment, and for the contract. */
 const AMPLE_GAS = 300_000n
 const BLOCK_WITHIN_MS = 60_000
 const POOLED_WITHIN_MS = 5_000
-/** The user, or another node that funds its load, was faster. */
+/** These errors mean that the user, or another node that funds its load, has used the nonce first. */
 const NONCE_TAKEN = /nonce too low|OldNonce|replacement/i
 const NO_PAYER = 'write a funded account in `exec.accounts`'
 
@@ -44,7 +49,10 @@ export class EthereumFunding {
   readonly #changesOf: ChangesOfCall | undefined
   #awaited: FundingStep | undefined
 
-  /** Without `payers`, the accounts that the client has unlocked pay. `changesOf` is for accounts that are keys of the workload. */
+  /**
+   * Without `payers`, the accounts that the client has unlocked pay. `changesOf` is given if the workload follows the
+   * balances of these accounts.
+   */
   constructor(
     rpc: BatchingRpc,
     sender: EthereumSender,
@@ -59,7 +67,7 @@ export class EthereumFunding {
     this.#payers = payers
   }
 
-  /** Takes the next step. `gas`: the most that a transaction of the workload takes. */
+  /** Takes the next step of the funding. `gas` is the most that a transaction of the workload takes. */
   async step(offer: GasOffer, gas: bigint, request: PreparationRequest): Promise<WalletPreparation> {
     const sender = this.#sender
     const awaited = this.#awaited
@@ -79,7 +87,7 @@ export class EthereumFunding {
       ...senders.map(account => sender.balanceOf(account)),
     ])
     const cost = gas * offer.price + LEAST_COST_WEI
-    const poor = senders.filter((_, index) => balances[index]! < 2n * cost)
+    const poor = senders.filter((_, index) => required(balances[index], 'the balance of sender', index) < 2n * cost)
     // The workload lives on what the treasury has shared out, also in an earlier run.
     const paid = funds > 0n && { payers: [`Trellis' treasury ${treasury.address}`] }
     if (poor.length === 0) return { state: 'ready', ...paid }
@@ -93,7 +101,10 @@ export class EthereumFunding {
     return created.state === 'waiting' ? created : { state: 'ready' }
   }
 
-  /** Tells whether more of the step will be executed. A small mempool may accept all of it and keep only a part. */
+  /**
+   * Returns whether more transactions of the step will be executed. A small mempool may accept all of them and keep
+   * only a part.
+   */
   async #isUnderWay({ from, first, last, sentAt }: FundingStep): Promise<boolean> {
     const nonce = await this.#sender.nonceOf(from)
     // The user's account must not pay twice.
@@ -108,10 +119,11 @@ export class EthereumFunding {
   ): Promise<PricedCall[]> {
     const estimate = (call: EthereumCall) => unlessRefused(this.#sender.gasFor(this.#accounts.treasury, call))
     // A payment to a new account may take the most gas, and the last one is the most likely to be new.
-    const estimated = await estimate({ to: poor.at(-1)!.address, value: 1n })
+    const estimated = await estimate({ to: required(poor.at(-1), 'the last unfunded account').address, value: 1n })
     const gas = estimated ?? AMPLE_GAS
     // A client that estimates a payment and not the creation forbids contracts.
-    const creationGas = isFirst ? ((await estimate({ data: COUNTER_CREATION })) ?? (estimated ? 0n : AMPLE_GAS)) : 0n
+    const unestimatedGas = estimated ? 0n : AMPLE_GAS
+    const creationGas = isFirst ? ((await estimate({ data: COUNTER_CREATION })) ?? unestimatedGas) : 0n
     const creation = creationGas ? [{ data: COUNTER_CREATION, gas: creationGas }] : []
     // A tenth stays for the fees that a rollup adds to those of gas.
     const rest = (funds * 9n) / 10n - creationGas * price
@@ -151,7 +163,10 @@ export class EthereumFunding {
     return { ...sent, cost: String(value + fee), ...outcome }
   }
 
-  /** Sends the calls up to the first payment that the node does not accept. It goes on without a refused contract. */
+  /**
+   * Sends the calls up to the first payment that the node does not accept. If only the contract is refused, it goes on
+   * without it.
+   */
   async #sendAll(
     from: EthereumAccount,
     first: bigint,
@@ -169,7 +184,8 @@ export class EthereumFunding {
       if (outcome === 'ok' && id && from.privateKey)
         sends.push({ id, ...limits, changes: this.#changesOf?.(from.address, nonce, call) })
       if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, sentAt: Date.now() }
-      else if (call.to && (nonce > first || NONCE_TAKEN.test(reason!))) return { state: 'waiting', sends }
+      else if (call.to && (nonce > first || (reason !== undefined && NONCE_TAKEN.test(reason))))
+        return { state: 'waiting', sends }
       else if (call.to) return { state: 'failed', reason: `${from.address} could not fund the workload: ${reason}` }
     }
     return { state: nonce > first ? 'waiting' : 'ready', sends }

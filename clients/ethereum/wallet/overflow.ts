@@ -1,4 +1,4 @@
-// Notices a full mempool of geth and its forks. They answer with a hash even then.
+// Notices when the mempool of geth or one of its forks is full. They answer a transaction with its hash even then.
 
 import { z } from 'zod'
 import type { SendResult } from '../../../api/workload/operations.ts'
@@ -6,14 +6,14 @@ import { scrapeClient, selectMetrics } from '../../../runtime/observe/read-metri
 import type { BatchingRpc } from './batches.ts'
 
 const READ_EVERY_MS = 2_000
-/** These count the transactions that had no room (core/txpool/legacypool). */
+/** These metrics count the transactions for which there was no room (core/txpool/legacypool). */
 const selectors = ['overflowed', 'underpriced', 'throttle', 'pending_ratelimit', 'queued_ratelimit'].map(
   name => `txpool_${name}`,
 )
 /**
- * Without metrics, a mempool counts as full when it holds some transactions and lacks most of the newest, in two
- * samples in a row. That excuses neither a few drops nor those of an empty mempool. It misses a short overflow, after
- * which geth takes the transactions up again within a minute.
+ * Without metrics, a mempool counts as full if it holds some transactions and lacks most of the newest ones, in two
+ * samples in a row. So neither a few drops nor the drops of an empty mempool are excused. This misses a short overflow,
+ * after which geth takes the transactions up again within a minute.
  */
 const SAMPLE = { size: 16, missing: 10, waiting: 2, inRow: 2, remembered: 256 }
 
@@ -36,7 +36,7 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
   async function countAtNode(ids: readonly string[]) {
     const answers = await Promise.all(ids.map(id => rpc.ask(knownSchema, 'eth_getTransactionByHash', id)))
     const waiting = answers.filter(answer => answer && !answer.blockNumber).length
-    // Some clients find a transaction only once it is in a block.
+    // Some clients find a transaction only once it is in a block, so a missing one proves nothing there.
     showsPool ||= waiting > 0
     return { waiting, missing: answers.filter(answer => !answer).length }
   }
@@ -63,7 +63,7 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
   }
 
   return ({ outcome, id }) => {
-    if (outcome === 'ok' && accepted.push(id!) > SAMPLE.remembered) accepted.shift()
+    if (outcome === 'ok' && id !== undefined && accepted.push(id) > SAMPLE.remembered) accepted.shift()
     if (outcome === 'ok') unsampled++
     if (Date.now() >= dueAt) void read()
     const answer = hasOverflowed

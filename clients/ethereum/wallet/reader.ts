@@ -12,8 +12,9 @@ import {
   unknownAfter,
 } from '../../../api/workload/operations.ts'
 import type { WalletQuery } from '../../../api/workload/wallet.ts'
+import { required } from '../../../foundation/required.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
-import { admitsBlock } from '../../observer/commitment-budget.ts'
+import { admitForCommitmentCheck } from '../../observer/commitment-budget.ts'
 import { COUNTER_SLOTS, COUNTER_TOPIC, type EthereumAccounts } from '../preset/accounts.ts'
 import { quantity } from '../preset/ethereum.ts'
 import { ethereumHash, ethereumNumber, unlessRefused } from '../rpc.ts'
@@ -78,7 +79,10 @@ type Transaction = z.infer<typeof transactionSchema>
 type Receipt = z.infer<typeof receiptSchema>
 
 export class EthereumReader {
-  /** The addresses of the senders, which stand for their balances, their nonces, and the slots of the contract. */
+  /**
+   * The workload follows these keys: the address of each sender, which stands for its balance, the nonce of each
+   * sender, and the slots of the contract.
+   */
   readonly keys: readonly string[]
   readonly #rpc: BatchingRpc
   readonly #contract: string
@@ -134,8 +138,8 @@ export class EthereumReader {
   }
 
   /**
-   * Asks about a height while the node has one block there. Beyond its head, a client may silently answer for the
-   * head.
+   * Asks about a height, and checks that the node has the same block there before and after. A client may silently
+   * answer for its head when the height is beyond it.
    */
   async #at<T>(height: number, ask: (tag: string) => Promise<T>): Promise<T> {
     const hashThere = async (): Promise<string> => {
@@ -157,23 +161,23 @@ export class EthereumReader {
     if (!block) return null
     const listed = block.transactions.filter(each => !isUnsigned(each) || this.#concerns(each))
     const receipts = listed.length === 0 ? [] : await this.#receipts(hash, listed)
-    // Asked by id, a client gives the receipts of its main chain.
+    // A client that is asked by id gives the receipts of its main chain, which may not have this block.
     if (receipts.some(receipt => receipt?.blockHash !== hash)) return null
-    const isSilentCall = ({ to }: Transaction, index: number) => to === this.#contract && !receipts[index]!.logs?.length
+    const receiptAt = (index: number): Receipt => required(receipts[index], 'the receipt of transaction', index)
+    const isSilentCall = ({ to }: Transaction, index: number) => to === this.#contract && !receiptAt(index).logs?.length
     // Where gas is free, a reorg can put a call before the creation of the contract.
-    const isEarly =
-      listed.some(isSilentCall) &&
-      (await this.#at(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(() => {})) ===
-        '0x'
+    const readCodeBefore = () =>
+      this.#at(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(() => undefined)
+    const isEarly = listed.some(isSilentCall) && (await readCodeBefore()) === '0x'
     const transactions = listed.map((each, index) =>
-      this.#execution(each, receipts[index]!, block.baseFeePerGas ?? 0n, !(isEarly && isSilentCall(each, index))),
+      this.#execution(each, receiptAt(index), block.baseFeePerGas ?? 0n, !(isEarly && isSilentCall(each, index))),
     )
     const results = { hash, parent: block.parentHash, height, transactions }
-    if (!admitsBlock(block.transactions.length)) return results
-    const own = listed.filter(({ from }) => this.#senders.has(from))
-    // What a chain adds by itself may be outside its tries.
+    if (!admitForCommitmentCheck(block.transactions.length)) return results
+    const ofWorkload = listed.filter(({ from }) => this.#senders.has(from))
+    // The transactions that a chain adds by itself may be outside its tries.
     const ofAll = block.transactions.some(isUnsigned) ? undefined : (receipts as Receipt[])
-    return { ...results, commitments: ethereumCommitments(block, own, ofAll) }
+    return { ...results, commitments: ethereumCommitments(block, ofWorkload, ofAll) }
   }
 
   #concerns({ from, to }: Transaction): boolean {
@@ -192,7 +196,7 @@ export class EthereumReader {
     const words = to === this.#contract ? wordsOf(data) : undefined
     const changes: StateChange[] = []
     if (this.#senders.has(from)) changes.push({ key: from, add: String(-value - fee) })
-    if (this.#senders.has(to)) changes.push({ key: to!, add: String(value) })
+    if (to !== undefined && this.#senders.has(to)) changes.push({ key: to, add: String(value) })
     if (this.#senders.has(from)) changes.push({ key: `${NONCE}${from}`, set: String(nonce + 1n) })
     if (words) changes.push({ key: `${SLOT}${words[0]}`, add: String(words[1]) })
     return { changes, events: words ? [describeAddition(words)] : [] }
@@ -236,7 +240,10 @@ export class EthereumReader {
   }
 }
 
-/** Whether the chain has added it by itself. Such a transaction may lack a receipt, and its id may recur. */
+/**
+ * Returns whether the chain has added the transaction by itself. Such a transaction may lack a receipt, and its id may
+ * recur.
+ */
 const isUnsigned = ({ from, r }: Transaction): boolean => !from || ZERO.test(from) || ZERO.test(r ?? '')
 
 /** Returns what the sender has paid for a unit of gas. */
@@ -246,8 +253,8 @@ function gasPriceOf(
   baseFee: bigint,
 ): bigint {
   const offered = baseFee + (maxPriorityFeePerGas ?? 0n)
-  const price = effectiveGasPrice ?? (maxFeePerGas ? (offered < maxFeePerGas ? offered : maxFeePerGas) : gasPrice)
-  return price ?? 0n
+  if (!maxFeePerGas) return effectiveGasPrice ?? gasPrice ?? 0n
+  return effectiveGasPrice ?? (offered < maxFeePerGas ? offered : maxFeePerGas)
 }
 
 /** Returns the fees that rollups add, which no signature limits (specs.optimism.io, "Execution Engine"). */

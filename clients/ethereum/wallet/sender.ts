@@ -9,17 +9,26 @@ import { quantity } from '../preset/ethereum.ts'
 import { EthereumError, ethereumHash, unlessRefused } from '../rpc.ts'
 import { ethereumAmount as amount, type BatchingRpc } from './batches.ts'
 
-/** A node may accept a lower price than the producers take. Few of those demand more than this. */
+/** A node may accept a lower tip than the producers take, but few producers demand more than this. */
 const USUAL_TIP_WEI = 10n ** 9n
-/** The base fee may rise so many times while a transaction waits. The offer counts against a budget in full. */
+/** The base fee may rise by this factor while a transaction waits. The whole offer counts against a budget. */
 const HEADROOM = { thrifty: 2n, generous: 16n }
-/** A workload that fills the blocks drives the base fee up without an end, so it pauses at this multiple. */
+/**
+ * A workload that fills the blocks drives the base fee up without end, so it pauses at this multiple of the first
+ * price.
+ */
 const MAX_RISE = 100n
 
 const POOL_FULL = /(pool|queue)\b.*\b(full|overflow|(?<!gas )limit|capacity)|too many (pending )?(transactions|txs)/i
-/** What geth with `--txpool.nolocals`, Nethermind and Frontier say of a mempool full of transactions that pay as much. */
+/**
+ * geth with `--txpool.nolocals`, Nethermind and Frontier give these errors when the mempool is full of transactions
+ * that pay as much.
+ */
 const OUTBID = /^transaction underpriced$|FeeTooLowToCompete|Immediately ?Dropped/
-/** After any other error a client may still execute the transaction, as geth does with one that was "underpriced". */
+/**
+ * These errors are definite refusals. After any other error a client may still execute the transaction, as geth does
+ * with one that was "underpriced".
+ */
 const REFUSED =
   /insufficient ?(funds|balance)|nonce too (low|high)|OldNonce|replacement.*underpriced|below minimum|intrinsic gas/i
 
@@ -29,13 +38,13 @@ export interface GasOffer {
   readonly chainId: bigint
   /** The most that a unit of gas may cost; 0 on a free chain. */
   readonly price: bigint
-  /** Absent for a transaction of the oldest type, which pays the whole price. */
+  /** The tip is absent for a transaction of the oldest type, which pays the whole price. */
   readonly tip?: bigint
   /** Whether the price is far above the first one that this node has named. */
   readonly hasSoared: boolean
 }
 
-/** Without `to`, it creates a contract. */
+/** A call without `to` creates a contract. */
 export interface EthereumCall {
   readonly to?: string
   readonly value?: bigint
@@ -55,8 +64,8 @@ export class EthereumSender {
   }
 
   /**
-   * Returns what to offer now. A suggestion follows what the workload has paid, so a multiple of it would keep
-   * growing.
+   * Returns what to offer now. It does not multiply the node's suggestion, which follows what the workload has paid and
+   * so would keep growing.
    */
   async offer(isThrifty: boolean): Promise<GasOffer> {
     const [chainId, suggested, suggestedTip, { baseFeePerGas: base }] = await Promise.all([
@@ -83,7 +92,7 @@ export class EthereumSender {
     return this.#rpc.ask(amount, 'eth_getBalance', address, 'latest')
   }
 
-  /** A client without the tag `pending` is asked for `latest`. */
+  /** Returns the nonce of an account. A client that lacks the tag `pending` is asked for `latest`. */
   async nonceOf({ address }: EthereumAccount, tag: 'latest' | 'pending' = 'latest'): Promise<bigint> {
     const nonceAt = (block: string) => this.#rpc.ask(amount, 'eth_getTransactionCount', address, block)
     const pending = tag === 'pending' ? await unlessRefused(nonceAt(tag)) : undefined

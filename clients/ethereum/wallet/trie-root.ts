@@ -1,18 +1,20 @@
-// The root of the Merkle Patricia trie in which a block keeps its transactions or its receipts (Yellow Paper, appendix D). Pure.
+// Computes the root of the Merkle Patricia trie in which a block keeps its transactions or its receipts (Yellow Paper,
+// appendix D). Pure.
 
 import { hash } from 'node:crypto'
 import { RLP, type RLPInput } from 'micro-eth-signer/core/rlp.js'
+import { required } from '../../../foundation/required.ts'
 
 const NIBBLES = [...'0123456789abcdef']
 const HASH_BYTES = 32
 
 interface Entry {
-  /** In hex. No key is the beginning of another, so a branch has no value of its own. */
+  /** The key is in hex. No key is the beginning of another, so a branch has no value of its own. */
   readonly key: string
   readonly value: Uint8Array
 }
 
-/** Returns Ethereum's hash. That of Node.js takes a third of the time of @noble/hashes. */
+/** Returns the Keccak-256 hash. The implementation in Node.js takes a third of the time of @noble/hashes. */
 export const keccak = (bytes: Uint8Array): Uint8Array => hash('keccak-256', bytes, 'buffer')
 
 /** Returns the root of the trie that maps the position of each value to that value. The list must not be empty. */
@@ -23,7 +25,7 @@ export function trieRoot(values: readonly Uint8Array[]): Uint8Array {
 
 /** Returns the node above these entries, whose keys agree in their first `depth` nibbles. */
 function nodeOf(entries: readonly Entry[], depth: number): RLPInput {
-  const { key, value } = entries[0]!
+  const { key, value } = required(entries[0], 'the first entry of a trie node')
   if (entries.length === 1) return [hexPrefix(key.slice(depth), true), value]
   let end = depth
   while (entries.every(other => other.key[end] === key[end])) end++

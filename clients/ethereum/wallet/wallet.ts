@@ -13,6 +13,7 @@ import type {
   Wallet,
   WalletQuery,
 } from '../../../api/workload/wallet.ts'
+import { required } from '../../../foundation/required.ts'
 import { apiTargetOf } from '../../observer/api-target.ts'
 import type { ObservedNode } from '../../observer/observed-node.ts'
 import {
@@ -33,19 +34,19 @@ const MAX_PENDING = 32
 const QUOTE_LASTS_MS = 2_000
 /** Every third transaction calls the contract. */
 const CALL_EVERY = 3
-/** Stands in where a client estimates nothing, as some do for an account without funds. */
+/** This gas is used where a client estimates nothing, as some do for an account without funds. */
 const USUAL_GAS = { base: 100_000, perByte: 68 }
-/** An account that can pay for so many transactions is not read again while the quote lasts. */
+/** An account that can pay for this many transactions is not read again while the quote lasts. */
 const PLENTY = 1_000n
 
-/** What transactions cost at one moment. */
+/** A quote says what transactions cost at one moment. */
 interface Quote {
   readonly offer: GasOffer
   readonly transferGas: bigint
-  /** Undefined while the node's chain lacks the contract. */
+  /** This is undefined while the node's chain lacks the contract. */
   readonly callGas: bigint | undefined
   readonly mostGas: bigint
-  /** The state of the accounts that have plenty. */
+  /** This caches the state of the accounts that have `PLENTY`. */
   readonly rich: Map<EthereumAccount, { readonly balance: bigint; readonly nonce: bigint }>
 }
 
@@ -54,7 +55,7 @@ const unsent = (reason: string): UnsentOrder => ({ kind: 'unsent', reason })
 
 /** Returns the accounts of the runs, or those with these names. */
 export function workloadAccountsOf(client: ObservedNode['client'], names?: readonly string[]): EthereumAccounts {
-  // On somebody else's network, funds may have a value.
+  // On somebody else's network, funds may have real value, so the accounts are derived from the user's secret key.
   return deriveEthereumAccounts(client.host === undefined ? client.accounts?.[0]?.privateKey : undefined, names)
 }
 
@@ -68,11 +69,11 @@ export class EthereumWallet implements Wallet {
   readonly #funding: EthereumFunding
   readonly #hasOverflowed: ReturnType<typeof watchOverflow>
   readonly #genesisHash: string
-  /** What the last request asked for. */
+  /** This is what the last request asked for. */
   #wanted = { payloadBytes: 0, isThrifty: true }
   #quoted: { readonly key: string; readonly quote: Quote; readonly until: number } | undefined
 
-  /** `names`: those of the accounts of a load. */
+  /** `names` are given for the accounts of a standing load. The default is the accounts of the runs. */
   constructor({ client, genesisHash }: Pick<ObservedNode, 'client' | 'genesisHash'>, names?: readonly string[]) {
     this.#rpc = new BatchingRpc(apiTargetOf(client))
     this.#submissions = new BatchingRpc(apiTargetOf(client))
@@ -105,7 +106,7 @@ export class EthereumWallet implements Wallet {
   }
 
   async cursors(accounts: readonly number[]) {
-    const states = accounts.map(index => this.#stateOf(this.#accounts.senders[index]!))
+    const states = accounts.map(index => this.#stateOf(this.#senderAt(index)))
     const [{ offer, mostGas }, ...all] = await Promise.all([this.#quote(), ...states])
     return all.map(({ balance, nonce }) => (balance < mostGas * offer.price ? null : String(nonce)))
   }
@@ -118,20 +119,25 @@ export class EthereumWallet implements Wallet {
     if (quote.offer.hasSoared) return orders.map(() => unsent('the price of gas has soared; lower spec.load.rate'))
     const results: (SentTransaction | UnsentOrder)[] = orders.map(() => unsent('the one before it was not accepted'))
     const mostCost = quote.mostGas * quote.offer.price
+    const orderAt = (index: number) => required(orders[index], 'order', index)
     let spent = 0n
 
-    /** Sends one after the other, because a client may run a batch in any order, and refuse a gap between nonces. */
-    const sendFrom = async (account: number, indexes: readonly number[]): Promise<void> => {
-      const from = this.#accounts.senders[account]!
+    /**
+     * Sends the orders of one account one after another, because a client may run a batch in any order, and may refuse
+     * a gap between nonces.
+     */
+    const sendFrom = async (account: number | undefined, indexes: readonly number[]): Promise<void> => {
+      const from = account === undefined ? undefined : this.#accounts.senders[account]
       const giveUp = (rest: readonly number[], reason: string): undefined => {
         for (const index of rest) results[index] = unsent(reason)
       }
+      if (!from) return giveUp(indexes, 'the wallet has no such account')
       const state = quote.rich.get(from) ?? (await this.#stateOf(from).catch(error => giveUp(indexes, error.message)))
       if (!state) return
       if (state.balance >= PLENTY * mostCost) quote.rich.set(from, state)
       let next = String(state.nonce)
       for (const [place, index] of indexes.entries()) {
-        const nonce = BigInt(orders[index]!.cursor ?? next)
+        const nonce = BigInt(orderAt(index).cursor ?? next)
         // A client may accept a transaction for which the pending ones leave no funds, and then drop it.
         const spare = state.balance / (nonce > state.nonce ? nonce - state.nonce + 1n : 1n) - mostCost
         if (spare < 0n) return giveUp(indexes.slice(place), 'the account cannot pay the fee')
@@ -149,7 +155,7 @@ export class EthereumWallet implements Wallet {
         if (result.outcome !== 'ok') return
       }
     }
-    const byAccount = Map.groupBy(orders.keys(), index => orders[index]!.account!)
+    const byAccount = Map.groupBy(orders.keys(), index => orderAt(index).account)
     await Promise.all(byAccount.entries().map(entry => sendFrom(...entry)))
     return results
   }
@@ -170,16 +176,17 @@ export class EthereumWallet implements Wallet {
   }
 
   /**
-   * Returns the content of an order. Its amount makes it unique, and is in the data where the account cannot spare it.
+   * Returns the content of an order. Its amount makes it unique. If the account cannot spare that amount, it goes into
+   * the data instead.
    */
   #callOf({ run, orders, payloadBytes }: SendRequest, index: number, { transferGas, callGas }: Quote, spare: bigint) {
-    const { serial, account = 0 } = orders[index]!
+    const { serial, account = 0 } = required(orders[index], 'order', index)
     const { senders, contract } = this.#accounts
     const amount = BigInt(1 + (crc32(run) % 100_000) + serial)
     const padded = (data: string): string => `0x${data.padEnd(2 * payloadBytes, '01')}`
     if (callGas && serial % CALL_EVERY === 0)
       return { to: contract, data: padded(word(serial % COUNTER_SLOTS) + word(amount)), gas: callGas }
-    const { address: to } = senders[(account + 1 + (serial % Math.max(1, senders.length - 1))) % senders.length]!
+    const { address: to } = this.#senderAt((account + 1 + (serial % Math.max(1, senders.length - 1))) % senders.length)
     return {
       to,
       gas: transferGas,
@@ -187,12 +194,19 @@ export class EthereumWallet implements Wallet {
     }
   }
 
-  /** Any error of the client counts as a refusal, because many generated transactions are meant to be refused. */
+  /**
+   * Sends a generated transaction. Any error of the client counts as a refusal, because many generated transactions are
+   * meant to be refused.
+   */
   async #submitOne(signed: string): Promise<SendResult> {
     return await this.#submissions.ask(ethereumHash, 'eth_sendRawTransaction', signed).then(
       (id): SendResult => ({ kind: 'send', outcome: 'ok', id }),
       error => resultOfError(error, () => true),
     )
+  }
+
+  #senderAt(index: number): EthereumAccount {
+    return required(this.#accounts.senders[index], 'the sender', index)
   }
 
   async #stateOf(account: EthereumAccount) {
@@ -205,16 +219,17 @@ export class EthereumWallet implements Wallet {
     const key = `${payloadBytes} ${isThrifty}`
     if (this.#quoted?.key === key && Date.now() < this.#quoted.until) return this.#quoted.quote
     const { senders, contract } = this.#accounts
-    // This is the dearest case: no byte is zero, the slot is unused, and the last account may be new.
+    // The estimate is for the most expensive case: no byte is zero, the slot is unused, and the last account may be
+    // new.
     const bytes = Math.max(64, payloadBytes)
     const estimate = async (to: string, value: bigint): Promise<bigint> =>
-      (await unlessRefused(this.#sender.gasFor(senders[0]!, { to, value, data: `0x${'01'.repeat(bytes)}` }))) ??
+      (await unlessRefused(this.#sender.gasFor(this.#senderAt(0), { to, value, data: `0x${'01'.repeat(bytes)}` }))) ??
       BigInt(USUAL_GAS.base + USUAL_GAS.perByte * bytes)
     const hasContract = async () =>
       Boolean((await unlessRefused(this.#rpc.ask(z.string(), 'eth_getCode', contract, 'latest')))?.slice(3))
     const [offer, transferGas, callGas] = await Promise.all([
       this.#sender.offer(isThrifty),
-      estimate(senders.at(-1)!.address, 1n),
+      estimate(this.#senderAt(senders.length - 1).address, 1n),
       hasContract().then(has => (has ? estimate(contract, 0n) : undefined)),
     ])
     const mostGas = callGas && callGas > transferGas ? callGas : transferGas

@@ -1,4 +1,5 @@
 // Tells the observers how to read nodes that a Testnet lists or selects.
+
 import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'
 import {
@@ -13,12 +14,13 @@ import { fill } from '../../../api/client/placeholders.ts'
 import { changeSettingsOf } from '../../../api/experiment/validator-changes.ts'
 import { listedNodeValues, maySend, pathPrefixOf } from '../../../api/testnet/attached.ts'
 import { OWN_NODE } from '../../../foundation/programs/own-node-word.ts'
+import { required } from '../../../foundation/required.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../../testnet/spec.ts'
 import type { ObservedNode } from '../observed-node.ts'
 
-/** Stands for the genesis, which most APIs do not name. */
+/** This hash stands for the genesis, which most APIs do not name. */
 const NO_GENESIS = '0'.repeat(64)
-/** The placeholders that get their values with each request. */
+/** These placeholders are not filled here, because they get their values with each request. */
 const LATER = Object.values(requestVariables).flat()
 
 export interface ObserverPlaces {
@@ -29,7 +31,10 @@ export interface ObserverPlaces {
   readonly urlOf?: (node: NodeSpec) => string | undefined
 }
 
-/** Returns how to read a node of which only the API is known. `isSelected`: its URL leads through a tunnel. */
+/**
+ * Returns the configuration for a node of which only the API is known. `isSelected` says that its URL leads through a
+ * tunnel.
+ */
 export function configAt(name: string, speaks: ApiSettings, isSelected?: true): ObservedNode {
   const { startTimeoutMs } = timeoutsOf(undefined)
   return {
@@ -47,6 +52,9 @@ export function configAt(name: string, speaks: ApiSettings, isSelected?: true): 
   }
 }
 
+const settingsOf = ({ name, client }: NodeSpec) => required(client, 'the client of node', name).settings
+
+/** Returns the configuration of the observer for each node of a testnet whose nodes are attached. */
 export function observerConfigs(
   expanded: ExpandedTestnet,
   { dataDirOf, commandOf, urlOf }: ObserverPlaces,
@@ -54,28 +62,30 @@ export function observerConfigs(
   const { name: testnet, genesis, promises } = expanded
   const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
   // The workload's accounts are derived from these, and must be the same at all nodes.
-  const accounts = listedAccounts(expanded.nodes.map(({ client }) => client!.settings.exec))
+  const accounts = listedAccounts(expanded.nodes.map(node => settingsOf(node).exec))
   return expanded.nodes.map(node => {
     const { name, group, role, region, peerId } = node
-    const url = urlOf?.(node) ?? node.attached!.url
+    const attached = required(node.attached, 'the attachment of node', name)
+    const fileExec = required(settingsOf(node).exec, 'the `exec` of node', name)
+    const url = urlOf?.(node) ?? attached.url
     const values = listedNodeValues({ name, url }, node.index)
-    const exec = fill(node.client!.settings.exec!, values, LATER)
+    const exec = fill(fileExec, values, LATER)
     const fileAt = (path: string): string =>
-      isAbsolute(path) ? path : commandOf(node, [OWN_NODE, `./${path}`]).at(-1)!
+      isAbsolute(path) ? path : required(commandOf(node, [OWN_NODE, `./${path}`]).at(-1), 'the absolute path of', path)
     // A path after `{url}` belongs before the query of the node's URL.
-    const path = /^\{url\}(\/.*)/.exec(apiSettingsOf(node.client!.settings.exec!.api).url ?? '')?.[1]
+    const path = /^\{url\}(\/.*)/.exec(apiSettingsOf(fileExec.api).url ?? '')?.[1]
     const below = path && { url: mappedUrl(url, pathPrefixOf(url), fill(path, values)) }
     const client: ObservedNode['client'] = {
       name: 'exec',
-      ...(node.attached!.source && { isSelected: true }),
+      ...(attached.source && { isSelected: true }),
       speaks: { url, ...mapApiFiles(apiSettingsOf(exec.api), fileAt), ...below },
       pathPrefix: pathPrefixOf(url),
       status: exec.status && commandOf(node, exec.status),
       watch: exec.watch && commandOf(node, exec.watch),
-      ...walletRequestsOf(node.client!.settings.exec!, values, words => commandOf(node, words)),
-      validators: changeSettingsOf(node.client?.settings.exec?.validators, values, words => commandOf(node, words)),
+      ...walletRequestsOf(fileExec, values, words => commandOf(node, words)),
+      validators: changeSettingsOf(fileExec.validators, values, words => commandOf(node, words)),
       accounts,
-      isReadOnly: !node.attached!.isSupervised && !maySend(exec),
+      isReadOnly: !attached.isSupervised && !maySend(exec),
       env: { HOME: homedir() },
       finality: promises.finality,
       ...(expanded.blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),

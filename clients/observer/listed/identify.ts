@@ -1,8 +1,10 @@
 // Asks nodes whose keys Trellis has not made who they are.
+
 import { addAbortListener } from 'node:events'
 import { type ListedNode, pathPrefixOf } from '../../../api/testnet/attached.ts'
 import { isProducer } from '../../../api/testnet/roles.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { REDACTED } from '../../../foundation/secrets/redaction.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
@@ -26,7 +28,7 @@ export class NotIdentified extends Error {
   }
 }
 
-/** Returns the means to run the commands that read a node. Those that still run when the signal aborts are killed. */
+/** Returns a `spawn` for the commands that read a node. Commands that still run when the signal aborts are killed. */
 export const commandsUntil = (signal: AbortSignal): Pick<NodeProcess, 'spawn'> => ({
   spawn(command, options) {
     signal.throwIfAborted()
@@ -39,7 +41,7 @@ export const commandsUntil = (signal: AbortSignal): Pick<NodeProcess, 'spawn'> =
   },
 })
 
-/** Throws when two URLs lead to one node, which always agrees with itself. */
+/** Throws if two URLs lead to the same node, because that node would always agree with itself. */
 export function refuseSameNode(found: ReadonlyMap<string, ReportedIdentity>): void {
   const firstWith = new Map<string, string>()
   for (const [name, { peerId }] of found) {
@@ -68,18 +70,22 @@ export async function identifyNode(
   readKeyFile?: () => Promise<string>,
 ): Promise<ReportedIdentity> {
   const { name, role, nodes } = config
-  const { validator } = nodes.find(node => node.name === name)!
+  const { validator } = required(
+    nodes.find(node => node.name === name),
+    'node',
+    name,
+  )
   const api = await createReader(config, signal)
-  const own = await firstAnswer(config, api, Date.now() + withinMs, signal, readKeyFile)
-  if (readKeyFile && !own)
+  const identity = await firstAnswer(config, api, Date.now() + withinMs, signal, readKeyFile)
+  if (readKeyFile && !identity)
     throw new NotIdentified(
       `the file of ${name} in \`containers.keyFiles\` has no key`,
       'name a file with only a private key or an address in hex',
     )
   const members = api.validators?.()?.members
-  const weight = own?.weight ?? (members && (members.find(({ key }) => key === validator)?.weight ?? 0))
-  if (!isProducer({ role })) return { ...(own && { peerId: own.peerId }) }
-  if (weight !== 0) return { ...own, ...(weight && { weight }) }
+  const weight = identity?.weight ?? (members && (members.find(({ key }) => key === validator)?.weight ?? 0))
+  if (!isProducer({ role })) return { ...(identity && { peerId: identity.peerId }) }
+  if (weight !== 0) return { ...identity, ...(weight && { weight }) }
   const keys = members ? `, or write as its \`validator\` one of ${listed(members.map(({ key }) => key))}` : ''
   const message = `${name} has \`role: ${role}\`, but the chain does not list it as a validator`
   throw new NotIdentified(message, `move it to a group with \`role: full\`${keys}`)
@@ -96,15 +102,17 @@ async function firstAnswer(
     signal.throwIfAborted()
     try {
       const { height } = await api.head()
-      const own = await api.identity?.(await readKeyFile?.())
+      const identity = await api.identity?.(await readKeyFile?.())
       // Until its consensus has begun, a validator may report no weight.
-      if (own?.weight !== 0 || height > 0 || !isProducer({ role }) || Date.now() >= deadline) return own
+      if (identity?.weight !== 0 || height > 0 || !isProducer({ role }) || Date.now() >= deadline) return identity
     } catch (error) {
       if (error instanceof NotIdentified) throw error
       if (Date.now() < deadline) continue
       // The error for a host with several addresses has only a code.
       const { message, code } = error as NodeJS.ErrnoException
-      const [place, field] = client.isSelected ? ["its group's `port`", 'port'] : [shownUrl(client.speaks!.url!), 'url']
+      const [place, field] = client.isSelected
+        ? ["its group's `port`", 'port']
+        : [shownUrl(required(client.speaks?.url, 'the URL of node', name)), 'url']
       const problem = `${name} cannot be read at ${place}: ${message || code}`
       throw new NotIdentified(problem, `start the node, or correct its \`${field}\` or \`client.exec\``)
     }

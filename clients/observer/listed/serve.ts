@@ -9,7 +9,9 @@ import type { ObservedNode } from '../observed-node.ts'
 import { walletRoutes } from '../workload/wallet-routes.ts'
 import { commandsUntil } from './identify.ts'
 
-/** Without `admin`, the caller serves the returned `routes` of the wallet itself. */
+/**
+ * Starts the observer and its servers. Without `admin`, the caller serves the returned `routes` of the wallet itself.
+ */
 export async function serveAttached(
   config: ObservedNode,
   { host, http, admin }: { readonly host: string; readonly http: number; readonly admin?: number },

@@ -2,7 +2,10 @@
 import { connect, createServer, type Socket } from 'node:net'
 
 const MAX_CONNECTIONS = 64
-/** The kernel would wait for minutes for a pod that is gone, or behind a policy that drops packets. */
+/**
+ * A connection attempt ends after this time. The kernel would wait for minutes for a pod that is gone, or behind a
+ * policy that drops packets.
+ */
 const CONNECT_WITHIN_MS = 5_000
 
 interface HostPort {
@@ -11,7 +14,7 @@ interface HostPort {
 }
 
 export class LeasedPort {
-  /** Why the last connection to the pod could not be opened. */
+  /** This says why the last connection to the pod could not be opened. */
   failure: 'refused' | 'unanswered' | undefined
 
   /** Forwards connections until the signal aborts, which also ends the open ones. */

@@ -1,4 +1,5 @@
 // The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod (ADR 28).
+
 import { json, Router } from 'express'
 import pLimit from 'p-limit'
 import { z } from 'zod'
@@ -13,6 +14,7 @@ import {
 } from '../../../api/cluster/pod-members.ts'
 import { checkPlain } from '../../../api/parsing/parse.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { isLoopbackAddress, startAdminServer } from '../../../runtime/http/admin.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import { expand } from '../../../testnet/expand.ts'
@@ -23,10 +25,13 @@ import type { ObservedNode } from '../observed-node.ts'
 import { LeasedPort } from './leased-port.ts'
 
 const MAX_BODY_BYTES = 2 * 1_024 * 1_024
-/** A node that cannot be read for this long has a problem. */
+/** A node that cannot be read for this long is reported as a problem. */
 const ANSWER_WITHIN_MS = 10_000
 const CHECK_EVERY_MS = 1_000
-/** The operator decides again when a runner has missed two calls. */
+/**
+ * A runner and the operator both tell the observer which pod to read, and the runner wins. The operator decides again
+ * when the runner has missed two calls.
+ */
 const RUNNER_DECIDES_MS = 2.5 * AIM_EVERY_MS
 const FIRST_UNPRIVILEGED_PORT = 1_024
 
@@ -53,7 +58,7 @@ export interface PodObserverOptions {
 interface Observed extends Awaited<ReturnType<typeof serveAttached>> {
   readonly config: ObservedNode
   readonly revision: string
-  /** The port of the pod, and the place on loopback that leads to it. */
+  /** `port` is the port of the pod, and `entry` is the address on loopback that leads to it. */
   readonly port: number
   readonly entry: { readonly host: string; readonly port: number }
 }
@@ -91,13 +96,18 @@ export class PodObserver {
     // These rules refuse commands and files.
     const checked = checkPlain(testnetKind, testnet)
     if ('violations' in checked) throw new HttpError('bad-request', JSON.stringify(checked.violations[0]))
-    const { port } = checked.value.spec.groups.find(({ nodes }) => nodes?.some(({ name }) => name === node))!.pods!
+    const group = checked.value.spec.groups.find(({ nodes }) => nodes?.some(({ name }) => name === node))
+    const { port } = required(group?.pods, 'the `pods` of node', node)
     const { host, http, admin } = this.#options
     // Some clients compare the Host header with their own port.
     const isFree = port >= FIRST_UNPRIVILEGED_PORT && port !== http && port !== admin
     const entry = { host: isLoopbackAddress(host) ? host : '127.0.0.1', port: isFree ? port : admin + 1 }
     const places = { dataDirOf: () => '/', commandOf: () => [], urlOf: () => `http://${entry.host}:${entry.port}` }
-    const config = observerConfigs(expand(checked.value), places).find(({ name }) => name === node)!
+    const config = required(
+      observerConfigs(expand(checked.value), places).find(({ name }) => name === node),
+      'the configuration of node',
+      node,
+    )
     this.#endReading()
     await this.#observed?.close()
     this.#observed = { ...(await serveAttached(config, { host, http })), config, revision, port, entry }
@@ -109,21 +119,25 @@ export class PodObserver {
     if (by === 'runner') this.#runnerAt = performance.now()
     if (by === 'runner' || performance.now() - this.#runnerAt > RUNNER_DECIDES_MS) {
       if (key !== this.#reading?.key) this.#endReading()
-      if (key && !this.#reading) void this.#read(observed!, key, pod!.ip)
+      if (key && observed && pod && !this.#reading) void this.#read(observed, key, pod.ip)
     }
     if (key !== this.#reading?.key) return { revision: observed?.revision }
     clearTimeout(this.#lease)
     this.#lease = setTimeout(() => this.#endReading(), AIM_LEASE_MS)
-    return { revision: observed!.revision, identity: this.#reading.identity, problem: this.#reading.problem }
+    return {
+      revision: required(observed, 'the observed node').revision,
+      identity: this.#reading.identity,
+      problem: this.#reading.problem,
+    }
   }
 
-  /** Opens the way to the pod. Asks the node who it is, at first and after each silence. */
+  /** Opens the port that leads to the pod. It asks the node who it is at first, and again after each silence. */
   async #read({ config, entry, port, attached }: Observed, key: string, host: string): Promise<void> {
     this.#reading = { key, end: new AbortController() }
     const reading = this.#reading
     const { signal } = this.#reading.end
     const { view } = attached.observer
-    // The reader takes a closed port for the end of its node, but sees only a reset here.
+    // The reader takes a closed port for the end of its node, but through the forwarded port it sees only a reset.
     const onRefused = () => attached.observer.watch.startedWith && attached.beginAgain()
     const way = new LeasedPort(entry, { host, port }, onRefused, signal)
     for (let knownAt = Date.now(); !signal.aborted; await pause(CHECK_EVERY_MS, signal)) {
@@ -154,6 +168,6 @@ export class PodObserver {
     this.#reading.end.abort()
     this.#reading = undefined
     // The next pod may have any chain.
-    this.#observed!.attached.beginAgain()
+    required(this.#observed, 'the observed node').attached.beginAgain()
   }
 }

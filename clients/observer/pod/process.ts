@@ -1,9 +1,15 @@
 // The first process of an observer's pod.
+
 import { subscribe } from 'node:diagnostics_channel'
 import { readFileSync } from 'node:fs'
 import type { ClientRequest } from 'node:http'
+import { required } from '../../../foundation/required.ts'
 import { PodObserver } from './pod-observer.ts'
 
+/**
+ * Starts the observer. The arguments are the file with the administration token, the two ports, and optionally the
+ * host.
+ */
 export async function observePod([tokenFile, http, admin, host = '0.0.0.0']: readonly string[]): Promise<void> {
   // An expression in a mapping can compute any URL, and not every cluster enforces NetworkPolicies.
   subscribe('http.client.request.created', message => {
@@ -11,6 +17,6 @@ export async function observePod([tokenFile, http, admin, host = '0.0.0.0']: rea
     if (request.host !== (host === '0.0.0.0' ? '127.0.0.1' : host))
       request.destroy(new Error(`an observer sends requests only to its pod, not to ${request.host}`))
   })
-  const token = readFileSync(tokenFile!, 'utf8')
+  const token = readFileSync(required(tokenFile, 'the argument with the file of the token'), 'utf8')
   await new PodObserver({ host, http: Number(http), admin: Number(admin), token }).start()
 }

@@ -6,9 +6,9 @@ export type ConsensusKind = 'bft' | 'raft' | 'authority' | 'later' | 'work'
 
 export interface ConsensusSigns {
   readonly kind: ConsensusKind
-  /** What shows it, as a clause such as `the headers are those of QBFT`. */
+  /** This says what shows the kind, as a clause such as `the headers are those of QBFT`. */
   readonly evidence: string
-  /** Otherwise the evidence only suggests it. */
+  /** If this is false, the evidence only suggests the kind. */
   readonly isCertain: boolean
   /** Whether exactly two thirds of the votes make a block final. Otherwise a BFT chain needs more than that. */
   readonly acceptsTwoThirds?: boolean
@@ -21,7 +21,7 @@ export interface ConsensusSigns {
 /** A private key in hex, or the words of a mnemonic. */
 export interface KnownSecret {
   readonly secret: string
-  /** Completes "the key is", as in `in config/genesis.json`. */
+  /** This says where the secret was found. It completes "the key is", as in `in config/genesis.json`. */
   readonly origin: string
 }
 
@@ -32,18 +32,21 @@ export type Payer =
       readonly kind: 'accounts'
       readonly accounts: readonly { readonly address: string; readonly privateKey: string }[]
       readonly origin: string
-      /** That of the first account, in the chain's smallest unit. */
+      /** The balance of the first account, in the chain's smallest unit. */
       readonly balance: bigint
     }
 
-/** Every call rejects when the client does not answer. */
+/**
+ * A study asks a running node what `trellis init` needs to write a Testnet. Every call rejects when the client does not
+ * answer.
+ */
 export interface ApiStudy {
   /** Reads up to `count` of the newest blocks. */
   consensus?(node: ObservedNode, count: number): Promise<ConsensusSigns>
-  /** Returns the validator whose key or address a small file has; undefined for any other text. */
+  /** Returns the validator whose key or address is the text of a small file, or undefined for any other text. */
   validatorIn?(text: string): string | undefined
   /** The keys that everybody knows, and that development chains often fund. */
   readonly publicSecrets: readonly KnownSecret[]
-  /** Returns who pays. It prefers funded accounts, in the order of the secrets. */
+  /** Returns who can pay for the workload. It prefers funded accounts, in the order of the secrets. */
   findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined>
 }

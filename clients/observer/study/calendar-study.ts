@@ -7,7 +7,7 @@ export interface FoundSetting {
   /** Its path below `spec.chain`, such as `calendar.epoch`. */
   readonly path: string
   readonly value: unknown
-  /** What shows it, as a clause such as `the staking module says so`. */
+  /** This says what shows the value, as a clause such as `the staking module says so`. */
   readonly evidence: string
 }
 

@@ -1,4 +1,5 @@
-// The wallet of an observed node, across the restarts of its client.
+// Keeps the wallet of an observed node usable across the restarts of its client. A *wallet* sends the workload's
+// transactions to a node, and reads their results.
 import type { SendResult } from '../../../api/workload/operations.ts'
 import type { Wallet } from '../../../api/workload/wallet.ts'
 import type { ChainApi } from '../chain-api.ts'
@@ -24,7 +25,7 @@ export async function submitTo(wallet: Wallet, raw: readonly string[]): Promise<
 
 /** Returns the wallet with some of its methods replaced. */
 export const withParts = (wallet: Wallet, parts: Partial<Wallet>): Wallet => ({
-  ...(wallet.prepare && { prepare: request => wallet.prepare!(request) }),
+  ...(wallet.prepare && { prepare: wallet.prepare.bind(wallet) }),
   terms: () => wallet.terms(),
   cursors: accounts => wallet.cursors(accounts),
   send: request => wallet.send(request),
@@ -42,7 +43,10 @@ const withoutSending = (wallet: Wallet): Wallet => ({
   results: block => wallet.results(block),
 })
 
-/** Returns a wallet that passes each call to that of the current API. Its requests never delay those of the observer. */
+/**
+ * Returns a wallet that passes each call to the wallet of the current API. Its requests never delay those of the
+ * observer.
+ */
 export function lastingWallet(
   api: () => ChainApi,
   create: (api: ChainApi) => Wallet | undefined,

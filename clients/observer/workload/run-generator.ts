@@ -6,13 +6,14 @@ import { onWalletConnections } from '../json-request.ts'
 interface HeldGenerator {
   readonly run: string
   readonly generator: TransactionGenerator
-  /** What it said when it became ready. */
+  /** This is the answer of `prepare` with which the generator became ready. */
   ready?: GeneratorPreparation
 }
 
 /**
- * Returns `Wallet.generator`. Only `prepare` makes a generator, which replaces that of an earlier run, and it has no
- * further effect once that is ready. A call waits for the one before, on which the runner may have given up.
+ * Returns `Wallet.generator`. Only `prepare` makes a generator, which replaces that of an earlier run. Once the
+ * generator is ready, `prepare` has no further effect. Each call waits for the previous one, because the runner may
+ * have given up on a call that still runs.
  */
 export function runGenerators(load: () => ChainApi['generator']): (run: string) => TransactionGenerator {
   let held: HeldGenerator | undefined

@@ -12,10 +12,12 @@ import { HttpError } from '../../../runtime/http/errors.ts'
 const MAX_BODY_BYTES = 1_024 * 1_024
 /** Generated transactions may have large inputs and blobs. */
 const MAX_GENERATED_BYTES = 32 * MAX_BODY_BYTES
-/** For each method, so that transactions which hang leave room for reads. */
+/** Each method has its own limit on open calls, so that transactions which hang leave room for reads. */
 const MAX_OPEN_CALLS = 64
 
-/** Returns the routes. They answer 502 when the wallet rejects; after any other refusal it has not been called. */
+/**
+ * Returns the routes. They answer 502 if the wallet rejects. Any other error means that the wallet has not been called.
+ */
 export function walletRoutes(wallet: Wallet): Router {
   const routes = Router()
 

@@ -1,5 +1,6 @@
 // Turns the reports and assertions of a client into events. They are also kept in the folder of the node's tracer, which no fault
 // touches, so that the next sidecar reports what a kill kept this one from sending (ADR 23).
+
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -16,6 +17,7 @@ import {
 import { IMAGE_ENV_VARIABLE } from '../../../api/cluster/pod-layout.ts'
 import { HOST_FOLDER } from '../../../api/configs/host-folder.ts'
 import { tryParseJson } from '../../../foundation/json/json.ts'
+import { required } from '../../../foundation/required.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 import type { Events } from '../../../runtime/observe/events.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
@@ -24,11 +26,11 @@ import { type DefectReport, ReportReader } from './report-reader.ts'
 import { type AlarmRule, alarmRules } from './rules.ts'
 
 const KEPT_FILE = 'alarms.json'
-/** A file of assertions is named by the start of its process, and by the name of that. */
+/** A file of assertions is named by the start time and the name of its process. */
 const ASSERTIONS_FILE = /^(\d+)\.([\w-]*)\.jsonl$/
-/** The kernel usually reports a write at once, but it limits the number of watches. */
+/** The file is also polled. The kernel usually reports a write immediately, but it limits the number of watches. */
 const POLL_MS = 1_000
-/** A client may panic in every request. */
+/** Alarms are limited, because a client may panic in every request. */
 const MAX_ALARMS_A_SECOND = 4
 
 export interface AlarmsParts {
@@ -43,7 +45,7 @@ export interface AlarmsParts {
 
 /** Watches one start of one process. */
 export interface ProcessWatch {
-  /** Variables for the process. */
+  /** The process must get these environment variables. */
   readonly env: NodeJS.ProcessEnv
   /** Returns the function that takes the lines of one output stream. */
   stream(): (line: string) => void
@@ -55,12 +57,12 @@ export class Alarms {
   readonly #parts: AlarmsParts
   readonly #folder: string
   readonly #rules: ReadonlyMap<string, AlarmRule>
-  /** By name. */
+  /** The alarms are kept by their name. */
   readonly #kept = new Map<string, Alarm[]>()
   readonly #assertions = new Map<string, AssertionEvent>()
   readonly #errors = new Set<string>()
   #hasReadEarlier = false
-  /** When a run first asked for the alarms; 0 if one may have done so with an earlier sidecar. */
+  /** This is when a run first asked for the alarms. It is 0 if a run may have asked an earlier sidecar. */
   #firstRunAt = Number.POSITIVE_INFINITY
 
   constructor(parts: AlarmsParts) {
@@ -79,7 +81,7 @@ export class Alarms {
     const readers: ReportReader[] = []
     const file = this.#rules.has(ASSERTION_ALARM) ? this.#follow(process) : undefined
     return {
-      // With the second variable, Go without cgo would write elsewhere.
+      // The second variable is removed, because with it a Go program without cgo would write elsewhere.
       env: file ? { ANTITHESIS_SDK_LOCAL_OUTPUT: file.path, ANTITHESIS_OUTPUT_DIR: undefined } : {},
       stream: () => {
         const reader = this.#reader(process, killed)
@@ -99,8 +101,9 @@ export class Alarms {
       crashIn: line => this.#parts.crashIn?.(line),
       isKilled: () => killed?.aborted === true,
       onReport: (report, isWhole) => {
-        // The line that `except` matches may be yet to come.
-        if (isWhole || !this.#rules.get(report.name)!.except) this.#raise(report, process)
+        // A rule with `except` waits for the whole report, because the line that it matches may be yet to come.
+        if (isWhole || !required(this.#rules.get(report.name), 'the rule of alarm', report.name).except)
+          this.#raise(report, process)
       },
     })
   }
@@ -148,7 +151,7 @@ export class Alarms {
 
   #readAssertions(file: AssertionFile, process: string | undefined, startedAt: number): void {
     const { assertions, writtenAt } = file.read()
-    // The clock of files is coarse.
+    // The times of files are coarse, so one may seem to be before the start.
     const at = Math.max(startedAt, writtenAt)
     for (const assertion of assertions) {
       if ('isReached' in assertion) {
@@ -163,13 +166,13 @@ export class Alarms {
       const isKnown = (other: Alarm): boolean =>
         other.at >= startedAt && other.process === process && other.text === shortened(assertion.text)
       if (this.#kept.get(ASSERTION_ALARM)?.some(isKnown)) continue
-      // The log has no other trace of it.
+      // The violation is logged, because the log has no other trace of it.
       if (this.#raise({ name: ASSERTION_ALARM, at, ...assertion }, process))
         this.#parts.log.warn('the client violated an assertion', { assertion: assertion.lines.join(', '), process })
     }
   }
 
-  /** Returns whether the report has become an alarm. */
+  /** Raises an alarm for a report, unless it is excepted, known or over the limit. Returns whether it did. */
   #raise({ name, at, text, lines }: DefectReport, process: string | undefined): boolean {
     const rule = this.#rules.get(name)
     if (!rule || lines.some(line => rule.except?.test(line))) return false
@@ -199,7 +202,7 @@ export class Alarms {
     this.#parts.events.emit(alarm)
   }
 
-  /** A volume that is really full must not end the node. Each error is logged once. */
+  /** Runs `work`, and only logs each kind of error once, because a volume that is really full must not end the node. */
   #tolerate(work: () => void): void {
     try {
       work()

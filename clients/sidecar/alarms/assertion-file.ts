@@ -3,7 +3,9 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { z } from 'zod'
 import { tryParseJson } from '../../../foundation/json/json.ts'
 
-/** The same file gets the client's guidance and events, of which there can be any amount. */
+/**
+ * One read is bounded, because the same file gets the client's guidance and events, of which there can be any amount.
+ */
 const MAX_READ_BYTES = 16 << 20
 const MAX_LINE_BYTES = 1 << 20
 /** A Go program that was built without cgo violates this assertion of the SDK at every start. */
@@ -44,7 +46,7 @@ function readAssertion(line: string): Assertion | undefined {
 
 export class AssertionFile {
   readonly #path: string
-  /** Where the first line begins that has not been read. */
+  /** The first line that has not been read begins at this byte. */
   #offset = 0
 
   constructor(path: string) {
@@ -53,7 +55,7 @@ export class AssertionFile {
 
   /** Returns what was written since the last call, and when that was. @throws the system's error */
   read(): { readonly assertions: Assertion[]; readonly writtenAt: number } {
-    // A pipe in its place must not block the sidecar.
+    // The file is opened without blocking, because a pipe in its place must not block the sidecar.
     const descriptor = openSync(this.#path, constants.O_RDONLY | constants.O_NONBLOCK)
     try {
       const { size, mtimeMs } = fstatSync(descriptor)

@@ -3,12 +3,12 @@ import { PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/text/alarm-patterns.ts'
 import { type AlarmRule, findAlarm } from './rules.ts'
 
-/** The start of a line that is searched. */
+/** Only this many characters at the start of a line are searched. */
 const MAX_LINE_CHARS = 4_096
 const MAX_REPORT_LINES = 128
-/** A sanitizer pauses while it looks up the symbols of a stack. */
+/** A report stays open for this time, because a sanitizer pauses while it looks up the symbols of a stack. */
 const REPORT_MS = 2_000
-/** The frame of a panic comes at most so many lines after the words that were logged with its stack. */
+/** The frame of a panic comes at most this many lines after the message that was logged with its stack. */
 const MAX_LINES_BEFORE_FRAME = 16
 
 const LAST_LINE = /^={18}$|^SUMMARY: |^note: run with `RUST_BACKTRACE/
@@ -27,15 +27,18 @@ export interface ReportReaderParts {
   readonly rules: ReadonlyMap<string, AlarmRule>
   /** Returns the cause if the client's API knows this line as one with which the client gives up. */
   readonly crashIn: (line: string) => string | undefined
-  /** Whether the node has been killed. */
+  /** Returns whether the node has been killed. */
   readonly isKilled: () => boolean
-  /** Called as soon as a report has begun, because the node may be killed at any moment, and again when it is whole. */
+  /**
+   * This is called as soon as a report has begun, because the node may be killed at any moment. It is called again when
+   * the report is whole.
+   */
   readonly onReport: (report: DefectReport, isWhole: boolean) => void
 }
 
 export class ReportReader {
   readonly #parts: ReportReaderParts
-  /** The latest lines, from the last new entry on. */
+  /** These are the lines of the current log entry. */
   #entry: string[] = []
   #open: (Omit<DefectReport, 'text'> & { cause: string | undefined; lines: string[] }) | undefined
   #timer: NodeJS.Timeout | undefined
@@ -61,7 +64,7 @@ export class ReportReader {
     if (name !== undefined) this.#begin(name, cause, [line])
     else if (rules.has(PANIC_ALARM) && PANIC_FRAME.test(line)) {
       const stackAt = this.#entry.findLastIndex(earlier => /goroutine \d+ \[/.test(earlier))
-      // The words are on the line of the stack's heading, or on the one above it.
+      // The message is on the line of the stack's heading, or on the one above it.
       const wordsAt = this.#entry[stackAt]?.startsWith('goroutine ') ? stackAt - 1 : stackAt
       this.#begin(PANIC_ALARM, undefined, stackAt < 0 ? [line] : this.#entry.slice(Math.max(0, wordsAt)))
     }
@@ -76,7 +79,7 @@ export class ReportReader {
 
   #begin(name: string, cause: string | undefined, lines: string[]): void {
     this.#entry = []
-    // A process may see the end of another one just before its own.
+    // A panic during a kill does not count, because a process may see the end of another one just before its own.
     if (name === PANIC_ALARM && this.#parts.isKilled()) return
     // Loggers write a stack as one line with escapes.
     const unescaped = lines.flatMap(line => line.replaceAll('\\t', '\t').split('\\n'))

@@ -1,4 +1,5 @@
-// The built-in patterns of alarms, with the changes of `exec.alarms`.
+// Combines the built-in patterns of alarms with the changes in `exec.alarms`. An *alarm* is a panic, data race or
+// violated assertion that a client reports.
 import { type AlarmSettings, builtInAlarms, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { alarmPatterns } from '../../../foundation/text/alarm-patterns.ts'
 import { linearPattern } from '../../../foundation/text/linear-pattern.ts'
@@ -6,12 +7,12 @@ import { linearPattern } from '../../../foundation/text/linear-pattern.ts'
 export interface AlarmRule {
   /** A line that matches one of these begins a report. */
   readonly patterns: readonly RegExp[]
-  /** The one of them that the user has written. */
+  /** This is the pattern that the user has written, if any. */
   readonly match: RegExp | undefined
   readonly except: RegExp | undefined
 }
 
-/** Returns the rules that are switched on by name, the built-in ones first. */
+/** Returns the rules that are switched on, by their names. The built-in ones come first. */
 export function alarmRules(settings: AlarmSettings = {}): ReadonlyMap<string, AlarmRule> {
   const written = new Map(Object.entries(settings))
   const builtIn = new Map(Object.entries(alarmPatterns))
@@ -28,7 +29,10 @@ export function alarmRules(settings: AlarmSettings = {}): ReadonlyMap<string, Al
   return rules
 }
 
-/** Returns the name of the alarm that the line begins. A panic in a transaction may fail no run, so the user's patterns go before it. */
+/**
+ * Returns the name of the alarm that the line begins. A panic in a transaction may not fail a run, so the user's
+ * patterns take precedence over it.
+ */
 export function findAlarm(rules: ReadonlyMap<string, AlarmRule>, line: string): string | undefined {
   const [first] = rules.entries().find(([, { patterns }]) => patterns.some(pattern => pattern.test(line))) ?? []
   if (first !== TRANSACTION_PANIC_ALARM) return first

@@ -1,19 +1,21 @@
-// Decides whether a JSON-RPC message, or the URL of a request, may reach a client. Pure.
+// Decides whether a JSON-RPC message, or the URL of a request, may reach a client. *Closed* methods are administrative
+// ones that other pods must not call. Pure.
 
 import { unescape as decodeUrl } from 'node:querystring'
 import { rawJSON } from '../../../foundation/json/exact-json.ts'
+import { required } from '../../../foundation/required.ts'
 
 export type Screened =
   | { readonly allowed: string; readonly refusal?: undefined }
   | { readonly allowed?: undefined; readonly refusal: string }
 
-/** Error codes of JSON-RPC 2.0. */
+/** These are error codes of JSON-RPC 2.0. */
 const INVALID_REQUEST = -32_600
 const METHOD_NOT_FOUND = -32_601
 
-/** An amount may have more digits than a double keeps. */
+/** Keeps the digits of each number, because an amount may have more than a double keeps. */
 const keepNumbers = (_: string, value: unknown, context?: { source?: string }): unknown =>
-  typeof value === 'number' ? rawJSON(context!.source!) : value
+  typeof value === 'number' ? rawJSON(required(context?.source, 'the source text of a number')) : value
 
 interface Call {
   readonly jsonrpc?: unknown
@@ -58,8 +60,9 @@ export function screenUrl(url: string, closedMethods: readonly string[]): string
 }
 
 /**
- * Returns the text for the client, or the answer for the caller. `closedMethods`: names, or prefixes that end with `*`. A batch with a
- * closed method is refused as a whole. The text is written anew, because parsers disagree about repeated keys and their case.
+ * Returns either the text that goes to the client, or the refusal for the caller. `closedMethods` are names, or
+ * prefixes that end with `*`. A batch with a closed method is refused as a whole. The text is written anew, because
+ * parsers disagree about repeated keys and their case.
  */
 export function screenCalls(text: string, closedMethods: readonly string[]): Screened {
   try {

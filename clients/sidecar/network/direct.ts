@@ -7,7 +7,7 @@ import type { NodeProcess } from '../../../runtime/node-process.ts'
 import type { ClientPeer } from '../../observer/chain-api.ts'
 import { type ClientConnections, notListening } from './connections.ts'
 
-/** The kernel walks through the sockets of all namespaces to write a table. */
+/** A table is cached for this time, because the kernel walks through the sockets of all namespaces to write it. */
 const READ_EVERY_MS = 500
 
 export class DirectConnections implements ClientConnections {
@@ -29,13 +29,19 @@ export class DirectConnections implements ClientConnections {
 
   async start(): Promise<void> {}
 
-  /** The rules of the namespace wait for this datagram (`gateRules` in local/network/plan.ts). */
+  /**
+   * Sends the datagram for which the rules of the namespace wait before they let peers through (`gateRules` in
+   * local/network/plan.ts).
+   */
   open(): void {
     const socket = createSocket('udp4')
     socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())
   }
 
-  /** The hold also keeps a connection from opening or closing, so a socket in any state counts, unless the last process left it. */
+  /**
+   * Returns whether a peer has begun to talk. The hold also keeps a connection from opening or closing, so a socket in
+   * any state counts, unless the previous process left it.
+   */
   get hasTraffic(): boolean {
     const withPeers = this.#sockets('tcp')
       .filter(({ remoteHost }) =>
@@ -51,7 +57,10 @@ export class DirectConnections implements ClientConnections {
     return this.peerWith(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
   }
 
-  /** The connections over TCP. Without any, a client that has a UDP socket may still have peers. */
+  /**
+   * Returns the connections over TCP. If there are none and the client has a UDP socket, it may still have peers, so
+   * the result is undefined.
+   */
   get connections(): readonly ClientPeer[] | undefined {
     const tcp = this.#sockets('tcp')
     const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))

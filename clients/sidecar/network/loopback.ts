@@ -1,20 +1,28 @@
-// Opens the ports at which a client listens only on loopback at the address of its node too. To the client, the
-// observer and applications are then local callers. Ports for peers are never forwarded.
+// Forwards the ports at which a client listens only on loopback, so that they are open at the address of its node too.
+// The client then sees the observer and applications as local callers. Ports for peers are never forwarded.
+
 import { createServer } from 'node:net'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { forwardConnections } from '../../../foundation/net/forward-connections.ts'
 import { ownNode } from '../../../foundation/programs/own-node.ts'
+import { required } from '../../../foundation/required.ts'
 import { exemptFromFaults } from '../../../runtime/host/native.ts'
 import { readSockets } from '../../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../../runtime/node-process.ts'
 import { apiTargetOf, LOOPBACK_HOSTS } from '../../observer/api-target.ts'
 
 const LOOK_EVERY_MS = { atFirst: 200, later: 5_000 }
-/** A client may open the same port at the node's address a moment later, and must not find it taken. */
+/**
+ * A port is forwarded only after this many looks, because a client may open it at the node's address a moment later,
+ * and must not find it taken.
+ */
 const SETTLING_LOOKS = 5
 
-/** Node.js cannot enter a namespace, so a process in it does the work. Arguments: host, port, loopback address. */
+/**
+ * This script forwards one port. Node.js cannot enter a namespace, so a process inside it does the work. Its arguments
+ * are the host, the port and the loopback address.
+ */
 const FORWARDER = `const [host, port, to] = process.argv.slice(1), options = { allowHalfOpen: true, noDelay: true }
 net.createServer(options, outer => {
   const inner = net.connect({ host: to, port, ...options }).on('error', () => outer.destroy())
@@ -22,10 +30,13 @@ net.createServer(options, outer => {
 }).listen(port, host).maxConnections = 1024
 process.stdin.resume().on('end', () => process.exit())`
 
-/** What earlier starts have shown of each `host:port` of this process's nodes. A fault cannot mislead a later one. */
+/** This remembers what earlier starts have shown of each `host:port`, so that a fault cannot mislead a later start. */
 const isOnlyLoopback = new Map<string, boolean>()
 
-/** Forwards those ports until the signal aborts. Resolves when the client has opened all ports. */
+/**
+ * Forwards the ports that are open only on loopback, until the signal aborts. Resolves when the client has opened all
+ * ports.
+ */
 export async function forwardLoopback(
   { client }: Pick<SidecarConfig, 'client'>,
   node: NodeProcess,
@@ -34,9 +45,9 @@ export async function forwardLoopback(
   const { host, direct, inPod, entrypoint, endpointPorts, ports } = client
   if (!direct || (LOOPBACK_HOSTS.includes(host) && !entrypoint)) return
   const api = new URL(apiTargetOf(client).url)
-  const wanted = endpointPorts.map(name => ports[name]!)
+  const wanted = endpointPorts.flatMap(name => ports[name] ?? [])
   if (client.speaks && api.hostname === host) wanted.push(Number(api.port))
-  /** How often each port was seen on loopback alone. */
+  /** This counts how often each port was seen on loopback alone. */
   const looks = new Map(wanted.flatMap(port => (isOnlyLoopback.get(`${host}:${port}`) === false ? [] : [[port, 0]])))
   for (const startEndsAt = Date.now() + client.startTimeoutMs; looks.size > 0; ) {
     await pause(Date.now() < startEndsAt ? LOOK_EVERY_MS.atFirst : LOOK_EVERY_MS.later, signal)
@@ -45,7 +56,8 @@ export async function forwardLoopback(
     const listeners = readSockets(node, 'tcp').filter(({ state }) => state === 'listening')
     for (const [port, count] of looks) {
       const hosts = listeners.flatMap(({ localHost, localPort }) => (localPort === port ? localHost : []))
-      if (hosts.length === 0) continue
+      const [firstHost] = hosts
+      if (firstHost === undefined) continue
       // An entrypoint is read on loopback, and may listen only at the address of its container.
       const isHidden = hosts.every(each =>
         entrypoint ? ![host, '0.0.0.0'].includes(each) : LOOPBACK_HOSTS.includes(each),
@@ -54,7 +66,7 @@ export async function forwardLoopback(
       if (isHidden && count < SETTLING_LOOKS && !isOnlyLoopback.has(`${host}:${port}`)) continue
       looks.delete(port)
       isOnlyLoopback.set(`${host}:${port}`, isHidden)
-      if (isHidden) forward(port, hosts[0]!.replace(/[[\]]/g, ''))
+      if (isHidden) forward(port, firstHost.replace(/[[\]]/g, ''))
     }
   }
 
@@ -62,8 +74,8 @@ export async function forwardLoopback(
     if (inPod || entrypoint)
       return void forwardConnections(createServer().listen({ host, port, signal }), { host: to, port })
     const command = [...ownNode(), '--eval', FORWARDER, host, String(port), to]
-    // If it fails, the node's silence is explained by where the client listens.
+    // If the forwarder fails, the node is silent, and the explanation of that says where the client listens.
     const child = node.spawn(command, { env: exemptFromFaults, hasInput: true }).on('error', () => {})
-    signal.addEventListener('abort', () => child.stdin!.destroy())
+    signal.addEventListener('abort', () => required(child.stdin, 'the input of the forwarder').destroy())
   }
 }

@@ -1,6 +1,6 @@
-// A proxy before a client's JSON-RPC port, over HTTP and WebSocket, that refuses administrative methods. No client can be relied on to
-// do that itself: geth serves `testing`, which its node needs, only on the port of applications, and btcd lets even its limited user
-// invalidate blocks.
+// A proxy in front of a client's JSON-RPC port that refuses administrative methods, over HTTP and WebSocket. No client
+// can be relied on to do that itself. geth serves `testing`, which its node needs, only on the port of applications,
+// and btcd lets even its limited user invalidate blocks.
 import { readFileSync } from 'node:fs'
 import * as http from 'node:http'
 import * as https from 'node:https'
@@ -11,7 +11,7 @@ import { screenCalls, screenUrl } from './closed-methods.ts'
 
 /** A transaction with six blobs has 1.6 MB in hex, and geth takes 5 MiB. */
 const MAX_REQUEST_BYTES = 8 * 1_024 * 1_024
-/** The limit for one message to a caller, and for all that a caller has not read yet. */
+/** This limits one message to a caller, and everything that a caller has not read yet. */
 const MAX_BUFFERED_BYTES = 64 * 1_024 * 1_024
 const MAX_CONNECTIONS = 1_024
 
@@ -19,7 +19,7 @@ export interface FilteredPort {
   readonly host: string
   readonly port: number
   readonly closedMethods: readonly string[]
-  /** The client's files, where it serves TLS. Callers see the same certificate. */
+  /** These are the client's files if it serves TLS. Callers see the same certificate. */
   readonly tls?: { readonly certificate: string; readonly key: string } | undefined
 }
 
@@ -64,7 +64,8 @@ async function forwardRequest(
   // geth also executes the body of a GET.
   const { allowed, refusal } = bytes === 0 ? { allowed: '' } : screenCalls(String(Buffer.concat(chunks)), closedMethods)
   if (refusal !== undefined) return answer(200, 'application/json', refusal)
-  // Without `host`, because geth refuses names that it does not know, such as those of a Service and an Ingress.
+  // The header `host` is dropped, because geth refuses names that it does not know, such as those of a Service and an
+  // Ingress.
   const { host: _, connection, upgrade, expect, 'transfer-encoding': __, ...passed } = request.headers
   const headers = { ...passed, 'content-length': Buffer.byteLength(allowed) }
   const options = {
@@ -89,7 +90,7 @@ async function forwardRequest(
   inner.end(allowed)
 }
 
-/** Accepts the caller only when the client has accepted its credentials. */
+/** Forwards a WebSocket. It accepts the caller only when the client has accepted the caller's credentials. */
 function forwardSocket(
   { host, port, closedMethods, tls }: FilteredPort,
   sockets: WebSocketServer,

@@ -4,26 +4,34 @@ import type { ClientStart } from '../../../api/observing/observation.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import type { ClientConnections } from './connections.ts'
 
-/** TCP sends dropped bytes again after 1.4 s and 3 s, and then only after 6.2 s. */
+/**
+ * Traffic is held for at most this time. TCP sends dropped bytes again after 1.4 s and 3 s, but then only after 6.2 s.
+ */
 const MAX_HELD_MS = 2_000
 const STEP_MS = 100
-/** The process was paused in a longer step. */
+/** A step counts for at most this time. If it took longer, the process was paused. */
 const MAX_STEP_MS = 5 * STEP_MS
 
 export interface PeerHoldParts {
   readonly connections: Pick<ClientConnections, 'hasTraffic' | 'open' | 'cannotHold'>
-  /** Whether the hold has served its purpose. */
+  /** Returns whether the hold has served its purpose. */
   readonly isDone: () => boolean
-  /** Whether Trellis is setting up the client, which would fail with peers. Then only `startTimeoutMs` limits the hold. */
+  /**
+   * Returns whether Trellis is setting up the client, which would fail with peers. Then only `startTimeoutMs` limits
+   * the hold.
+   */
   readonly isSettingUp: () => boolean
   readonly startTimeoutMs: number
-  /** Called while traffic waits. */
+  /** This is called while traffic waits. */
   readonly askClient?: () => void
   /** Resolves once the node is not paused. */
   readonly untilRunning?: (() => Promise<void>) | undefined
 }
 
-/** Opens the connections when the hold is done or has run out. Only the time in which traffic waits counts for its short limit. */
+/**
+ * Opens the connections when the hold is done or has run out. Only the time in which traffic waits counts towards
+ * `MAX_HELD_MS`.
+ */
 export async function holdPeers(
   { connections, isDone, isSettingUp, startTimeoutMs, askClient, untilRunning }: PeerHoldParts,
   signal: AbortSignal,

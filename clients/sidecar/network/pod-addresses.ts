@@ -2,11 +2,13 @@
 //
 // No client is restarted when a peer gets another address. Both nodes of a pair dial each other instead, so the one that started
 // last has the right address of the other.
+
 import { lookup } from 'node:dns/promises'
 import { networkInterfaces } from 'node:os'
 import { standInsIn, withAddresses } from '../../../api/cluster/pod-address.ts'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { ConfigError } from '../../../runtime/config.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
@@ -15,7 +17,7 @@ import { addressWaitFile } from '../../../runtime/supervisor/container.ts'
 /** Pods that start together get their DNS records within this time. */
 const PEERS_WITHIN_MS = 10_000
 const LOOK_UP_EVERY_MS = 250
-/** The address of a peer without a pod. That peer dials when it has one. */
+/** This address stands for a peer that has no pod. That peer dials this node once it has one. */
 const NOWHERE = '127.0.0.254'
 
 type PodConfig = Pick<SidecarConfig, 'name' | 'client' | 'nodes' | 'dataDir'>
@@ -41,8 +43,10 @@ const ofPod: PodAddressSource = {
 }
 
 /**
- * Returns the configuration with addresses in the place of their stand-ins; the same one outside of such pods. It waits for the
- * seeds and for the DNS record of its own pod without a limit. Its supervisor reports the wait to the runner. @throws ConfigError
+ * Returns the configuration with real addresses in the place of their stand-ins. Outside of such pods it returns the
+ * configuration as it is. It waits without a limit for the seeds and for the DNS record of its own pod, and the
+ * supervisor reports that wait to the runner.
+ * @throws ConfigError if the pod has no IPv4 address
  */
 export async function withPodAddresses<Config extends PodConfig>(
   config: Config,
@@ -70,7 +74,9 @@ export async function withPodAddresses<Config extends PodConfig>(
         waited.write({ from, to: null, nodes: awaited })
       }
       if (round > 0) await pause(LOOK_UP_EVERY_MS)
-      const addresses = await Promise.all(missing.map(node => lookUp(hosts.get(node)!)))
+      const addresses = await Promise.all(
+        missing.map(node => lookUp(required(hosts.get(node), 'the host of node', node))),
+      )
       for (const [index, node] of missing.entries()) {
         const address = addresses[index]
         // The record may still be that of the node's last pod.
@@ -80,7 +86,7 @@ export async function withPodAddresses<Config extends PodConfig>(
       if (isEnough(missing)) return
     }
   }
-  // Its own record first: a peer that this node misses afterwards will find this node.
+  // The node waits for its own record first. So a peer that it misses afterwards will be able to find it.
   if (hosts.has(name)) await find([name], () => false)
   const { seeds, late } = client.inPod
   const deadline = performance.now() + peersWithinMs
@@ -92,7 +98,8 @@ export async function withPodAddresses<Config extends PodConfig>(
   const missing = peers.filter(node => !found.has(node))
   if (missing.length > 0) log.info('starting without the addresses of some peers', { nodes: missing })
   // A node that scaling has just added may not be in its own roster yet.
-  const addressOf = (node: string): string => found.get(node) ?? (node === name ? own()[0]! : NOWHERE)
+  const addressOf = (node: string): string =>
+    found.get(node) ?? (node === name ? required(own()[0], "the pod's own address") : NOWHERE)
   const filled = JSON.parse(withAddresses(text, addressOf)) as Config['client']
   return { ...config, client: { ...filled, inPod: { ...client.inPod, addresses: Object.fromEntries(found) } } }
 }

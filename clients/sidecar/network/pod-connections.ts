@@ -8,7 +8,10 @@ import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { NodeProcess } from '../../../runtime/node-process.ts'
 import { DirectConnections } from './direct.ts'
 
-/** How long the answer of DNS is used. An unknown address may be that of a pod whose record is about to come. */
+/**
+ * An answer of DNS is used for this time. The time is short for an unknown address, which may be that of a pod whose
+ * record is about to come.
+ */
 const KNOWN_FOR_MS = { peer: 30_000, other: 3_000 }
 const MAX_ADDRESSES = 4_096
 const CLOSE_EVERY_MS = GATE.closedForMs / 5
@@ -28,10 +31,10 @@ export class PodConnections extends DirectConnections {
   readonly #known = new RecentMap<string, { readonly peerId: string | undefined; until: number }>(MAX_ADDRESSES)
   #hasGate = false
   #closing: NodeJS.Timeout | undefined
-  /** The last datagram for the gate. They must arrive in their order. */
+  /** This resolves when the last datagram for the gate is sent. The datagrams must arrive in their order. */
   #sent: Promise<unknown> = Promise.resolve()
 
-  /** `nodes` returns those that the testnet has now. */
+  /** `nodes` returns the nodes that the testnet has now. */
   constructor(
     config: ConstructorParameters<typeof DirectConnections>[0],
     node: NodeProcess,
@@ -68,7 +71,7 @@ export class PodConnections extends DirectConnections {
     clearInterval(this.#closing)
   }
 
-  /** Returns the last answer, and renews an old one in the background. */
+  /** Returns the last known identity, and renews an old one in the background. */
   protected override peerWith(address: string): string | undefined {
     if (address === '' || /^(0|127)\.|^\[/.test(address)) return undefined
     const listed = this.#nodes().find(({ host }) => host === address)

@@ -1,5 +1,5 @@
-// The ports of a client. Some clients run on without a word when they cannot listen, so the sidecar checks that the ports are free
-// before the start, and that those of the endpoints are open after it.
+// Checks the ports of a client. Some clients silently keep running when they cannot listen. So the sidecar checks that
+// the ports are free before the start, and that those of the endpoints are open after it.
 
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -11,6 +11,7 @@ import { SUPERVISOR_PORT } from '../../../api/cluster/pod-supervisor.ts'
 import type { ClientConfig, SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { forwardConnections } from '../../../foundation/net/forward-connections.ts'
+import { required } from '../../../foundation/required.ts'
 import { readSockets, type SocketEntry } from '../../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../../runtime/node-process.ts'
 import { hasPort } from '../../presets/endpoints.ts'
@@ -20,12 +21,15 @@ import type { Listener } from '../silence.ts'
 const FREED_WITHIN_MS = 5_000
 /** A client opens its other ports about when it first answers. A node is ready without one that takes longer. */
 const OPEN_WITHIN_MS = 5_000
-/** Without such a port, only time shows that a client runs: its status may come from a file that it wrote just before a crash. */
+/**
+ * A client without endpoints counts as running after this time. Its status alone proves nothing, because it may come
+ * from a file that the client wrote just before a crash.
+ */
 const RUNS_AFTER_MS = 2_000
 const SOON_MS = 100
 const LATER_MS = 2_000
 
-/** Whether something accepts TCP connections there. */
+/** Returns whether something accepts TCP connections at this address. */
 export async function isListening(host: string, port: number): Promise<boolean> {
   const socket = connect({ host, port })
   return await once(socket, 'connect')
@@ -76,7 +80,10 @@ export function listenersOf(
   return readSockets(node, 'tcp').filter(socket => socket.state === 'listening' && isOfClient(socket))
 }
 
-/** Knows which ports of the endpoints are open. In a pod, where the client listens on loopback, it opens them to other pods. Where the client listens at the pod's address, it opens them on loopback, for `kubectl port-forward`. */
+/**
+ * Tracks which ports of the endpoints are open. If a client in a pod listens on loopback, this opens them to other
+ * pods. If it listens at the pod's address, this opens them on loopback, for `kubectl port-forward`.
+ */
 export class EndpointPorts {
   readonly #config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>
   readonly #closed: Set<string>
@@ -84,7 +91,7 @@ export class EndpointPorts {
   readonly #hasPorts: boolean
   #waitsUntil = Number.POSITIVE_INFINITY
 
-  /** `parameters` returns those that the client has reported. */
+  /** `parameters` returns the chain parameters that the client has reported. */
   constructor(
     config: Pick<SidecarConfig, 'client' | 'listen' | 'dataDir'>,
     parameters: () => ChainParameters | undefined = () => undefined,
@@ -99,13 +106,14 @@ export class EndpointPorts {
     return [...this.#closed].filter(name => hasPort(this.#config.client, name, this.#parameters()))
   }
 
-  /** Whether all are open, or have had their time. */
+  /** Returns whether all ports are open, or the time for that has passed. */
   get isSettled(): boolean {
     return (this.#hasPorts && this.closed.length === 0) || Date.now() >= this.#waitsUntil
   }
 
   /**
-   * Resolves when all are open, or the signal aborts. The time of the ports begins when `hasAnswered` holds.
+   * Resolves when all ports are open, or the signal aborts. The time for the ports begins when `hasAnswered` returns
+   * true.
    * @throws Error when closed methods cannot be kept from other pods
    */
   async watch(hasAnswered: () => boolean, signal: AbortSignal): Promise<void> {
@@ -114,7 +122,7 @@ export class EndpointPorts {
     this.#waitsUntil = Date.now() + (this.#hasPorts ? OPEN_WITHIN_MS : RUNS_AFTER_MS)
     while (this.closed.length > 0 && !signal.aborted) {
       for (const name of this.closed) {
-        if (!(await isListening(host, ports[name]!))) continue
+        if (!(await isListening(host, required(ports[name], 'the port', name)))) continue
         await this.#share(name, signal)
         this.#closed.delete(name)
       }
@@ -125,13 +133,13 @@ export class EndpointPorts {
   async #share(name: string, signal: AbortSignal): Promise<void> {
     const { client, listen } = this.#config
     if (listen.host !== '0.0.0.0' || (client.host !== '127.0.0.1' && !client.inPod)) return
-    const port = client.ports[name]!
+    const port = required(client.ports[name], 'the port', name)
     const filter = client.filter?.ports.includes(name) ? client.filter : undefined
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ internal }) => !internal))
     for (const { address } of client.host === '127.0.0.1' ? addresses : [{ address: '127.0.0.1' }]) {
       const server = await this.#proxy(port, filter)
       server.on('error', () => {}).listen({ host: address, port, signal })
-      // It fails where the client itself listens on all addresses.
+      // Listening fails where the client itself listens on all addresses.
       await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
         if (error.code !== 'EADDRINUSE' || !filter?.closedMethods.length) return
         throw new Error(

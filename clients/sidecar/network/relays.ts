@@ -10,6 +10,7 @@ import { type Duplex, PassThrough, pipeline } from 'node:stream'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { readExactly } from '../../../foundation/net/read-exactly.ts'
+import { required } from '../../../foundation/required.ts'
 import type { LinkRows } from '../../../runtime/links/link-rows.ts'
 import { type LinkTransport, linkTransport } from '../../../runtime/links/transport.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
@@ -19,9 +20,12 @@ import { type ClientConnections, notListening } from './connections.ts'
 
 /** The first bytes of a connection between sidecars are the name of the one that dialled, filled up with zeros. */
 const GREETING_BYTES = 80
-/** What a client sends before the peer is reached: the first message of its handshake. */
+/** This many bytes are buffered before the peer is reached, which is enough for the first message of a handshake. */
 const MAX_EARLY_BYTES = 65_536
-/** Connections of one client to one relay: a client has one to each peer, and old ones that have not ended yet. */
+/**
+ * This limits the connections of one client to one relay. A client has one to each peer, plus old ones that have not
+ * ended yet.
+ */
 const MAX_CONNECTIONS = 32
 const MAX_SERVICE_CONNECTIONS = 1_024
 const CONNECT_EVERY_MS = 100
@@ -35,9 +39,9 @@ export interface RelaysParts {
   /** Where the sidecars of peers connect. */
   readonly listen: { readonly host: string; readonly p2p: number }
   readonly links: LinkRows
-  /** Called when a connection of clients was opened or closed. */
+  /** This is called when a connection between clients was opened or closed. */
   readonly onChange: () => void
-  /** While this holds, a peer waits for the client to listen. It must end within a time limit. */
+  /** While this returns true, a peer waits for the client to listen. It must return false within a time limit. */
   readonly isStarting: () => boolean
 }
 
@@ -50,7 +54,7 @@ export class ClientRelays implements ClientConnections {
   readonly #servers: Server[] = []
   readonly #open = new Set<Duplex>()
   readonly #connections = new Set<ClientPeer>()
-  /** Identities of the peers by the port at which the client sees them. */
+  /** This has the identity of each peer, by the port at which the client sees that peer. */
   readonly #peerAt = new Map<number, string>()
   readonly #opened = Promise.withResolvers<void>()
   #dialFailure: string | undefined
@@ -88,7 +92,11 @@ export class ClientRelays implements ClientConnections {
     const { client, service } = this.#parts.config
     if (!service) return client.dials.map(({ peer, ...address }) => ({ ...address, node: this.#peerNamed(peer) }))
     return service.relays.map(({ node: name, port, to }) => {
-      const { peerId } = service.uses.find(used => used.name === name)!
+      const { peerId } = required(
+        service.uses.find(used => used.name === name),
+        'the used node',
+        name,
+      )
       return { host: client.host, port, node: { name, peerId, host: to.host, p2p: to.port } }
     })
   }
@@ -101,7 +109,10 @@ export class ClientRelays implements ClientConnections {
     return !this.#isService && (this.#hasDialled || this.#wasReached)
   }
 
-  /** Only the port counts: the one that the client dialled, or from which it was dialled. */
+  /**
+   * Returns the peer at an address. Only the port counts: the one that the client dialled, or the one from which it was
+   * dialled.
+   */
   peerAt(address: string): string | undefined {
     return this.#peerAt.get(Number(/(?::|\/tcp\/)(\d+)(?:\/|$)/.exec(address)?.[1]))
   }
@@ -112,7 +123,7 @@ export class ClientRelays implements ClientConnections {
     return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers yet' : this.#dialFailure)
   }
 
-  /** The oldest connection to each peer. */
+  /** Returns the oldest connection to each peer. */
   get connections(): readonly ClientPeer[] | undefined {
     if (this.#isService) return undefined
     const byPeer = new Map([...this.#connections].reverse().map(connection => [connection.id, connection]))
@@ -131,7 +142,7 @@ export class ClientRelays implements ClientConnections {
     return name === config.name ? undefined : nodes().find(node => node.name === name)
   }
 
-  /** The client dials a peer. */
+  /** Handles a connection with which the client dials a peer. */
   async #dial(socket: Socket, peer: PeerNode): Promise<void> {
     const { config } = this.#parts
     this.#hasDialled = true
@@ -166,7 +177,7 @@ export class ClientRelays implements ClientConnections {
     return connection.stream
   }
 
-  /** The sidecar of a peer passes on a connection of its client. */
+  /** Handles a connection that the sidecar of a peer passes on from its client. */
   async #accept({ stream, identify }: RawConnection): Promise<void> {
     stream.on('error', () => {})
     const peer = this.#peerNamed((await greetingOf(stream)) ?? '')
@@ -185,13 +196,15 @@ export class ClientRelays implements ClientConnections {
     const { host, p2p } = this.#parts.config.client
     while (!stream.destroyed) {
       const isStarting = this.#parts.isStarting()
-      // From loopback wherever the client listens: all peers have one address, and clients limit connections from other ones.
+      // The connection always comes from loopback, because all peers share one address, and clients limit the
+      // connections from any other.
       const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true }).on('error', () => {})
       try {
         await once(socket, 'connect')
         this.#acceptFailure = undefined
         this.#wasReached = true
-        const port = socket.localPort!
+        const port = socket.localPort
+        if (port === undefined) return socket
         this.#peerAt.set(port, peer.peerId)
         return socket.once('close', () => this.#peerAt.delete(port))
       } catch (error) {
@@ -204,7 +217,10 @@ export class ClientRelays implements ClientConnections {
     return undefined
   }
 
-  /** Carries bytes both ways between `to` and the other end; `from` is where those of `to` are read. */
+  /**
+   * Carries bytes both ways between `to` and `other`. The bytes of `to` are read from `from`, which may be a buffer in
+   * front of it.
+   */
   #join(from: Duplex, other: Duplex, to: Duplex, peer: ClientPeer): void {
     const { onChange } = this.#parts
     const ends = [other, to]
@@ -226,7 +242,7 @@ export class ClientRelays implements ClientConnections {
   }
 }
 
-/** The text of the greeting; undefined when the connection ends before. */
+/** Reads the text of the greeting. Resolves with undefined if the connection ends first. */
 const greetingOf = (stream: Duplex): Promise<string | undefined> =>
   readExactly(stream, GREETING_BYTES).then(
     bytes => bytes.toString('utf8').replace(/\0+$/, ''),

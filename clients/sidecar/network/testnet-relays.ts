@@ -1,4 +1,5 @@
-// The relays of a pod to other testnets. They and their link rows outlast every kill and pause of its program.
+// Runs the relays from a pod to other testnets. They and their link rules outlast every kill and pause of the pod's
+// program.
 
 import { once } from 'node:events'
 import type { RequestListener } from 'node:http'

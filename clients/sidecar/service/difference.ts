@@ -1,12 +1,13 @@
-// Compares the answer of a service with that of its node. The order of fields does not count, nor that of rows, which
-// are the items of an answer that is a list. The order of other lists does, such as the topics of an event. Pure.
+// Compares the answer of a service with that of its node. The order of fields does not count. Neither does the order of
+// *rows*, which are the items of an answer that is a list. The order of other lists does count, such as that of an
+// event's topics. Pure.
 import { createHash } from 'node:crypto'
 import { MAX_DIFFERENCES, type ServiceReading } from '../../../api/testnet/service.ts'
 import { isLargeInteger } from '../../../foundation/json/exact-json.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 
-/** Two values and a path fit into a text of a reading. */
+/** With these limits, two values and a path fit into one text of a reading. */
 const MAX_SHOWN_CHARS = 140
 const MAX_PATH_CHARS = 60
 
@@ -32,7 +33,7 @@ function canonical(value: unknown, unordered: Unordered = 'itself'): string {
   return `{${texts.sort().join(',')}}`
 }
 
-/** Zero is empty too, because it is the count of nothing. */
+/** Returns whether a value has no content. Zero is empty too, because it is the count of nothing. */
 const isEmpty = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.values(value).every(isEmpty)
@@ -45,35 +46,42 @@ const itemsOf = (value: unknown): string[] => [value ?? []].flat().map(item => c
 function surplus(items: readonly string[], others: readonly string[]): string[] {
   const left = new Map<string, number>()
   for (const item of others) left.set(item, (left.get(item) ?? 0) + 1)
-  return items.filter(item => left.set(item, (left.get(item) ?? 0) - 1).get(item)! < 0)
+  return items.filter(item => {
+    const count = (left.get(item) ?? 0) - 1
+    left.set(item, count)
+    return count < 0
+  })
 }
 
-/** What only the service has comes first, because its lag cannot explain that. */
+/** Describes the differences. What only the service has comes first, because its lag cannot explain that. */
 function differences(service: unknown, node: unknown, path: string): string[] {
-  const own = canonical(service, path ? 'none' : 'itself')
-  const theirs = canonical(node, path ? 'none' : 'itself')
-  if (own === theirs) return []
+  const ofService = canonical(service, path ? 'none' : 'itself')
+  const ofNode = canonical(node, path ? 'none' : 'itself')
+  if (ofService === ofNode) return []
   const at = path && `in \`${truncated(path, MAX_PATH_CHARS)}\`, `
   if (Array.isArray(service) || Array.isArray(node)) {
-    const ownItems = itemsOf(service)
-    const theirItems = itemsOf(node)
-    const extra = surplus(ownItems, theirItems).map(item => {
-      const what = theirItems.includes(item) ? `the service repeats` : 'only the service has'
+    const serviceItems = itemsOf(service)
+    const nodeItems = itemsOf(node)
+    const extra = surplus(serviceItems, nodeItems).map(item => {
+      const what = nodeItems.includes(item) ? `the service repeats` : 'only the service has'
       return `${at}${what} ${shown(item)}`
     })
-    const missing = surplus(theirItems, ownItems).map(item => `${at}only the node has ${shown(item)}`)
+    const missing = surplus(nodeItems, serviceItems).map(item => `${at}only the node has ${shown(item)}`)
     if (extra.length + missing.length === 0)
-      return [`${at}the order differs: the service has ${shown(own)}, and the node ${shown(theirs)}`]
+      return [`${at}the order differs: the service has ${shown(ofService)}, and the node ${shown(ofNode)}`]
     return [...extra.slice(0, MAX_DIFFERENCES - Math.min(missing.length, MAX_DIFFERENCES / 2)), ...missing]
   }
   if (!isObject(service) || !isObject(node))
-    return [`${at}the service has ${shown(own)}, and the node ${shown(theirs)}`]
+    return [`${at}the service has ${shown(ofService)}, and the node ${shown(ofNode)}`]
   return Object.keys({ ...service, ...node }).flatMap(name =>
     differences(service[name], node[name], path ? `${path}.${name}` : name),
   )
 }
 
-/** An object may be the only row, in which the order counts, or a wrapper of rows, whose order does not. */
+/**
+ * Returns whether two objects differ only in the order of their lists. An object may be the only row, in which that
+ * order counts, or a wrapper of rows, whose order does not.
+ */
 const isOrderUnclear = (service: unknown, node: unknown): boolean =>
   isObject(service) &&
   isObject(node) &&
@@ -82,6 +90,7 @@ const isOrderUnclear = (service: unknown, node: unknown): boolean =>
 
 const digestOf = (value: unknown): string => createHash('sha256').update(canonical(value)).digest('hex').slice(0, 16)
 
+/** Returns a digest of each answer, and the first differences in words. */
 export const compareAnswers = (
   service: unknown,
   node: unknown,

@@ -1,4 +1,5 @@
-// Reads the progress of a service, and compares its data with that of a node. It judges nothing.
+// Reads the progress of a *service*, a program beside the chain such as an indexer, and compares its data with that of
+// a node. It judges nothing.
 
 import type { ServiceConfig, SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/observing/read-node.ts'
@@ -40,7 +41,7 @@ class SideError extends Error {
   }
 }
 
-const from = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
+const onSide = <T>(side: Side, field: string, answer: Promise<T>): Promise<T> =>
   answer.catch(error => Promise.reject(new SideError(side, field, error)))
 
 export class ServiceReader {
@@ -61,7 +62,7 @@ export class ServiceReader {
 
   /** Returns why `progress` gives no answer; undefined when it does, or the service has none. It asks no node. */
   whyNoProgress(): Promise<string | undefined> {
-    return from('service', 'progress', this.#readProgress()).then(
+    return onSide('service', 'progress', this.#readProgress()).then(
       () => undefined,
       (error: Error) => error.message,
     )
@@ -75,9 +76,9 @@ export class ServiceReader {
       throw error
     }
     try {
-      const { hash, height, pending } = await from('service', 'progress', this.#readProgress())
+      const { hash, height, pending } = await onSide('service', 'progress', this.#readProgress())
       const found =
-        hash === undefined || !node ? height : await from('node', 'progress', this.#heightOnChain(node, hash, height))
+        hash === undefined || !node ? height : await onSide('node', 'progress', this.#heightOnChain(node, hash, height))
       if (this.#settings.progress) reading.progress = { height: found, hash, pending }
     } catch (error) {
       reading.progressFailure = failureOf(error)
@@ -88,11 +89,11 @@ export class ServiceReader {
     try {
       const variables = height === undefined ? {} : { height }
       const ask = (side: Side, to: CheckedServer) =>
-        from(side, `compare.${side}`, requestValue(to, `compare.${side}`, compare[side], { variables }))
-      // The node is asked last, so that it has all that the service can know of.
-      const own = await ask('service', this.#server)
-      const theirs = await ask('node', serverOf(node))
-      reading.comparison = { ...compareAnswers(own, theirs), isPinned: isPinned({ node: compare.node }) }
+        onSide(side, `compare.${side}`, requestValue(to, `compare.${side}`, compare[side], { variables }))
+      // The node is asked last, so that it has everything that the service can know of.
+      const ofService = await ask('service', this.#server)
+      const ofNode = await ask('node', serverOf(node))
+      reading.comparison = { ...compareAnswers(ofService, ofNode), isPinned: isPinned({ node: compare.node }) }
     } catch (error) {
       reading.compareFailure = failureOf(error)
     }
@@ -114,7 +115,8 @@ export class ServiceReader {
       const value = (await requestsTo(this.#server, progress).evaluate(evaluation)) ?? undefined
       if (value === undefined && written.length === 0) continue
       const isHash = typeof value === 'string' && value.length <= MAX_HASH_CHARS
-      found[name] = name === 'hash' ? (isHash ? value : undefined) : wholeNumberOf(value)
+      if (name === 'hash') found[name] = isHash ? value : undefined
+      else found[name] = wholeNumberOf(value)
       if (found[name] === undefined)
         throw wrongExpression(
           evaluation,
@@ -148,4 +150,4 @@ export class ServiceReader {
   }
 }
 
-const serverOf = ({ endpoints }: UsedNode): CheckedServer => ({ url: endpoints.rpc ?? Object.values(endpoints)[0]! })
+const serverOf = ({ endpoints }: UsedNode): CheckedServer => ({ url: endpoints.rpc ?? Object.values(endpoints)[0] })

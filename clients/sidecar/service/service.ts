@@ -10,6 +10,7 @@ import { MAX_STATUS_BYTES, readNodeStatus } from '../../../api/observing/read-no
 import { findUnknownVariable, isNodeName, variablesToSuggest } from '../../../api/testnet/service.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { requestText } from '../../../foundation/net/http-request.ts'
+import { required } from '../../../foundation/required.ts'
 import { ConfigError } from '../../../runtime/config.ts'
 import { HttpError } from '../../../runtime/http/errors.ts'
 import { textQuery } from '../../../runtime/http/input.ts'
@@ -25,7 +26,10 @@ import { readOutputs } from './outputs.ts'
 import { ServiceReader } from './reader.ts'
 
 const POLL_EVERY_MS = 250
-/** Relays lose their rows with the process, and no other end of the link has them. A runner sends them again within this time. */
+/**
+ * Relays lose their link rules with the process, and no other end of the link has them. A runner sends them again
+ * within this time.
+ */
 const ROWS_WITHIN_MS = 1_500
 
 type UsedNode = ServiceConfig['uses'][number]
@@ -33,15 +37,18 @@ type UsedNode = ServiceConfig['uses'][number]
 export class ServiceClient {
   readonly #parts: Pick<ChainApiParts, 'node' | 'log'> & { readonly config: SidecarConfig }
   readonly #service: ServiceConfig
-  /** Undefined until the nodes have answered. */
+  /** This is undefined until the nodes have answered. */
   #reader: ServiceReader | undefined
-  /** The link rows, if relays apply them. */
+  /** These are the link rules, if relays apply them. */
   #relayed: LinkRows | undefined
   #hasAnswered = false
   #startedAt = 0
   #outputs: ReturnType<typeof readOutputs> | undefined
 
-  /** The reader of a chain that never has a block, so that the sidecar's status shows the process as it shows that of a node. */
+  /**
+   * This reads the service as a chain that never has a block, so that the sidecar's status shows its process like that
+   * of a node.
+   */
   readonly api: ChainApi = {
     reportsBlocks: false,
     head: async () => {
@@ -60,7 +67,7 @@ export class ServiceClient {
 
   constructor(parts: Pick<ChainApiParts, 'node' | 'log'> & { readonly config: SidecarConfig }) {
     this.#parts = parts
-    this.#service = parts.config.service!
+    this.#service = required(parts.config.service, 'the configuration of the service')
   }
 
   createRelays(links: LinkRows): ClientConnections {
@@ -81,7 +88,10 @@ export class ServiceClient {
     return (['in', 'out'] as const).some(direction => this.#relayed?.effect({ host: '', peerId }, direction).link.drop)
   }
 
-  /** Returns the control of the link rows. A node does not shape its endpoints, so relays also do that for the way back. */
+  /**
+   * Returns the control of the link rules. A node does not shape the traffic of its endpoints, so the relays also apply
+   * each rule to the way back.
+   */
   linkControl(links: LinkRows): NodeControl['faults'] {
     const bothWays = (each: LinkClass): LinkClass[] => (each.link.drop ? [each] : [each, { ...each, direction: 'in' }])
     return {
@@ -94,7 +104,8 @@ export class ServiceClient {
   }
 
   /**
-   * Resolves when each node has been ready and reachable, and then the configuration of the client has their variables.
+   * Waits until each node has been ready and reachable, and then puts their variables into the configuration of the
+   * client.
    * @throws ConfigError for a placeholder that is no variable
    */
   async awaitNodes(connections: ClientConnections, signal: AbortSignal): Promise<void> {
@@ -117,9 +128,10 @@ export class ServiceClient {
         ? { name, endpoints: servedEndpoints(endpoints, preset, parameters) }
         : { name, endpoints, outputs: reported[index] },
     )
+    const first = required(nodes[0], 'the first used node')
     const variables = {
-      TRELLIS_NODE: uses[0]!.name,
-      ...accessVariables(await accessOf(config, preset, parameters), nodes[0]!.endpoints),
+      TRELLIS_NODE: first.name,
+      ...accessVariables(await accessOf(config, preset, parameters), first.endpoints),
       ...nodeVariables(nodes),
     }
     const { command, prepare, env, files } = config.client
@@ -162,7 +174,10 @@ export class ServiceClient {
     return undefined
   }
 
-  /** A service is ready once `progress` has answered. It is never restarted for a later silence, which a fault may cause. */
+  /**
+   * Returns why the service is not ready yet. It is ready once `progress` has answered, and is never restarted for a
+   * later silence, which a fault may cause.
+   */
   async #startProblem(): Promise<{ problem?: string; isCatchingUp?: true }> {
     const why = this.#hasAnswered ? undefined : await this.#reader?.whyNoProgress()
     this.#hasAnswered = why === undefined
@@ -191,7 +206,7 @@ async function accessOf(
   preset: Client | undefined,
   reported: ChainParameters,
 ): Promise<ChainAccess> {
-  const { chain } = service!
+  const { chain } = required(service, 'the configuration of the service')
   const { chainId = chain.chainId, ...parameters } = reported
   return { testnet, chainId, parameters, accounts: chain.accounts ?? (await preset?.accounts?.(reported)) ?? [] }
 }

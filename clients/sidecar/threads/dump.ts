@@ -25,7 +25,7 @@ import { inspectThreads } from './inspector.ts'
 import { kernelThreads, programNameOf, type Runtime, runtimeOf, socketsOf } from './running-program.ts'
 
 const MAX_PROCESSES = 16
-/** Each step may take so long. A JVM first waits until all its threads are at a safepoint. */
+/** Each step may take this long. A JVM first waits until all its threads are at a safepoint. */
 const ANSWERS_WITHIN_MS = 10_000
 const POLL_MS = 100
 /** No other ports are tried, because a request that a client does not expect might end it. */
@@ -33,11 +33,14 @@ const USUAL_PORTS = { pprof: 6060, inspector: 9229 }
 const INSPECT_FLAG = /--inspect(?:-port)?=(?:[^\s\0]*:)?(\d+)/
 const WHEN_IT_MAY_END = 'or run this experiment alone and outside a cluster, with --on FILE and without --keep-running'
 
-/** Node.js cannot enter a namespace, so a process in it makes the connection. Arguments: host, port. */
+/**
+ * This script connects to a port. Node.js cannot enter a namespace, so a process inside it does that. Its arguments are
+ * the host and the port.
+ */
 const DIALER = `const [host, port] = process.argv.slice(1)
 process.stdin.pipe(net.connect({ host, port }).on('close', () => process.stdin.destroy())).pipe(process.stdout)`
 
-/** Without namespaces, all inspectors of a testnet open the same port. */
+/** Only one inspector is open at a time, because without namespaces all inspectors of a testnet open the same port. */
 const oneInspectorAtATime = pLimit(1)
 
 export interface DumpedClient {
@@ -46,7 +49,7 @@ export interface DumpedClient {
   readonly pids: readonly number[]
   /** Its ports by name. */
   readonly ports: Readonly<Record<string, number>>
-  /** Emits each line that the client prints. */
+  /** This emits each line that the client prints. */
   readonly output: EventEmitter<{ line: [string] }>
 }
 
@@ -120,7 +123,7 @@ async function readNode(pid: number, client: DumpedClient, { mayEnd }: ThreadDum
   return await (sharesNetwork(client) ? oneInspectorAtATime(openAndInspect) : openAndInspect())
 }
 
-/** Whether the client is in the network of this process. */
+/** Returns whether the client is in the network namespace of this process. */
 const sharesNetwork = ({ node }: DumpedClient): boolean => node.procFolder === '/proc/self'
 
 function findListener(pid: number, { node }: DumpedClient, port: number): SocketEntry | undefined {
@@ -155,7 +158,7 @@ async function printedAfter(
       const before = text
       await pause(POLL_MS)
       text = await output.read()
-      // A JVM may log without a break, but it then has printed all.
+      // A JVM may keep logging without a break, but its dump is complete by then.
       if (wasDone && (text === before || isProcessRunning(pid))) break
     }
     return text

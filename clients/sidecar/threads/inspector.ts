@@ -21,7 +21,7 @@ const STACK = `(() => {
   Error.stackTraceLimit = stackTraceLimit
   return stack
 })()`
-/** The message and the two frames of that expression. */
+/** These first lines of a stack are dropped: the message, and the two frames of the expression `STACK`. */
 const OWN_LINES = 3
 
 const ids = { stack: 1, workers: 2, other: 3 }

@@ -6,7 +6,7 @@ import { THREADS_ROUTE } from '../../../api/observing/thread-dump.ts'
 import type { DumpedClient } from './dump.ts'
 
 export class ThreadsRoute {
-  /** Resolves when the requests that may end the client have their answers. */
+  /** This resolves when the requests that may end the client have their answers. */
   #answered: Promise<unknown> | undefined
   readonly #output = new EventEmitter<{ line: [string] }>()
 
@@ -15,7 +15,7 @@ export class ThreadsRoute {
     this.#output.emit('line', line)
   }
 
-  /** Reports the end of the client when no answer is due, because that closes the node's connections. */
+  /** Calls `reportEnd` once no answer is due, because the report of the client's end closes the node's connections. */
   afterAnswer(reportEnd: () => void): void {
     if (this.#answered) void this.#answered.then(reportEnd)
     else reportEnd()

@@ -1,5 +1,6 @@
-// What Linux shows about a process of a client. A script may have started it as another user, whose program and open files
-// are hidden even from root in a container. So its runtime is recognized by its threads and its signal handlers.
+// Reads what Linux shows about a process of a client. A script may have started it as another user, whose program and
+// open files are hidden even from root in a container. So its runtime is recognized by its threads and its signal
+// handlers.
 
 import { readdirSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
@@ -60,7 +61,10 @@ export function kernelThreads(pid: number): string {
   return texts.join('')
 }
 
-/** Returns those of the sockets that the process has open. Only in a container can that be hidden, and there all are the node's. */
+/**
+ * Returns those of the sockets that the process has open. That can be hidden only in a container, where all sockets are
+ * the node's.
+ */
 export function socketsOf(pid: number, sockets: readonly SocketEntry[]): readonly SocketEntry[] {
   if (readProcLink(pid, 'exe') === undefined) return sockets.filter(() => threadsOf(pid).length > 0)
   const open = new Set(readdirSync(`/proc/${pid}/fd`).map(descriptor => readProcLink(pid, `fd/${descriptor}`)))

@@ -1,7 +1,9 @@
-// Fills the fields of one message or query. Pure.
+// Fills the fields of one message or query. For each field it lists the possible *sources* of a value, such as a
+// made-up word or an id that the chain has shown, and draws one by the odds that were learned. README.md explains the
+// terms. Pure.
 import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
-import { givenValues } from '../../generator/options.ts'
+import { configuredValues } from '../../generator/options.ts'
 import { type Catalog, type ChainCall, MAX_FIELD_DEPTH, typesOfAny } from './catalog.ts'
 import { asItems, isFields, isTyped, type MessageFields, textAt } from './codec.ts'
 import {
@@ -31,11 +33,17 @@ import {
 import type { ChainClock, KnownValue, Subject } from './subjects.ts'
 
 const MAX_FILLINGS = 300
-/** The weight of a value of an enum or a flag that was never tried. The first objects get many steps, so they should differ. */
+/**
+ * A value of an enum or a flag that was never tried weighs this many times more. The first objects get many later
+ * messages, so they should differ from each other.
+ */
 const UNTRIED_FACTOR = 10
-/** The share of the fields of an example that stay as they are. A proposal changes one or two of a dozen parameters. */
+/** This share of an example's fields stay as they are. A proposal thus changes one or two of a dozen parameters. */
 const KEPT_SHARE = { ofExample: 0.7, ofParameters: 0.85 }
-/** With other values of these, validators would lose their seats, or votes and transfers would stop. */
+/**
+ * These parameters never change. With other values, validators would lose their seats, or votes and transfers would
+ * stop.
+ */
 const PINNED =
   /^(max_validators|bond_denom|(min_)?signed_\w*window|default_send_enabled|\w*voting_period|quorum|\w*threshold|tx_\w+|sig_\w+|max_memo_characters)$/
 
@@ -51,22 +59,25 @@ export interface FillRequest {
   readonly call: ChainCall
   readonly subject?: Subject | undefined
   readonly signer?: number | undefined
-  /** A message of this type, of which most fields are kept. */
+  /** This is an earlier message of the same type, most of whose fields are kept. */
   readonly example?: MessageFields | undefined
-  /** With it, all other fields of the example are kept. */
+  /** With a correction, only the fields that it names differ from the example. */
   readonly correction?: Correction | undefined
 }
 
-/** Where the filler is within the message. */
+/** A position says where the filler is within the message. */
 interface Position extends Surroundings {
-  /** The names of the fields above, each with a dot. */
+  /** The path of the enclosing fields, in which each name is followed by a dot. */
   readonly prefix: string
   readonly depth: number
   readonly siblings: number
   readonly isParameter?: boolean
 }
 
-/** The value of the same field in an example, where it may be absent. */
+/**
+ * A model is the value of the same field in an example. It is undefined without an example, and its `value` is
+ * undefined if the example lacks the field.
+ */
 type Model = { readonly value: DraftValue | undefined } | undefined
 
 /** Returns a number next to this one, a part of it, or its double. */
@@ -86,7 +97,7 @@ function multiple(text: string, chance: Chance): string | undefined {
 
 const refersToDraft = (value: DraftValue | undefined): boolean => typeof value === 'string' && /\{\d/.test(value)
 
-/** The SDK demands that a list of coins is sorted and has no denomination twice. */
+/** Sorts coins and removes repeated denominations, as the SDK demands of a list of coins. */
 const asCoins = (coins: readonly DraftValue[]): DraftValue[] =>
   [...new Map(coins.map(coin => [textAt(coin, 'denom'), coin]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -104,15 +115,19 @@ const isChoice = (slot: ValueSlot | undefined): boolean => slot?.form === 'enum'
 
 const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
 
+/** Fills the fields of the requested call, and returns them with a list of the decisions that were made. */
 export const fillCall = (parts: FillerParts, chance: Chance, request: FillRequest): Attempt =>
-  new Filler(parts, chance, request).fill()
+  new FieldFiller(parts, chance, request).fill()
 
-class Filler {
+class FieldFiller {
   readonly #parts: FillerParts
   readonly #chance: Chance
   readonly #request: FillRequest
   readonly #fillings: Filling[] = []
-  /** The items of a list are all filled in one way, so that the way gets the credit. */
+  /**
+   * This maps each question to the source that was chosen. All items of a list use one source, so that the result can
+   * be credited to it.
+   */
   readonly #decided = new Map<string, string>()
   readonly #signer: number
   #denom: string
@@ -144,7 +159,7 @@ class Filler {
     const ofSubject = ({ owner }: Subject) => [source('its maker', 0.6, () => owner), ...limitedTo(2.6, named)]
     const sources = [
       source(ANYBODY, 0.8, () => anyAccount(chance)),
-      // The subjects of other modules would let a few accounts sign most transactions.
+      // The subjects of other modules weigh less, because they would let a few accounts sign most transactions.
       ...(subject
         ? limitedTo(subject.module === call.module ? Number.POSITIVE_INFINITY : 0.8, ofSubject(subject))
         : []),
@@ -159,7 +174,7 @@ class Filler {
   ): DraftValue | undefined {
     const { knowledge } = this.#parts
     const question = `${this.#request.call.name} ${place}`
-    // Each value of an enum is a source of its own.
+    // Each value of an enum is a source of its own, so an earlier choice is not repeated.
     const earlier = isChoice(about.slot) ? undefined : this.#decided.get(question)
     const chosen =
       sources.find(({ name }) => name === earlier) ?? knowledge.odds.choose(this.#chance, question, sources)
@@ -192,7 +207,7 @@ class Filler {
     return fields
   }
 
-  /** Returns the fields with one of each `oneof`. */
+  /** Returns the fields of a message, with only one member of each `oneof`. */
   #chooseFields(shape: ProtoShape, { prefix }: Position, example: MessageFields | undefined): ProtoField[] {
     const groups = Map.groupBy(shape.fields, ({ oneof, name }) => oneof ?? name)
     return [...groups].flatMap(([group, members]) => {
@@ -203,7 +218,7 @@ class Filler {
     })
   }
 
-  /** Returns the value of the first field of the path, with the signer at its end. */
+  /** Returns the value for the first field of `path`, with the signer's address written at the end of the path. */
   #signed(shape: ProtoShape, path: string, value: DraftValue | undefined, isProposed = false): DraftValue | undefined {
     const [name, ...rest] = path.split('.')
     const field = shape.fields.find(each => each.name === name)
@@ -222,8 +237,8 @@ class Filler {
     const { catalog, options } = this.#parts
     const path = position.prefix + field.name
     if (catalog.messages.get(shape.name)?.signers.includes(field.name)) return undefined
-    const given = givenValues(options, this.#request.call.name, path)
-    if (given) return this.#chance.pick(given)
+    const fileValues = configuredValues(options, this.#request.call.name, path)
+    if (fileValues) return this.#chance.pick(fileValues)
     if (position.isParameter && PINNED.test(field.name)) return model?.value
     // Only the proposals that the file asks for have messages, because a chain without a quorum might pass any other.
     if (shape.name.startsWith('cosmos.gov.') && field.name === 'messages') return undefined
@@ -266,7 +281,8 @@ class Filler {
     if (corrected) return this.#decide(path, this.#corrections(corrected), { slot })
     if (correction?.atBound === question) return this.#decide(path, boundsOf(field), { slot })
     if (correction?.newKeys?.includes(question)) return this.#decide(path, [newWord(this.#chance)], { slot })
-    // The keys of an example belong to another subject, and so does whatever a draft has shown.
+    // The keys of an example belong to another subject, and so do the values that its drafts have shown. Neither is
+    // kept.
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
     const isVaried = !correction && !position.isParameter && isChoice(slot) && this.#chance.is(0.5)
@@ -278,7 +294,10 @@ class Filler {
     return value
   }
 
-  /** An error names a limit, such as all that is left, and the amounts at and near a limit are those that modules get wrong. */
+  /**
+   * Returns the sources for an amount whose limits an error has named, such as all that is left. Modules tend to get
+   * amounts at and near a limit wrong.
+   */
   #corrections(limits: readonly string[]): ValueSource[] {
     const chance = this.#chance
     return [
@@ -294,7 +313,8 @@ class Filler {
     const isProposed = catalog.messages.get(this.#request.call.name)?.needsProposal
     const parameters = isProposed && position.depth === 0 ? knowledge.parametersOf(typeName) : undefined
     const example = parameters ?? model?.value
-    const keptType = isTyped(example) ? example['@type'] : isFields(example) ? typeName : undefined
+    const declaredType = isFields(example) ? typeName : undefined
+    const keptType = isTyped(example) ? example['@type'] : declaredType
     const isKept = parameters !== undefined || (model !== undefined && this.#keeps(position))
     const type = isKept ? keptType : this.#chooseType(field, path)
     const shape = catalog.schema.shapes.get(String(type))
@@ -315,7 +335,8 @@ class Filler {
     const { typeName = '', isRequired, isRepeated, isDeprecated } = field
     const types = typeName === ANY ? typesOfAny(this.#parts.catalog, field) : [typeName]
     const isSeldomGiven = isDeprecated || typeName.endsWith('.PageRequest')
-    const absence = isSeldomGiven ? 8 : isRequired || isRepeated ? 0 : 0.1
+    const usualAbsence = isRequired || isRepeated ? 0 : 0.1
+    const absence = isSeldomGiven ? 8 : usualAbsence
     const sources = types.map(type => source(type, 1 / types.length, () => type))
     return this.#decide(`${path} type`, [...sources, source('nothing', absence, () => undefined)])
   }
@@ -327,7 +348,7 @@ class Filler {
     const occasion = { chance, view, slot, field, siblings, enumNames, signer: this.#signer, denom: this.#denom }
     const { name, module } = this.#request.call
     const question = `${name} ${prefix}${field.name}`
-    // The names of one enum mean nothing in another.
+    // An enum takes no known values, because the names of one enum mean nothing in another.
     if (isChoice(slot))
       return inventionsFor(occasion).map(each => {
         const isUntried = knowledge.odds.triesOf({ question, name: each.name }) === 0
@@ -335,10 +356,11 @@ class Filler {
       })
     const known = this.#knownSources(slot)
     if (knowledge.hasIdsFor(module, slot)) return [...known, ...inventionsFor(occasion).filter(isNoId)]
-    // The height or time that an error has named is another one on a new chain.
+    // A height or a time that an error has named would be different on a new chain, so it is not used.
     const takesHints = !isMoment(slot) || namesSpan(slot.name)
     const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
     const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
+    const repeatWeight = slot.isKey ? 0.1 : 0.3
     return [
       ...inventionsFor(occasion),
       ...known,
@@ -346,7 +368,7 @@ class Filler {
       source('near a hint', hints.length > 0 && slot.form === 'amount' ? 0.3 : 0, () =>
         near(chance.pick(hints), chance),
       ),
-      source('as before', earlier.length > 0 ? (slot.isKey ? 0.1 : 0.3) : 0, () => earlier.at(-1)?.text),
+      source('as before', earlier.length > 0 ? repeatWeight : 0, () => earlier.at(-1)?.text),
       // Two amounts of one message are often checked against each other.
       source('a multiple of the one before', earlier.length > 0 && slot.form === 'amount' ? 1.5 : 0, () =>
         multiple(earlier.at(-1)?.text ?? '', chance),
@@ -366,7 +388,9 @@ class Filler {
       const pick = () => this.#pickFact(facts, newest)
       // Two keys of one message, such as a source and a destination, seldom name the same object.
       const isUsed = slot.isKey && this.#fillings.some(({ text }) => text === newest.text)
-      const weight = slot.isKey ? (isUsed ? 1 : 20) * fit ** 2.5 : fit * (slot.form === 'amount' ? 2 : 0.7)
+      const weightAsKey = (isUsed ? 1 : 20) * fit ** 2.5
+      const weightAsValue = fit * (slot.form === 'amount' ? 2 : 0.7)
+      const weight = slot.isKey ? weightAsKey : weightAsValue
       const isNumber = /^\d+$/.test(newest.actual) && /amount|integer/.test(slot.form)
       const isCounted = isNumber && !isSerial(slot) && !isSerial(newest) && !isMoment(newest)
       return [
@@ -384,7 +408,10 @@ class Filler {
     return [...limitedTo(slot.isKey ? 24 : 5, ofSubject), ...limitedTo(slot.isKey ? 1.5 : 0.6, ofModule)]
   }
 
-  /** Prefers the newest value of the same signer, who may now take out what it has put in. */
+  /**
+   * Picks one of the known values. It prefers the newest value of the same signer, who may now take out what it has put
+   * in.
+   */
   #pickFact(facts: readonly KnownValue[], newest: KnownValue): KnownValue {
     const chance = this.#chance
     const own = facts.findLast(({ signer }) => signer === this.#signer)
