@@ -1,4 +1,4 @@
-// The text of errors: what was wrong, where, and the fix.
+// Formats an error for the user: what was wrong, where, and how to fix it.
 import type { Paint } from '../foundation/text/theme.ts'
 import { describeFailure } from '../sdk/failure.ts'
 import { type ExitCode, exitCode } from './exit-codes.ts'

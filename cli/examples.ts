@@ -1,15 +1,15 @@
-// Examples of every command, for its help and docs/reference/cli.md. Each line can be typed as it is.
+// Lists examples of every command, for its help and for docs/reference/cli.md. Each line can be typed as it is.
 import type { Command } from 'commander'
 
 export interface Example {
   readonly line: string
-  /** What it is for, in a few words. */
+  /** Says in a few words what the example is for. */
   readonly what: string
 }
 
 const example = (line: string, what: string): Example => ({ line, what })
 
-/** The examples, by command, such as `chaos run`. */
+/** Holds the examples by command, such as `chaos run`. */
 export const examples: Readonly<Record<string, readonly Example[]>> = {
   init: [
     example('trellis init', "in this folder, with Trellis' own nodes"),
@@ -162,11 +162,13 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
 }
 
-/** The words after the program's name, such as `chaos run`. */
-export const commandPathOf = (command: Command): string =>
-  command.parent?.parent ? `${commandPathOf(command.parent)} ${command.name()}` : command.parent ? command.name() : ''
+/** Returns the words of a command after the program's name, such as `chaos run`. */
+export function commandPathOf(command: Command): string {
+  if (!command.parent) return ''
+  return command.parent.parent ? `${commandPathOf(command.parent)} ${command.name()}` : command.name()
+}
 
-/** Adds examples to the help of a command. `program`: the name it was called by. */
+/** Adds examples to the help of a command. `program` is the name by which the user called Trellis. */
 export function addExamples(command: Command, program: string): void {
   const lines = (examples[commandPathOf(command)] ?? []).map(({ line, what }) => ({
     line: line.replaceAll(/\btrellis (?=[a-z])/g, `${program} `),

@@ -1,10 +1,10 @@
-// Finds the command that somebody meant who wrote it at the wrong level, or with the word of another tool.
+// Guesses which command the user meant, if they wrote it at the wrong level or used the word of another tool.
 import type { Command } from 'commander'
 import { nearestOf } from '../api/parsing/explain.ts'
 import { removedOptions } from '../sdk/removed-options.ts'
 import { commandPathOf } from './examples.ts'
 
-/** What Docker, kubectl and their like call our commands. */
+/** Maps our commands to the words that Docker, kubectl and similar tools use for them. */
 const otherWords: Readonly<Record<string, readonly string[]>> = {
   up: ['start', 'apply', 'deploy'],
   down: ['stop', 'delete', 'destroy', 'rm', 'clean'],
@@ -16,7 +16,10 @@ const otherWords: Readonly<Record<string, readonly string[]>> = {
   'chaos run': ['test', 'inject'],
 }
 
-/** Returns commander's error for an unknown command with the command that was probably meant, or what replaces a removed word. */
+/**
+ * Adds the command that was probably meant to commander's error for an unknown command. For a command or option that
+ * was removed, it returns a message that names the replacement.
+ */
 export function withNearMiss(error: string, program: string, commands: readonly Command[]): string {
   const [unknown, word = ''] = /^unknown command '(.*)'/.exec(error) ?? []
   const [, flag = ''] = /^unknown option '--([\w-]+)/.exec(error) ?? []
@@ -26,7 +29,7 @@ export function withNearMiss(error: string, program: string, commands: readonly 
   if (word === 'replay')
     return `\`chaos replay\` was removed; \`${program} chaos report\` has the timeline with the events and the logs\n`
   const paths = new Map(commands.toReversed().map(command => [command.name(), commandPathOf(command)]))
-  const exact = paths.get(word) ?? Object.keys(otherWords).find(path => otherWords[path]!.includes(word))
+  const exact = paths.get(word) ?? Object.entries(otherWords).find(([, words]) => words.includes(word))?.[0]
   // Commander compares the spelling only with the commands of one level.
   const misspelt = error.includes('Did you mean') ? undefined : paths.get(nearestOf(word, [...paths.keys()]) ?? '')
   const meant = exact ?? misspelt

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Format, type Listing, linesOf } from './output.ts'
+import { type Format, type Listing, listingLines } from './output.ts'
 
 const rows = [
   { name: 'a', height: 5, ageMs: 10 },
@@ -12,7 +12,7 @@ const listing: Listing<(typeof rows)[number]> = {
   below: ['all is well'],
   notes: [],
 }
-const texts = (format: Format, again = false): string[] => linesOf(listing, format, again).map(({ text }) => text)
+const texts = (format: Format, again = false): string[] => listingLines(listing, format, again).map(({ text }) => text)
 
 test.each<[Format, boolean, string[]]>([
   ['table', false, ['NAME', 'a 5', 'b 6', 'all is well']],
@@ -26,14 +26,14 @@ test('JSON is indented when it is printed once', () => expect(JSON.parse(texts('
 
 test('without rows there is only an empty list for programs', () => {
   const none = { ...listing, rows: [] }
-  expect(linesOf(none, 'table', false)).toEqual([])
-  expect(linesOf(none, 'name', false)).toEqual([])
-  expect(linesOf(none, 'json', false)).toMatchObject([{ text: '[]' }])
+  expect(listingLines(none, 'table', false)).toEqual([])
+  expect(listingLines(none, 'name', false)).toEqual([])
+  expect(listingLines(none, 'json', false)).toMatchObject([{ text: '[]' }])
 })
 
 test('the content of a line ignores its age', () => {
   const older = { ...listing, rows: rows.map(row => ({ ...row, ageMs: 999, height: row.name === 'a' ? 5 : 7 })) }
-  const contents = (of: typeof listing): string[] => linesOf(of, 'table', true).map(line => line.content)
+  const contents = (of: typeof listing): string[] => listingLines(of, 'table', true).map(line => line.content)
   const before = contents(listing)
   const after = contents(older)
   expect(after.map((text, at) => text === before[at])).toEqual([true, true, false, true])

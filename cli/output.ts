@@ -1,14 +1,14 @@
-// The option -o: the same rows as a table, as names for a shell, or as JSON or YAML for programs.
+// Implements the option -o, which prints the same rows as a table, as names for a shell, or as JSON or YAML.
 import { InvalidArgumentError, Option } from 'commander'
 import { stringify } from 'yaml'
 import { nearestOf } from '../api/parsing/explain.ts'
 
 export type Format = 'table' | 'wide' | 'json' | 'yaml' | 'name'
 
-/** Formats of commands that list rows. */
+/** The commands that list rows offer these formats. */
 export const rowFormats: readonly Format[] = ['table', 'wide', 'json', 'yaml', 'name']
 
-/** An option with a fixed set of values, which errors, shell completion and the reference list. */
+/** An option with a fixed set of values. Error messages, shell completion and the reference all list them. */
 export class ChoiceOption extends Option {
   readonly values: readonly string[]
   constructor(flags: string, description: string, values: readonly string[]) {
@@ -17,7 +17,7 @@ export class ChoiceOption extends Option {
   }
 }
 
-/** `-o` with the given formats; the error for a wrong one suggests the nearest. */
+/** Returns the option `-o` with the given formats. For a wrong value, its error suggests the nearest format. */
 export function outputOption(formats: readonly Format[]): Option {
   const listed = formats.filter(format => format !== 'table')
   return new ChoiceOption('-o, --output <format>', listed.join(', '), listed).argParser((text: string): Format => {
@@ -28,35 +28,39 @@ export function outputOption(formats: readonly Format[]): Option {
   })
 }
 
-/** Text of a value in a format for programs. */
-export function encode(value: unknown, format: 'json' | 'yaml'): string {
+/** Serializes a value as JSON or YAML. */
+export function encodeOutput(value: unknown, format: 'json' | 'yaml'): string {
   return format === 'json' ? JSON.stringify(value, null, 2) : stringify(value)
 }
 
-/** What a command shows at one moment. */
+/** Holds what a command shows at one moment. */
 export interface Listing<T> {
   readonly rows: readonly T[]
   readonly name: (row: T) => string
-  /** A header, then one line per row. */
+  /** Formats the table: a header, and then one line for each row. */
   readonly table: (wide: boolean) => string
-  /** Lines for people below the table. */
+  /** These lines are printed below the table, and not in the other formats. */
   readonly below?: readonly string[]
-  /** Sentences on stderr: what is wrong, and the fix. */
+  /** These sentences go to stderr. They say what is wrong and how to fix it. */
   readonly notes: readonly string[]
 }
 
-/** A line of output. */
 export interface OutputLine {
   readonly text: string
-  /** Its content without ages and column widths: with --watch a line is new when this changed. */
+  /**
+   * This is the content without ages and column widths. With --watch, a line counts as new when its content changes.
+   */
   readonly content: string
 }
 
-/** Lines for stdout. `repeated`: others follow, so that each JSON or YAML document must be separate. */
-export function linesOf<T>(listing: Listing<T>, format: Format, repeated: boolean): OutputLine[] {
+/**
+ * Returns the lines for stdout. `isRepeated` says that more listings follow, so that JSON and YAML documents need a
+ * separator.
+ */
+export function listingLines<T>(listing: Listing<T>, format: Format, isRepeated: boolean): OutputLine[] {
   const { rows, name, table, below = [] } = listing
   if (format === 'json' || format === 'yaml') {
-    const text = !repeated ? encode(rows, format) : format === 'json' ? JSON.stringify(rows) : `---\n${stringify(rows)}`
+    const text = isRepeated ? encodeForStream(rows, format) : encodeOutput(rows, format)
     return [{ text: text.trimEnd(), content: withoutAges(rows) }]
   }
   if (format === 'name') return rows.map(row => ({ text: name(row), content: name(row) }))
@@ -68,6 +72,9 @@ export function linesOf<T>(listing: Listing<T>, format: Format, repeated: boolea
     ...below.map(text => ({ text, content: text })),
   ]
 }
+
+const encodeForStream = (value: unknown, format: 'json' | 'yaml'): string =>
+  format === 'json' ? JSON.stringify(value) : `---\n${stringify(value)}`
 
 const withoutAges = (value: unknown): string =>
   JSON.stringify(value, (field, inner) => (field === 'ageMs' ? undefined : inner))

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { expect, test } from 'vitest'
 import { plain } from '../foundation/text/theme.ts'
 import { commandPathOf, examples } from './examples.ts'
-import { build, main } from './program.ts'
+import { buildCommands, main } from './program.ts'
 import type { Terminal } from './terminal.ts'
 
 function recorder(): Terminal & { readonly text: () => string } {
@@ -28,7 +28,7 @@ function recorder(): Terminal & { readonly text: () => string } {
   }
 }
 
-const program = build(recorder(), () => {})
+const program = buildCommands(recorder(), () => {})
 function* visible(command: Command): Generator<Command> {
   for (const child of command.createHelp().visibleCommands(command)) {
     yield child

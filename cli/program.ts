@@ -29,10 +29,10 @@ import { type ExitCode, exitCode, type SetExit } from './exit-codes.ts'
 import { withNearMiss } from './near-miss.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Runs one command line; resolves with the exit code. Never throws. */
+/** Runs one command line, and returns its exit code. It never throws. */
 export async function main(args: readonly string[], terminal: Terminal): Promise<number> {
   let code: ExitCode = exitCode.ok
-  const program = build(terminal, wanted => {
+  const program = buildCommands(terminal, wanted => {
     code = wanted
   })
   try {
@@ -46,10 +46,10 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
-/** On the first screen, the line of each key also stands for the command that is its value. */
+/** The main help shows each of these pairs of commands on one line, to save room. */
 const sharedLines = { explore: 'shrink', install: 'uninstall' }
 
-/** The first screen has no room for empty lines, a heading, or a line for every command. */
+/** Formats the help. The main help must fit one screen, so it has no empty lines, no heading, and some shared lines. */
 function formatHelp(command: Command, help: Help): string {
   const text = Help.prototype.formatHelp.call(help, command, help)
   if (command.parent) return text
@@ -59,8 +59,8 @@ function formatHelp(command: Command, help: Help): string {
   )
 }
 
-/** All commands. A command that has a result calls `setExit`. */
-export function build(terminal: Terminal, setExit: SetExit): Command {
+/** Builds the program with all its commands. A command that has a result calls `setExit`. */
+export function buildCommands(terminal: Terminal, setExit: SetExit): Command {
   const program: Command = new Command(terminal.program)
     .description('Testnets from one file, broken on purpose, with proof of whether they healed.')
     .usage('[--version] COMMAND [--help]')
@@ -78,7 +78,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
       writeOut: text => terminal.out(text),
       writeErr: text => terminal.err(text),
       outputError: (text, write) => {
-        const [, ...commands] = all(program)
+        const [, ...commands] = commandsIn(program)
         write(
           `${terminal.errorPaint('bad', '✗')} ${withNearMiss(text.replace(/^error: /, ''), terminal.program, commands)}`,
         )
@@ -107,11 +107,11 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addDemo(program, terminal, setExit)
   addCompletion(program, terminal)
   addVersion(program, terminal)
-  // Hidden, because the first screen names `--help`.
+  // This command is hidden, because the main help already names `--help`.
   program.command('help [words...]', { hidden: true }).action((words: string[]) => {
-    let at = program
-    for (const word of words) at = at.commands.find(command => command.name() === word) ?? at
-    at.help()
+    let target = program
+    for (const word of words) target = target.commands.find(command => command.name() === word) ?? target
+    target.help()
   })
   if (terminal.program === PLUGIN)
     program.hook('preAction', (_program, command) => {
@@ -121,8 +121,8 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
           `use \`${PROGRAM} ${commandPathOf(command)}\``,
         )
     })
-  for (const command of all(program)) {
-    // Subcommands do not take these from their parent when made with .command().
+  for (const command of commandsIn(program)) {
+    // Subcommands that are made with .command() do not inherit these settings.
     command.exitOverride().showSuggestionAfterError().showHelpAfterError('(see --help)')
     if (command !== program) command.helpOption('-h, --help', 'show this help').helpCommand(false)
     addExamples(command, terminal.program)
@@ -130,13 +130,13 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   return program
 }
 
-/** Fits a line of 80 columns; `exitCodeTexts` is more precise. */
+/** This text fits into 80 columns. `exitCodeTexts` has the precise wording. */
 const EXIT_CODES = 'Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted'
 
-/** Commands that work only on this machine. */
+/** These commands work only on this machine. */
 const localCommands: ReadonlySet<string> = new Set(['save', 'demo'])
 
-function* all(command: Command): Generator<Command> {
+function* commandsIn(command: Command): Generator<Command> {
   yield command
-  for (const child of command.commands) yield* all(child)
+  for (const child of command.commands) yield* commandsIn(child)
 }

@@ -1,24 +1,25 @@
-// Progress on stderr: what a command waits for. A terminal shows one block of lines that changes in place. Elsewhere a line
-// is printed when its text changed, by default at most one per second, and again if it stays the same for half a minute.
+// Shows on stderr what a command is waiting for. A terminal gets one block of lines that is redrawn in place. A log
+// gets a line when the text changes, by default at most once a second, and the same line again after half a minute.
 import { stripVTControlCharacters } from 'node:util'
 import { cut, widthOf } from '../foundation/text/width.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
-/** How often a log is shown that a command which waits for the same thing is alive. */
+/** While a command waits for the same thing, a log gets a line this often, to show that the command is alive. */
 const REPEAT_AFTER_MS = 30_000
 
 export interface ProgressSink {
   write(text: string): void
+  /** Whether the output is a terminal, in which lines can be redrawn. */
   readonly live: boolean
   columns(): number
-  /** The least time between two lines where it is not live. */
+  /** This is the shortest time between two lines in a log. */
   readonly intervalMs?: number | undefined
 }
 
 export class ProgressDisplay {
   readonly #sink: ProgressSink
   readonly #now: () => number
-  #shown = 0
+  #shownLines = 0
   #last = ''
   #subject = ''
   #lastAt = Number.NEGATIVE_INFINITY
@@ -30,8 +31,9 @@ export class ProgressDisplay {
   }
 
   /**
-   * Replaces the changing lines; may be several. A log gets them only if its last line is `intervalMs` old, and half a minute if that
-   * line had the same `subject`, which is the part of the text whose change is worth a line.
+   * Replaces the progress text, which may have several lines. A log gets the text only if its last line is at least
+   * `intervalMs` old. If that line had the same `subject`, it must be half a minute old. `subject` is the part of the
+   * text whose change deserves a new line.
    */
   update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS, subject = text): void {
     if (this.#sink.live) {
@@ -43,7 +45,7 @@ export class ProgressDisplay {
         .split('\n')
         .map(line => (widthOf(line) >= columns ? cut(stripVTControlCharacters(line), columns - 1) : line))
       this.#sink.write(`${lines.join('\n')}\n`)
-      this.#shown = lines.length
+      this.#shownLines = lines.length
     } else {
       const leastMs = subject === this.#subject ? Math.max(intervalMs, REPEAT_AFTER_MS) : intervalMs
       if (this.#now() - this.#lastAt < leastMs) return
@@ -56,14 +58,14 @@ export class ProgressDisplay {
     this.#lastAt = this.#now()
   }
 
-  /** Prints a line that stays. */
+  /** Prints a line that later updates do not erase. */
   line(text: string): void {
     this.#erase()
     this.#sink.write(`${text}\n`)
     if (this.#sink.live) this.#last = ''
   }
 
-  /** Erases the changing lines. */
+  /** Erases the progress text. */
   clear(): void {
     this.#erase()
     this.#last = ''
@@ -71,9 +73,9 @@ export class ProgressDisplay {
   }
 
   #erase(): void {
-    // From the first column: a terminal shows a Ctrl-C as `^C` and leaves the cursor behind it.
-    if (this.#shown > 0) this.#sink.write(`\r\u001b[${this.#shown}A\u001b[0J`)
-    this.#shown = 0
+    // Return to the first column first, because a terminal echoes Ctrl-C as `^C` and leaves the cursor behind it.
+    if (this.#shownLines > 0) this.#sink.write(`\r\u001b[${this.#shownLines}A\u001b[0J`)
+    this.#shownLines = 0
   }
 }
 

@@ -1,10 +1,11 @@
-// Shows a listing once, or with --watch until Ctrl-C: redrawn in place on a terminal, elsewhere only what changed.
+// Shows a listing once, or with --watch until Ctrl-C. A terminal redraws the listing in place, and a log gets only the
+// lines that changed.
 
 import { type Command, Option } from 'commander'
 import { pause } from '../foundation/async/pause.ts'
 import { isServerAway } from '../sdk/cluster/api-errors.ts'
 import { interruptible } from './interruptible.ts'
-import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'
+import { type Format, type Listing, listingLines, type OutputLine } from './output.ts'
 import { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -18,8 +19,11 @@ export interface RepeatOptions {
 export const addWatchOption = (command: Command): Command =>
   command.addOption(new Option('-w, --watch', 'keep updating until Ctrl-C; without a terminal, print only changes'))
 
-/** Shows what `poll` returns. @throws what `poll` throws; with --watch an unreachable server is retried */
-export async function show<T>(
+/**
+ * Shows the listing that `poll` returns.
+ * @throws whatever `poll` throws, except that --watch retries an unreachable API server
+ */
+export async function showListing<T>(
   { output: format = 'table', watch = false }: RepeatOptions,
   terminal: Terminal,
   poll: (signal: AbortSignal) => Promise<Listing<T>>,
@@ -27,26 +31,26 @@ export async function show<T>(
   await interruptible(terminal, async (_, stop) => {
     const first = await poll(stop)
     if (!watch) {
-      for (const { text } of linesOf(first, format, false)) terminal.out(text)
+      for (const { text } of listingLines(first, format, false)) terminal.out(text)
       for (const note of first.notes) terminal.err(note)
       return
     }
     const isDrawn = (format === 'table' || format === 'wide') && terminal.rows !== undefined
-    const print = isDrawn ? drawn(terminal) : appended(terminal)
+    const print = isDrawn ? redrawingPrinter(terminal) : appendingPrinter(terminal)
     for (let listing: Listing<T> | undefined = first; ; ) {
-      if (listing) print(linesOf(listing, format, true), listing.notes)
+      if (listing) print(listingLines(listing, format, true), listing.notes)
       await pause(POLL_EVERY_MS, stop)
       if (stop.aborted) return
-      listing = await poll(stop).catch(ifPassing(stop, why => print(undefined, [why])))
+      listing = await poll(stop).catch(reportIfTransient(stop, why => print(undefined, [why])))
       if (stop.aborted) return
     }
   })
 }
 
-/** Undefined lines: there is no new listing, only notes. */
+/** Prints a listing. `lines` is undefined if there is no new listing, but only notes. */
 type Print = (lines: readonly OutputLine[] | undefined, notes: readonly string[]) => void
 
-function drawn(terminal: Terminal): Print {
+function redrawingPrinter(terminal: Terminal): Print {
   const screen = new ProgressDisplay({
     write: text => terminal.write(text),
     live: true,
@@ -62,8 +66,8 @@ function drawn(terminal: Terminal): Print {
   }
 }
 
-/** Prints everything the first time, then only new lines. */
-function appended(terminal: Terminal): Print {
+/** Returns a printer that prints everything the first time, and then only new lines. */
+function appendingPrinter(terminal: Terminal): Print {
   let printed = new Set<string>()
   let noted = ''
   return (lines, notes) => {
@@ -75,8 +79,11 @@ function appended(terminal: Terminal): Print {
   }
 }
 
-/** Reports an error that may pass by the next poll, such as an unreachable server; throws any other. */
-const ifPassing = (signal: AbortSignal, print: (why: string) => void) => (error: unknown) => {
+/**
+ * Returns a handler that prints the error of an unreachable server, which may be gone by the next poll, and rethrows
+ * any other.
+ */
+const reportIfTransient = (signal: AbortSignal, print: (why: string) => void) => (error: unknown) => {
   if (signal.aborted) return undefined
   if (!isServerAway(error)) throw error
   print(`the API server does not answer: ${error.message}; retrying`)

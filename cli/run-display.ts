@@ -1,14 +1,15 @@
-// Shows a running experiment on stderr: a block that is redrawn on a terminal, elsewhere a line when something changed.
+// Shows a running experiment on stderr. A terminal gets a block that is redrawn, and a log gets a line when something
+// changes.
 import type { RunProgress } from '../chaos/progress/progress.ts'
 import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'
 
-/** How often a line is printed while a fault is in force, and at most while a phase waits for changing things. */
+/** A log gets a line this often while a fault is active, and at most this often while a phase waits for something. */
 const PLAIN_EVERY_MS = 5_000
-/** The moments in which a fault is injected or lifted get no line of their own, unless they take longer than this. */
+/** Injecting or lifting a fault gets no line of its own, unless it takes longer than this. */
 const MOMENT_MS = 2_500
-/** How often the countdown is redrawn. */
+/** A terminal redraws the countdown this often. */
 const REDRAW_MS = 500
 
 export class RunDisplay {
@@ -22,7 +23,7 @@ export class RunDisplay {
   #step = ''
   #stepBeganAt = 0
 
-  /** The countdown of a simulated run moves only with its updates. */
+  /** With `hasVirtualTime`, as in a simulated run, the countdown moves only when an update arrives. */
   constructor(progress: ProgressDisplay, terminal: Terminal, { hasVirtualTime = false } = {}) {
     this.#hasVirtualTime = hasVirtualTime
     this.#progress = progress

@@ -1,4 +1,5 @@
-// Shows the runs that go on side by side: on a terminal a line for each and the time that is left, and in a log only the sum.
+// Shows runs that execute side by side. A terminal gets a line for each run and the time that is left, and a log gets
+// only the summary line.
 import type { RunProgress } from '../chaos/progress/progress.ts'
 import { age } from '../foundation/text/format.ts'
 import type { StepListener } from '../sdk/driver.ts'
@@ -7,10 +8,12 @@ import { phaseLine } from './views/chaos-progress.ts'
 
 const REDRAW_MS = 500
 const LOGGED_EVERY_MS = 30_000
-/** Until so much of the suite is over, its pace says little. */
-const LEAST_SHARE = 0.15
-/** A run that takes longer than expected stays at this share. */
-const MOST_OF_RUN = 0.95
+/**
+ * The remaining time is not estimated until this share of the suite is done, because the pace says little before that.
+ */
+const MIN_SHARE_FOR_ESTIMATE = 0.15
+/** A run that takes longer than expected counts as done to this share, until it ends. */
+const MAX_SHARE_OF_RUN = 0.95
 
 export interface ShownRun {
   readonly label: string
@@ -23,7 +26,10 @@ export class SuiteDisplay {
   readonly #runs: readonly ShownRun[]
   readonly #running = new Map<ShownRun, { readonly beganAt: number; hasStarted: boolean; text: () => string }>()
   readonly #ended = new Set<ShownRun>()
-  /** The lines that were printed, without their numbers. Those of a start are the same for each testnet. */
+  /**
+   * Holds the printed lines, with their numbers masked. Every testnet prints the same lines as it starts, and they are
+   * shown once.
+   */
   readonly #printed = new Set<string>()
   readonly #beganAt = Date.now()
   readonly #timer: NodeJS.Timeout
@@ -35,7 +41,7 @@ export class SuiteDisplay {
     this.#timer = setInterval(() => this.#show(), REDRAW_MS)
   }
 
-  /** Gives the run its line, until `end` is called. */
+  /** Gives the run a line in the display, until `end` is called. */
   begin(run: ShownRun): StepListener & { end(): void } {
     const state = { beganAt: Date.now(), hasStarted: false, text: () => 'starting' }
     this.#ended.delete(run)
@@ -73,18 +79,20 @@ export class SuiteDisplay {
     this.#progress.update(this.#isLive ? [sum, ...lines].join('\n') : sum, LOGGED_EVERY_MS)
   }
 
-  /** The rest goes at the pace of what is over, but takes at least as long as the runs that have begun. */
+  /**
+   * Estimates the remaining time from the pace so far. The estimate is never less than what a running run still needs.
+   */
   #timeLeft(): string {
     const now = Date.now()
     const sumOf = (times: Iterable<number>): number => [...times].reduce((sum, ms) => sum + ms, 0)
     const begun = [...this.#running].map(([{ expectedMs }, { beganAt }]) => {
-      const doneMs = Math.min(now - beganAt, MOST_OF_RUN * expectedMs)
+      const doneMs = Math.min(now - beganAt, MAX_SHARE_OF_RUN * expectedMs)
       return { doneMs, leftMs: expectedMs - doneMs }
     })
     const allMs = sumOf(this.#runs.map(({ expectedMs }) => expectedMs))
     const doneMs =
       sumOf(this.#ended.values().map(({ expectedMs }) => expectedMs)) + sumOf(begun.map(each => each.doneMs))
-    if (doneMs < LEAST_SHARE * allMs) return ''
+    if (doneMs < MIN_SHARE_FOR_ESTIMATE * allMs) return ''
     const leftMs = Math.max(((now - this.#beganAt) * (allMs - doneMs)) / doneMs, ...begun.map(each => each.leftMs))
     return `, about ${age(Math.ceil(leftMs / 10_000) * 10_000)} left`
   }

@@ -1,21 +1,23 @@
-// What a command writes to: results on stdout, progress and errors on stderr.
+// The output of a command. Results go to stdout, and progress and errors to stderr.
 
 import { choosePaint, type Paint } from '../foundation/text/theme.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
 
 export interface Terminal {
   readonly env: NodeJS.ProcessEnv
-  /** The name it was called by: PROGRAM, or PLUGIN, with which every command works on a cluster. */
+  /**
+   * This is the name by which the program was called: PROGRAM or PLUGIN. With PLUGIN, every command works on a cluster.
+   */
   readonly program: string
-  /** Columns of stdout; unlimited when it is not a terminal. */
+  /** This is the width of stdout. It is infinite if stdout is not a terminal. */
   readonly columns: number
-  /** Lines of stdout; undefined when it is not a terminal that can be redrawn. */
+  /** This is the height of stdout. It is undefined if stdout is not a terminal that can be redrawn. */
   readonly rows: number | undefined
   /** Whether stderr can redraw lines. */
   readonly live: boolean
   readonly paint: Paint
   readonly errorPaint: Paint
-  /** A result, as a line or lines of stdout. */
+  /** Writes a result to stdout, and ends it with a newline. */
   out(text: string): void
   /** Writes the text to stdout, unchanged. */
   write(text: string): void
@@ -36,7 +38,7 @@ export function processTerminal(): Terminal {
   return {
     env,
     program: process.title === 'kubectl-trellis' ? PLUGIN : PROGRAM,
-    // A getter, because windows change their size.
+    // These are getters, because the user can resize the window.
     get columns() {
       return stdout.isTTY ? stdout.columns || 80 : Number.POSITIVE_INFINITY
     },

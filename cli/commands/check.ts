@@ -1,11 +1,12 @@
-// trellis check: whether this machine or a cluster can run testnets, or whether a testnet's file describes its client correctly.
+// Defines `trellis check`. It checks whether this machine or a cluster can run testnets, or whether a Testnet describes
+// its client correctly.
 
 import type { Command } from 'commander'
 import { exitCodes } from '../../api/results/verdict.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { tryFile } from '../../sdk/check/file.ts'
-import { TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
+import { TRY_KERNEL_COMMAND, tryKernel } from '../../sdk/check/kernel.ts'
 import { localRows } from '../../sdk/check/local.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
 import { checkedForms } from '../../sdk/check/trial.ts'
@@ -17,7 +18,7 @@ import { resolveSelections } from '../../sdk/local/selections.ts'
 import { placements } from '../../testnet/expand.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { interruptible } from '../interruptible.ts'
-import { encode, type Format, outputOption } from '../output.ts'
+import { encodeOutput, type Format, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { ALL_NODES_HINT, checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
@@ -45,7 +46,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
     .action((file: string | undefined, options: CheckOptions) =>
       file === undefined ? checkPlace(options, terminal, setExit) : checkFile(file, options, terminal, setExit),
     )
-  program.command(TRIAL, { hidden: true }).action(async () => {
+  program.command(TRY_KERNEL_COMMAND, { hidden: true }).action(async () => {
     terminal.out(JSON.stringify(await tryKernel()))
   })
 }
@@ -53,7 +54,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
 async function checkPlace(options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   const flag = options.allNodes ? '--all-nodes' : options.record && '--record'
   if (flag) throw new UsageError(`${flag} needs the file of a testnet`, 'name one, or leave it out')
-  const rows = await look(options, terminal)
+  const rows = await placeRows(options, terminal)
   print(rows, options, terminal)
   const lacking = rows.filter(({ state }) => state === 'missing').length
   if (lacking > 0) terminal.err(`${lacking} of ${rows.length} checks failed`)
@@ -86,10 +87,10 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
 }
 
 function print(rows: readonly CheckRow[], { output }: CheckOptions, terminal: Terminal): void {
-  terminal.out(output === 'json' || output === 'yaml' ? encode(rows, output) : checkText(rows, terminal))
+  terminal.out(output === 'json' || output === 'yaml' ? encodeOutput(rows, output) : checkText(rows, terminal))
 }
 
-async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {
+async function placeRows(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {
   const cluster = await clusterOf(options, terminal)
   if (!cluster) return await localRows(terminal.env)
   const { clusterRows } = await import('../../sdk/check/cluster.ts')

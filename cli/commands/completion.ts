@@ -1,12 +1,12 @@
-// trellis completion SHELL: a script with which the shell completes commands.
+// Defines `trellis completion`, which prints a script with which a shell completes commands.
 import { Argument, type Command } from 'commander'
 import { bashScript } from '../completion/bash.ts'
 import { fishScript } from '../completion/fish.ts'
-import { type CommandTree, treeOf } from '../completion/tree.ts'
+import { treeOf } from '../completion/tree.ts'
 import { zshScript } from '../completion/zsh.ts'
 import type { Terminal } from '../terminal.ts'
 
-const scripts: Readonly<Record<string, (tree: CommandTree) => string>> = {
+const scripts = {
   bash: bashScript,
   zsh: zshScript,
   fish: fishScript,
@@ -20,5 +20,5 @@ export function addCompletion(program: Command, terminal: Terminal): void {
       'Prints a script with which a shell completes commands, options, and the names of testnets and nodes on this machine. It reads the names from folders and starts no process.',
     )
     .addArgument(new Argument('<shell>', 'bash, zsh or fish').choices(Object.keys(scripts)))
-    .action((shell: string) => terminal.out(scripts[shell]!(treeOf(program))))
+    .action((shell: keyof typeof scripts) => terminal.out(scripts[shell](treeOf(program))))
 }

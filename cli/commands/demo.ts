@@ -1,4 +1,5 @@
-// trellis demo: starts the quickstart testnet, cuts it in half, heals it, prints the verdict, takes everything down.
+// Defines `trellis demo`. It starts the quickstart testnet, cuts it in half, heals it, prints the verdict and takes the
+// testnet down.
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'

@@ -1,4 +1,5 @@
-// trellis down [NAME]: ends a testnet, even if its supervisor died, and deletes its data, except with --keep-data.
+// Defines `trellis down`. It stops a testnet, even one whose supervisor has died, and deletes its data unless
+// --keep-data is set.
 import type { Command } from 'commander'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'

@@ -1,4 +1,4 @@
-// trellis dump [NAME]: one folder with everything known about a testnet, except its secrets.
+// Defines `trellis dump`, which writes everything that is known about a testnet into one folder, without secrets.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Command } from 'commander'

@@ -1,10 +1,10 @@
-// trellis env [NAME]: endpoints, chain id and funded accounts, for a shell or a program.
+// Defines `trellis env`, which prints the endpoints, the chain id and the funded accounts for a shell or a program.
 import type { Command } from 'commander'
 import { parametersAt } from '../../api/access.ts'
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { defaultNode } from '../../sdk/model/access.ts'
-import { encode, outputOption } from '../output.ts'
+import { encodeOutput, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { exportLines } from '../views/access.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
@@ -39,7 +39,9 @@ export function addEnv(program: Command, terminal: Terminal): void {
           accounts,
           nodes: Object.fromEntries(nodes.map(({ name, endpoints }) => [name, endpoints])),
         }
-        terminal.out(options.output ? encode(document, options.output).trimEnd() : exportLines(access, node).join('\n'))
+        terminal.out(
+          options.output ? encodeOutput(document, options.output).trimEnd() : exportLines(access, node).join('\n'),
+        )
         for (const note of notes) terminal.err(note)
       }),
     )

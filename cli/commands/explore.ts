@@ -1,4 +1,5 @@
-// trellis explore TESTNET: searches for experiments that break it. trellis shrink EXPERIMENT: makes one that fails smaller.
+// Defines `trellis explore`, which searches for experiments that break a testnet, and `trellis shrink`, which makes a
+// failing experiment smaller.
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { nearestOf } from '../../api/parsing/explain.ts'
@@ -6,23 +7,23 @@ import type { SearchKind, SearchReport } from '../../api/results/search.ts'
 import { exitCodes } from '../../api/results/verdict.ts'
 import { duration } from '../../api/values/units.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
-import { verdictJson } from '../../chaos/report/json.ts'
-import { searchJunit } from '../../chaos/report/junit.ts'
-import { searchText } from '../../chaos/report/search-text.ts'
+import { verdictJson } from '../../chaos/report/formats/json.ts'
+import { searchJunit } from '../../chaos/report/formats/junit.ts'
+import { searchText } from '../../chaos/report/terminal/search-text.ts'
 import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
 import { writeReport } from '../../sdk/output-file.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
-import { encode, outputOption } from '../output.ts'
+import { encodeOutput, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkReports, linesFor, type ReportOptions } from './chaos/reports.ts'
+import { checkReports, lineOptionsFor, type ReportOptions } from './chaos/reports.ts'
 import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
-/** The time between two lines of progress in a log. */
+/** Without a terminal, the command prints a line of progress this often. */
 const LOGGED_PROGRESS_MS = 30_000
 
 type SearchFlags = SearchSettings & PlaceOptions & Pick<ReportOptions, 'output' | 'reportJson' | 'junit'>
@@ -85,7 +86,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     const choice = cluster && { context: context === true ? undefined : context, namespace, kubeconfig }
     const progress = stderrProgress(terminal.live, LOGGED_PROGRESS_MS)
     const interrupts = listenForInterrupts(() => progress.line('ending the runs that have begun'))
-    // The processes of the runs remove their testnets without this one.
+    // A second Ctrl-C may exit immediately, because the process of each run removes its own testnet.
     interrupts.force.addEventListener('abort', () => process.exit(exitCode.interrupted))
     try {
       const report = await search(
@@ -97,7 +98,9 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
       if (reportJson) writeReport(reportJson, verdictJson(report))
       if (junit) writeReport(junit, searchJunit(report))
       terminal.out(
-        output === 'json' || output === 'yaml' ? encode(report, output) : searchText(report, verb, linesFor(terminal)),
+        output === 'json' || output === 'yaml'
+          ? encodeOutput(report, output)
+          : searchText(report, verb, lineOptionsFor(terminal)),
       )
       setExit(exitCodes[report.result] as ExitCode)
     } finally {

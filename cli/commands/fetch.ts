@@ -1,4 +1,4 @@
-// trellis fetch CLIENT: builds the program of a client of another project, once for this machine.
+// Defines `trellis fetch`, which builds the client of another project once for this machine.
 
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import {
@@ -29,13 +29,13 @@ export function addFetch(program: Command, terminal: Terminal): void {
     .argument(
       '[version]',
       'another version, such as v0.37.18. Before v0.34.27, `cometbft` is Tendermint Core',
-      versionOf,
+      parseVersion,
     )
     .action((name: Fetched, version: string | undefined) => fetchClient(name, version, terminal))
 }
 
-/** Returns the version as Go writes versions. */
-function versionOf(text: string): string {
+/** Accepts a version that is written as in Go modules, such as v1.2.3. */
+function parseVersion(text: string): string {
   if (RELEASE_PATTERN.test(text)) return text
   throw new InvalidArgumentError('Write it like v1.2.3.')
 }

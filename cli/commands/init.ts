@@ -1,4 +1,4 @@
-// trellis init [FOLDER]: writes a testnet and an experiment to start from, and their schemas for editors.
+// Defines `trellis init`, which writes a first testnet and experiment, and their JSON Schemas for editors.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -110,7 +110,10 @@ function refuseExisting(folder: string, names: readonly string[]): void {
     )
 }
 
-/** Writes none of the files if one exists. @throws UsageError */
+/**
+ * Writes the files into the folder.
+ * @throws UsageError if it cannot write, or if one of the files exists, in which case it writes none
+ */
 function writeNewFiles(folder: string, files: Readonly<Record<string, string>>): void {
   refuseExisting(folder, Object.keys(files))
   try {
@@ -132,16 +135,19 @@ function describeNextSteps(folder: string, client: StarterClient, program: strin
     ['chaos', 'run', experiment],
     ['down', STARTER_NAME],
   ]
-  const example = shownPath(join(packageFolder(), 'examples/clients/exec.yaml'))
-  const lead =
-    client === 'exec'
-      ? `Put your own commands and your chain's promises into ${testnet}; ${example} is a working example. Then run:`
-      : isFetched || client === 'trellis'
-        ? 'Next, run:'
-        : `With ${isPresetFile(client) ? presetFileSpecs[client].program : client} in your PATH, run:`
+  const lead = leadOfNextSteps(client, testnet)
   return [
     `Wrote ${testnet} and ${experiment}, and their schemas for your editor.`,
     lead,
     ...commands.map(words => `  ${program} ${shellLine(...words)}`),
   ].join('\n')
+}
+
+function leadOfNextSteps(client: StarterClient, testnetFile: string): string {
+  if (client === 'exec') {
+    const example = shownPath(join(packageFolder(), 'examples/clients/exec.yaml'))
+    return `Put your own commands and your chain's promises into ${testnetFile}; ${example} is a working example. Then run:`
+  }
+  if (client in clients || client === 'trellis') return 'Next, run:'
+  return `With ${isPresetFile(client) ? presetFileSpecs[client].program : client} in your PATH, run:`
 }

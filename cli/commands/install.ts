@@ -1,7 +1,10 @@
-// trellis install and uninstall: the operator of a cluster. Testnets outlive it.
+// Defines `trellis install` and `trellis uninstall`, which add the operator to a cluster and remove it. Testnets keep
+// running without the operator.
+
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { required } from '../../foundation/required.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { helmLine, INSTALL_NAMESPACE, RELEASE } from '../../sdk/install/helm.ts'
@@ -59,7 +62,7 @@ const outputOf = (terminal: Terminal, progress: ProgressDisplay): InstallOutput 
     progress.clear()
     terminal.out(line)
   },
-  // Without a terminal the line would stay, and appear again when the step is done.
+  // Without a terminal this line cannot be erased, so it would appear twice: now, and when the step is done.
   begin: text => terminal.live && progress.update(text),
   update: text => progress.update(text),
   done: text => progress.line(text),
@@ -107,7 +110,10 @@ async function withHelm(
 ): Promise<void> {
   if (!dryRun && !isInPath('helm', terminal.env))
     throw new UsageError('helm is not in PATH', 'install Helm 3.14 or newer: https://helm.sh/docs/intro/install')
-  // The namespace is that of the operator, not of testnets.
-  const cluster = await clusterOf({ context, ...(kubeconfig !== undefined && { kubeconfig }) }, terminal)
-  await interruptible(terminal, (progress, stop) => use(cluster!, progress, stop)).finally(() => cluster!.close())
+  // The option --namespace is not passed on, because here it names the operator's namespace and not that of testnets.
+  const cluster = required(
+    await clusterOf({ context, ...(kubeconfig !== undefined && { kubeconfig }) }, terminal),
+    'the cluster',
+  )
+  await interruptible(terminal, (progress, stop) => use(cluster, progress, stop)).finally(() => cluster.close())
 }

@@ -1,4 +1,5 @@
-// trellis logs [NAME] [NODE]: the lines of the nodes, merged by time, and with --follow the new ones.
+// Defines `trellis logs`, which prints the log lines of the nodes, merged by time. With --follow it keeps printing new
+// lines.
 import { type Command, InvalidArgumentError } from 'commander'
 import type { LogLine } from '../../api/observing/log-line.ts'
 import { milliseconds } from '../../api/values/units.ts'
@@ -10,9 +11,9 @@ import { PROGRAM } from '../../sdk/program-names.ts'
 import { ChoiceOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { numberFrom } from './numbers.ts'
-import { addPlaceOptions, callDriver, nodeNamed, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, callDriver, type PlaceOptions, resolveNodeArguments } from './place.ts'
 
-const USUAL_TAIL = 20
+const DEFAULT_TAIL_LINES = 20
 const DAY_MS = 86_400_000
 const sources = ['client', 'trellis', 'all'] as const
 
@@ -31,7 +32,7 @@ export function addLogs(program: Command, terminal: Terminal): void {
   )
     .option(
       '--tail <lines>',
-      `how many lines of each node; ${USUAL_TAIL} by default, and all with --since`,
+      `how many lines of each node; ${DEFAULT_TAIL_LINES} by default, and all with --since`,
       numberFrom(0, 'number of lines'),
     )
     .option(
@@ -59,11 +60,11 @@ async function logs(
   const { namespace, context } = options
   if (namespace !== undefined && /^\d+$/.test(namespace) && context === undefined && terminal.program === PROGRAM)
     throw new UsageError(`-n ${namespace} is a namespace, not a number of lines`, `write --tail ${namespace}`)
-  const { source, since, tail = since ? undefined : USUAL_TAIL, follow = false } = options
+  const { source, since, tail = since ? undefined : DEFAULT_TAIL_LINES, follow = false } = options
   let isEmpty = true
   const notes = await callDriver(options, terminal, async (driver, _onProgress, stop) => {
     const named =
-      name === SUPERVISOR && !node ? { testnet: undefined, node: name } : await nodeNamed(driver, name, node)
+      name === SUPERVISOR && !node ? { testnet: undefined, node: name } : await resolveNodeArguments(driver, name, node)
     const textOf = lineWriter(terminal, named.node === undefined, source !== 'trellis')
     const onLines = (lines: readonly LogLine[]): void => {
       if (lines.length === 0) return
@@ -77,13 +78,15 @@ async function logs(
     terminal.err(`the client has written no lines${since ? ' since then' : ''}; --source all adds those of Trellis`)
 }
 
-/** Returns the function that writes lines as `TIME [NODE] TEXT`. The column of the nodes is as wide as the longest name so far. */
+/**
+ * Returns a function that formats lines as `TIME [NODE] TEXT`. The node column grows to the longest name seen so far.
+ */
 function lineWriter({ paint }: Terminal, namesNodes: boolean, marksTrellis: boolean) {
   let width = 0
   const textOf = ({ at, node, source, text }: LogLine): string => {
     const label = namesNodes ? `${paint('accent', node.padEnd(width))} ` : ''
-    const said = marksTrellis && source === 'trellis' ? paint('dim', `[trellis] ${text}`) : text
-    return `${paint('dim', utcTimeText(at))} ${label}${said}\n`
+    const message = marksTrellis && source === 'trellis' ? paint('dim', `[trellis] ${text}`) : text
+    return `${paint('dim', utcTimeText(at))} ${label}${message}\n`
   }
   return (lines: readonly LogLine[]): string => {
     for (const { node } of lines) width = Math.max(width, node.length)
@@ -91,7 +94,10 @@ function lineWriter({ paint }: Terminal, namesNodes: boolean, marksTrellis: bool
   }
 }
 
-/** Returns the function that finds the time from the present one. A time of day means the last such time. */
+/**
+ * Parses `--since` into a function from the current time to the start time, both in epoch milliseconds. A time of day
+ * means its most recent occurrence.
+ */
 export function parseSince(text: string): (now: number) => number {
   const [, date, time] = /^(?:(\d{4}-\d\d-\d\d)T)?(\d\d:\d\d(?::\d\d(?:\.\d+)?)?)Z?$/.exec(text) ?? []
   const at = time === undefined ? Number.NaN : Date.parse(`${date ?? '1970-01-01'}T${time}Z`)

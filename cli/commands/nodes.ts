@@ -1,7 +1,7 @@
-// trellis nodes [NAME]: one line per node.
+// Defines `trellis nodes`, which prints one line for each node of a testnet.
 import type { Command } from 'commander'
 import { outputOption, rowFormats } from '../output.ts'
-import { addWatchOption, type RepeatOptions, show } from '../repeat.ts'
+import { addWatchOption, type RepeatOptions, showListing } from '../repeat.ts'
 import type { Terminal } from '../terminal.ts'
 import { nodeTable } from '../views/nodes.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
@@ -13,7 +13,7 @@ export function addNodes(program: Command, terminal: Terminal): void {
     ).addOption(outputOption(rowFormats)),
   ).action((name: string | undefined, options: PlaceOptions & RepeatOptions) =>
     withDriver(options, terminal, driver =>
-      show(options, terminal, async () => {
+      showListing(options, terminal, async () => {
         const { value: access, notes } = await driver.access(name)
         const { chainId, accounts } = access
         const rows = access.nodes.map((node, index) => ({

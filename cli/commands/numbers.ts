@@ -1,8 +1,8 @@
-// Options that are numbers.
+// Parses the options whose values are numbers.
 import { InvalidArgumentError } from 'commander'
 import { duration, milliseconds } from '../../api/values/units.ts'
 
-/** Returns the milliseconds of a number of seconds, or of a duration such as `90s`. @throws InvalidArgumentError */
+/** Parses a number of seconds, or a duration such as `90s`, into milliseconds. @throws InvalidArgumentError */
 export function parseSeconds(text: string): number {
   const seconds = duration().safeParse(text).success ? milliseconds(text) / 1_000 : Number(text)
   if (!(seconds > 0 && seconds <= 3_600))
@@ -12,7 +12,7 @@ export function parseSeconds(text: string): number {
 
 const MAX_SHARDS = 256
 
-/** Returns the numbers of a text such as `2/4`. @throws InvalidArgumentError */
+/** Parses a shard such as `2/4` into its two numbers. @throws InvalidArgumentError */
 export function parseShard(text: string): { number: number; of: number } {
   const [number = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? []
   if (number < 1 || number > of || of > MAX_SHARDS)
@@ -20,11 +20,14 @@ export function parseShard(text: string): { number: number; of: number } {
   return { number, of }
 }
 
-const MOST = 100_000
+const DEFAULT_MAX = 100_000
 
-/** A parser of whole numbers, `what` in its error. It throws InvalidArgumentError. */
+/**
+ * Returns a parser of whole numbers from `least` to `most`. For any other text, the parser throws an
+ * InvalidArgumentError that calls the value `what`.
+ */
 export const numberFrom =
-  (least: number, what = 'whole number', most = MOST) =>
+  (least: number, what = 'whole number', most = DEFAULT_MAX) =>
   (text: string): number => {
     const number = Number(text)
     if (!Number.isInteger(number) || number < least || number > most)

@@ -1,4 +1,4 @@
-// trellis open [NAME]: serves the page of a testnet on loopback, and opens it in the browser.
+// Defines `trellis open`, which serves the page of a testnet on loopback and opens it in the browser.
 import { once } from 'node:events'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { UsageError } from '../../sdk/errors.ts'
@@ -29,7 +29,7 @@ function parsePort(text: string): number {
   throw new InvalidArgumentError('Expected a number from 0 to 65535.')
 }
 
-/** Serves the page until Ctrl-C, or until `ended`. */
+/** Serves the page until `ended` aborts or, if there is no such signal, until Ctrl-C. */
 export async function openTestnet(
   name: string | undefined,
   options: OpenOptions,
@@ -40,15 +40,15 @@ export async function openTestnet(
   if (options.transport === 'webrtc') requireWebrtc()
   const { servePage } = await import('../open/server.ts')
   const { launchBrowser } = await import('../open/browser.ts')
-  await withDriver(options, terminal, async (place, cluster) => {
-    const testnet = await place.choose(name)
+  await withDriver(options, terminal, async (driver, cluster) => {
+    const testnet = await driver.choose(name)
     if (testnet === undefined)
       throw new UsageError(
         `no testnet runs ${cluster?.place ?? 'on this machine'}, or more than one`,
         `start one, or name one of those that ${cluster?.command('status') ?? '`trellis status`'} lists`,
       )
-    const transport = chooseTransport(place.browsers?.transports(testnet) ?? [], options.transport)
-    const server = await servePage({ place, testnet, readonly, transport }, port)
+    const transport = chooseTransport(driver.browsers?.transports(testnet) ?? [], options.transport)
+    const server = await servePage({ driver, testnet, readonly, transport }, port)
     const interrupts = listenForInterrupts()
     terminal.out(server.url)
     terminal.err(`this address shows ${testnet} until Ctrl-C`)

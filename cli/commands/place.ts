@@ -1,4 +1,5 @@
-// Where a command works: on this machine, or in the cluster that its options (or the name `kubectl trellis`) choose.
+// Chooses the place in which a command works: this machine, or a cluster. The options select a cluster, and so does
+// calling the program as `kubectl trellis`.
 import type { Command } from 'commander'
 import { listed } from '../../foundation/text/listed.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
@@ -10,7 +11,7 @@ import { interruptible } from '../interruptible.ts'
 import type { Terminal } from '../terminal.ts'
 
 export interface PlaceOptions {
-  /** True without a name: the current one. */
+  /** This is a kubeconfig context. A bare `--context` gives true, which means the current context. */
   readonly context?: string | true
   readonly namespace?: string
   readonly kubeconfig?: string
@@ -23,15 +24,15 @@ export const addPlaceOptions = (command: Command): Command =>
     .option('-n, --namespace <name>', 'use this namespace of the cluster')
     .option('--kubeconfig <file>', 'use this file instead of KUBECONFIG or ~/.kube/config')
 
-/** Whether the flags, or the name of the program, mean a cluster. */
+/** Tells whether the flags, or the name of the program, select a cluster. */
 export const namesCluster = ({ context, namespace, kubeconfig }: PlaceOptions, { program }: Terminal): boolean =>
   context !== undefined || namespace !== undefined || kubeconfig !== undefined || program === PLUGIN
 
-/** The cluster that the flags mean; undefined for this machine. @throws UsageError */
+/** Connects to the cluster that the flags select. Returns undefined for this machine. @throws UsageError */
 export async function clusterOf(options: PlaceOptions, terminal: Terminal): Promise<Cluster | undefined> {
   const { context, namespace, kubeconfig } = options
   if (!namesCluster(options, terminal)) return undefined
-  // Loaded only when needed: the code for clusters doubles the start time.
+  // The code for clusters is loaded only when needed, because it doubles the start time.
   const { connect } = await import('../../sdk/cluster/connect.ts')
   return connect(
     { context: context === true ? undefined : context, namespace, kubeconfig },
@@ -51,10 +52,10 @@ export const driverOf = async (
     : localDriver(env)
 
 /**
- * Returns what the arguments [TESTNET] [NODE] mean. The testnet may be left out if only one has that node.
- * @throws UsageError when several have it
+ * Resolves the arguments [TESTNET] [NODE]. The user may leave out the testnet if only one testnet has that node.
+ * @throws UsageError if several testnets have the node
  */
-export async function nodeNamed(driver: Driver, first: string | undefined, second: string | undefined) {
+export async function resolveNodeArguments(driver: Driver, first: string | undefined, second: string | undefined) {
   const asTyped = { testnet: first, node: second }
   if (first === undefined || second !== undefined) return asTyped
   if (await driver.choose(first).catch(() => undefined)) return asTyped
@@ -72,7 +73,7 @@ export async function nodeNamed(driver: Driver, first: string | undefined, secon
   return owners.length === 1 ? { testnet: owners[0], node: first } : asTyped
 }
 
-/** Calls `use` with the driver that the flags mean, and closes it. */
+/** Calls `use` with the driver that the flags select, and then closes the driver. */
 export async function withDriver<T>(
   options: PlaceOptions & { readonly allNamespaces?: boolean },
   terminal: Terminal,
@@ -90,7 +91,7 @@ export async function withDriver<T>(
   }
 }
 
-/** Does the same for a call that takes a while: it shows the progress, and Ctrl-C aborts the signal. */
+/** Works like `withDriver`, for a call that takes a while. It shows the progress, and Ctrl-C aborts the signal. */
 export const callDriver = <T>(
   options: PlaceOptions,
   terminal: Terminal,

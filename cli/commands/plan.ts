@@ -1,5 +1,5 @@
-// trellis plan FILE: what `up` would create. For an experiment: which nodes its
-// faults hit, which sides they leave, and what is wrong with it.
+// Defines `trellis plan`. For a Testnet it shows what `up` would create. For an experiment it shows which nodes the
+// faults hit, into which sides they split the network, and what is wrong with the experiment.
 
 import type { Command } from 'commander'
 import { selectsPods } from '../../api/cluster/pod-members.ts'
@@ -8,6 +8,7 @@ import type { ParsedDocument } from '../../api/parsing/parse.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
+import { required } from '../../foundation/required.ts'
 import {
   experimentPath,
   readDocuments,
@@ -22,7 +23,7 @@ import { localTestnetUnderTest } from '../../sdk/local/run.ts'
 import { previewCompose, readResolved, resolveSelections } from '../../sdk/local/selections.ts'
 import { documentsForCluster } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
-import { encode, type Format, outputOption } from '../output.ts'
+import { encodeOutput, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
@@ -57,7 +58,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       if (options.resolved) {
         const format = options.output === 'json' ? 'json' : 'yaml'
         const texts = documentsForCluster(readTestnetFile(file, options.name, documents), file).map(
-          ({ testnet: { apiVersion, kind }, written }) => encode({ apiVersion, kind, ...written }, format),
+          ({ testnet: { apiVersion, kind }, written }) => encodeOutput({ apiVersion, kind, ...written }, format),
         )
         return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))
       }
@@ -78,7 +79,8 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       }))
       const format = options.output ?? 'table'
       const layout = { wide: format === 'wide', columns: terminal.columns, inPods: selectsPods(testnet.spec) }
-      if (format === 'json' || format === 'yaml') terminal.out(encode(testnet.others ? results : results[0], format))
+      if (format === 'json' || format === 'yaml')
+        terminal.out(encodeOutput(testnet.others ? results : results[0], format))
       else terminal.out(results.map(result => planText(result, layout)).join('\n\n'))
       if (experiments.length > 0) terminal.err(`${file} also has an experiment; to plan that, add \`--on ${file}\``)
     })
@@ -94,7 +96,7 @@ async function withSelections(
   if (selectsPods(testnet.spec) && namesCluster(options, terminal)) {
     const { withSelectedPods } = await import('../../sdk/cluster/selected-pods.ts')
     return await callDriver(options, terminal, (_driver, _progress, stop, cluster) =>
-      withSelectedPods(cluster!, testnet, stop),
+      withSelectedPods(required(cluster, 'the cluster'), testnet, stop),
     )
   }
   if (!(options.context ?? options.namespace ?? options.kubeconfig))
@@ -133,7 +135,7 @@ async function experimentPlan(
     runs: runs.map(({ assignments, plan }) => ({ values: valuesOf(assignments), plan })),
   }
   const only = spec.variations ? undefined : runs[0]?.plan
-  if (output === 'json' || output === 'yaml') terminal.out(encode(only ?? all, output))
+  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(only ?? all, output))
   else if (only) terminal.out(experimentPlanText(only))
   else terminal.out(runsPlanText(metadata.name, runs, { wide: output === 'wide', columns: terminal.columns }))
   if (runs.some(({ plan }) => plan.warnings.some(({ fatal }) => fatal))) setExit(exitCode.usage)

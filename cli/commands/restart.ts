@@ -1,9 +1,9 @@
-// trellis restart [NAME] NODE: restarts one node, with or without its data.
+// Defines `trellis restart`, which restarts one node, with or without its data.
 
 import type { Command } from 'commander'
 import { UsageError } from '../../sdk/errors.ts'
 import type { Terminal } from '../terminal.ts'
-import { addPlaceOptions, callDriver, nodeNamed, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, callDriver, type PlaceOptions, resolveNodeArguments } from './place.ts'
 
 interface RestartOptions extends PlaceOptions {
   readonly wipe?: boolean
@@ -33,9 +33,9 @@ async function restart(
 ): Promise<void> {
   const { wipe = false, force = false } = options
   const { node, pod } = await callDriver(options, terminal, async (driver, onProgress, stop, cluster) => {
-    const { testnet, node } = await nodeNamed(driver, first, second)
+    const { testnet, node } = await resolveNodeArguments(driver, first, second)
     if (node === undefined) {
-      // A name that is neither a testnet nor a node has an error of its own.
+      // This call throws a more precise error if the name is neither a testnet nor a node.
       await driver.nodes(testnet)
       const nodes = `nodes${testnet ? ` ${testnet}` : ''}`
       throw new UsageError(

@@ -1,4 +1,5 @@
-// trellis save NAME FILE: writes the data of all nodes into one file, from which `up --from` starts a testnet.
+// Defines `trellis save`, which writes the data of all nodes into one file. `up --from` starts a testnet from that
+// file.
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { shellLine } from '../../sdk/shell-line.ts'

@@ -1,8 +1,9 @@
-// trellis status [NAME]: one line per testnet; for a single testnet also its conditions and heads.
+// Defines `trellis status`, which prints one line for each testnet. For a single testnet it adds the conditions and
+// heads.
 import type { Command } from 'commander'
 import type { TestnetReport } from '../../sdk/model/testnet-summary.ts'
 import { type Listing, outputOption, rowFormats } from '../output.ts'
-import { addWatchOption, type RepeatOptions, show } from '../repeat.ts'
+import { addWatchOption, type RepeatOptions, showListing } from '../repeat.ts'
 import type { Terminal } from '../terminal.ts'
 import { conditionLines, testnetTable } from '../views/status.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
@@ -23,7 +24,7 @@ export function addStatus(program: Command, terminal: Terminal): void {
 
 const status = (name: string | undefined, options: StatusOptions, terminal: Terminal): Promise<void> =>
   withDriver(options, terminal, driver =>
-    show(options, terminal, async (): Promise<Listing<TestnetReport>> => {
+    showListing(options, terminal, async (): Promise<Listing<TestnetReport>> => {
       const { value: rows, notes } = await driver.reports(name)
       const namespaces = options.allNamespaces === true
       const [only, ...others] = rows

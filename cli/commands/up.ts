@@ -1,8 +1,9 @@
-// trellis up FILE: runs a Testnet on this machine until Ctrl-C, in the background with --detach, or in a cluster.
+// Defines `trellis up`, which runs a Testnet: on this machine until Ctrl-C, in the background with --detach, or in a
+// cluster.
 
 import { type Command, Option } from 'commander'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
-import { readTestnetFile, renamed } from '../../sdk/documents.ts'
+import { readTestnetFile, renameTestnet } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
@@ -55,8 +56,8 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   if (file === undefined)
     throw new UsageError("missing required argument 'file'", 'name a Testnet, or a saved one with --from')
   const chosen = await clusterOf(options, terminal)
-  const saved = named === undefined ? savedTestnet(from!.manifest) : undefined
-  const document = saved ? { testnet: renamed(saved, options.name) } : readTestnetFile(file, options.name)
+  const saved = named === undefined && from ? savedTestnet(from.manifest) : undefined
+  const document = saved ? { testnet: renameTestnet(saved, options.name) } : readTestnetFile(file, options.name)
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
@@ -75,7 +76,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   })
   const ended = new AbortController()
   let started: StartedTestnet | undefined
-  const kept = (): string => {
+  const keptDataNote = (): string => {
     const advice = started?.local?.dataAdvice()
     return advice ? `, its data is kept: ${advice}` : ''
   }
@@ -108,11 +109,11 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
         )
       const cause = await local.ended()
       if (cause === 'request') terminal.err(`${name} was ended by \`trellis down\``)
-      else terminal.err(`${name} ${words.down}${cause === 'ttl' ? ': its ttl has expired' : kept()}`)
+      else terminal.err(`${name} ${words.down}${cause === 'ttl' ? ': its ttl has expired' : keptDataNote()}`)
     }
   } catch (error) {
     progress.clear()
-    if (kept()) terminal.err(`${name} does not run${kept()}`)
+    if (keptDataNote()) terminal.err(`${name} does not run${keptDataNote()}`)
     throw error
   } finally {
     progress.clear()

@@ -1,10 +1,11 @@
-// trellis version: this build and what it runs on. Not in the help, which has --version.
+// Defines `trellis version`, which prints the versions of Trellis, Node.js and the system. The help hides this command,
+// because it already lists --version.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
-import { encode, type Format, outputOption } from '../output.ts'
+import { encodeOutput, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 
 export function version(): string {
@@ -23,7 +24,8 @@ export function addVersion(program: Command, terminal: Terminal): void {
         node: process.versions.node,
         system: `${process.platform}-${process.arch}`,
       }
-      if (options.output === 'json' || options.output === 'yaml') return terminal.out(encode(facts, options.output))
+      if (options.output === 'json' || options.output === 'yaml')
+        return terminal.out(encodeOutput(facts, options.output))
       terminal.out(`trellis ${facts.trellis} (Node ${facts.node}, ${facts.system})`)
     })
 }

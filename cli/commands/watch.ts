@@ -1,4 +1,4 @@
-// trellis watch [NAME]: the dashboard, or plain lines where no terminal can show it.
+// Defines `trellis watch`, which shows the dashboard, or plain lines if there is no terminal that can show it.
 import type { Command } from 'commander'
 import { plain } from '../../foundation/text/theme.ts'
 import type { Driver } from '../../sdk/driver.ts'

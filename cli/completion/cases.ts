@@ -1,12 +1,13 @@
-// The tables that the scripts of all shells share: the subcommands, the options that take a value, and the arguments.
-import { type CommandTree, flatten, type ValueKind } from './tree.ts'
+// Builds the tables that the completion scripts of all shells share: the subcommands, the options that take a value,
+// and the arguments.
+import { type CommandTree, listCommands, type ValueKind } from './tree.ts'
 
-/** The folder of the testnets on this machine, in shell syntax (local/state/state-folder.ts). */
+/** This shell expression gives the folder of the testnets on this machine. It mirrors local/state/state-folder.ts. */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: shell syntax
 export const STATE_FOLDER = '${TRELLIS_HOME:-${XDG_STATE_HOME:-$HOME/.local/state}/trellis}'
 
 export interface Subcommand {
-  /** Path of a command, such as `chaos/run`. */
+  /** `word` leads from the command with this path to the one in `to`. A path looks like `chaos/run`. */
   readonly from: string
   readonly word: string
   readonly to: string
@@ -21,7 +22,7 @@ export interface FlagValue {
 
 export interface Position {
   readonly path: string
-  /** The index, from 0. */
+  /** This is the position of the argument, counted from 0. */
   readonly at: number
   readonly kind: ValueKind
   readonly choices: readonly string[]
@@ -30,7 +31,7 @@ export interface Position {
 const key = (path: string): string => path.replaceAll(' ', '/')
 
 export function casesOf(tree: CommandTree) {
-  const all = flatten(tree)
+  const all = listCommands(tree)
   return {
     all: all.map(command => ({ ...command, path: key(command.path) })),
     steps: all.flatMap(command =>
@@ -50,5 +51,5 @@ export function casesOf(tree: CommandTree) {
   }
 }
 
-/** The text in single quotes, for any shell. */
-export const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`
+/** Puts the text in single quotes, for any shell. */
+export const singleQuoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`

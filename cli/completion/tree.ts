@@ -1,9 +1,10 @@
-// The commands with their options and arguments, from which shell completion and the reference page are generated.
+// Describes the commands with their options and arguments. Shell completion and the reference page are generated from
+// this tree.
 import type { Command, Option } from 'commander'
 import { commandPathOf } from '../examples.ts'
 import { ChoiceOption } from '../output.ts'
 
-/** What an argument or the value of an option is. `node`: a node of the testnet in the previous argument. */
+/** Says what an argument or an option's value is. A `node` belongs to the testnet in the previous argument. */
 export type ValueKind = 'file' | 'testnet' | 'node' | 'text'
 
 export interface Argument {
@@ -12,17 +13,17 @@ export interface Argument {
 }
 
 interface Flag {
-  /** `-o`, `--output` */
+  /** These are the spellings of the option, such as `-o` and `--output`. */
   readonly names: readonly string[]
   readonly description: string
-  /** Undefined when it has no value. */
+  /** This is undefined for an option that takes no value. */
   readonly value: Argument | undefined
-  /** Its value may be left out. */
+  /** Whether the user may leave out the value. */
   readonly optional: boolean
 }
 
 export interface CommandTree {
-  /** `chaos run`; empty for the program itself. */
+  /** This is a path such as `chaos run`. It is empty for the program itself. */
   readonly path: string
   readonly name: string
   readonly summary: string
@@ -31,7 +32,7 @@ export interface CommandTree {
   readonly arguments: readonly Argument[]
 }
 
-/** Hidden commands are left out. */
+/** Returns the tree of a command, without its hidden subcommands. */
 export function treeOf(command: Command): CommandTree {
   const help = command.createHelp()
   return {
@@ -47,8 +48,8 @@ export function treeOf(command: Command): CommandTree {
   }
 }
 
-/** All commands of a tree, the program first. */
-export const flatten = (tree: CommandTree): CommandTree[] => [tree, ...tree.commands.flatMap(flatten)]
+/** Lists all commands of a tree, beginning with the program itself. */
+export const listCommands = (tree: CommandTree): CommandTree[] => [tree, ...tree.commands.flatMap(listCommands)]
 
 function flagOf(option: Option): Flag {
   const { short, long, description, required, optional } = option

@@ -3,7 +3,10 @@ import { createInterface } from 'node:readline/promises'
 import type { Readable, Writable } from 'node:stream'
 import type { Asker, InitQuestion } from '../../sdk/init/questions.ts'
 
-/** Returns the asker for a person who types into `input`. An empty line takes the guess, and so does the end of the input. */
+/**
+ * Returns a function that asks the user at the terminal. An empty line accepts the guess, and so does the end of the
+ * input.
+ */
 export const askerAt =
   (input: Readable, output: Writable, signal: AbortSignal): Asker =>
   async question => {

@@ -1,4 +1,5 @@
-// `init` for nodes that the user's own files describe, or that already run.
+// The part of `trellis init` that describes existing nodes: those of a Compose file, and those that are already
+// running.
 import { existsSync } from 'node:fs'
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
@@ -21,14 +22,17 @@ export interface ExistingOptions extends InitAnswers, PlaceOptions {
   readonly profile?: string[]
   readonly envFile?: string[]
   readonly connectOutside?: boolean
-  /** In milliseconds. */
+  /** `init` waits this many milliseconds for slow nodes, and then for their blocks. */
   readonly wait?: number
   readonly yes?: boolean
 }
 
 const isUrl = (word: string): boolean => /^https?:\/\//.test(word)
 
-/** Returns the text of `file`, which is in `folder`, and what to print once it is written. @throws UsageError, LocalError */
+/**
+ * Examines the nodes. Returns the text for `file`, which is in `folder`, and the advice to print once it is written.
+ * @throws UsageError, LocalError
+ */
 export async function describeExisting(folder: string, file: string, options: ExistingOptions, terminal: Terminal) {
   const { from = [], pods, profile, envFile, connectOutside } = options
   if (from.some(isUrl) && !from.every(isUrl))
@@ -49,7 +53,7 @@ export async function describeExisting(folder: string, file: string, options: Ex
     let source: NodeSource | undefined
     try {
       source = await openSource(folder, options, { cluster, env: terminal.env, progress, signal })
-      const described = await describeSource(source, { waitMs: options.wait, progress, signal, given: options, ask })
+      const described = await describeSource(source, { waitMs: options.wait, progress, signal, answers: options, ask })
       const steps = nextSteps(described, source.selection, file, terminal, cluster)
       const warnings = described.keyOrigins.map(origin => `${file} has a private key, which is ${origin}.`)
       return { text: described.text, advice: [...checkTables(described, terminal), ...warnings, ...steps].join('\n') }
@@ -101,15 +105,15 @@ function nextSteps(
   { program }: Terminal,
   cluster: Cluster | undefined,
 ): string[] {
-  const own = (...words: string[]): string =>
+  const commandLine = (...words: string[]): string =>
     cluster ? cluster.command(shellLine(...words)).replaceAll('`', '') : `${program} ${shellLine(...words)}`
   const label = `kubectl label namespace ${cluster?.namespace} ${ATTACH_LABEL}=${ATTACH_ALLOWED}`
   const experiment = largest?.nodeCount === 1 ? 'kill-all' : 'halves'
   const commands = [
     ...(cluster ? [label] : []),
-    // Nodes with a URL take no fault until their group has commands.
-    ...(kind === 'urls' || (!isComplete && !cluster) ? [own('check', file)] : []),
-    ...(kind === 'urls' ? [] : [own('chaos', 'run', experiment, '--on', file)]),
+    // Nodes that are known only by URL cannot take a fault until their group has commands.
+    ...(kind === 'urls' || (!isComplete && !cluster) ? [commandLine('check', file)] : []),
+    ...(kind === 'urls' ? [] : [commandLine('chaos', 'run', experiment, '--on', file)]),
   ]
   const lead = isComplete ? 'Read the lines that are marked as guessed' : 'Complete the lines that are marked FILL IN'
   return [`${lead}, and then run:`, ...commands.map(command => `  ${command}`)]

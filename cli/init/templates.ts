@@ -1,11 +1,11 @@
-// The commented files that `trellis init` writes. Pure.
+// Holds the templates of the commented files that `trellis init` writes.
 
 import { chainFieldOf } from '../../api/check/clients/protocol.ts'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type ClientName, isPresetFile, type PresetFile } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 
-/** `trellis` is our own node. */
+/** `trellis` stands for the built-in node. */
 export type StarterClient = 'trellis' | ClientName | PresetFile | 'exec'
 
 export const STARTER_NAME = 'mynet'
@@ -16,7 +16,7 @@ export const starterFiles = {
   experimentSchema: 'experiment.schema.json',
 } as const
 
-const OWN_GROUPS = `    # The other nodes find their peers through this one.
+const BUILT_IN_GROUPS = `    # The other nodes find their peers through this one.
     - name: boot
       role: bootstrap
     # Produces blocks and votes. The nodes are called validator-0 to validator-3.
@@ -101,7 +101,7 @@ ${isPresetFile(client) ? '  # The preset brings the block interval and the promi
   #   links:
   #     - { delay: 40ms, jitter: 2ms }
   groups:
-${client === 'trellis' ? OWN_GROUPS : clientGroups(client)}
+${client === 'trellis' ? BUILT_IN_GROUPS : clientGroups(client)}
 `
 }
 

@@ -1,10 +1,13 @@
-// Who may use the page's server. Other users of the machine, and any site in the browser, can reach its port.
+// Decides who may use the page's server. Other users of the machine, and any site in the browser, can reach its port.
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 
-/** False for a site whose name resolves to loopback (DNS rebinding). Any port is allowed, for `ssh -L`. */
+/**
+ * Checks the Host header, to refuse a site whose name resolves to loopback (DNS rebinding). Any port is allowed, so
+ * that `ssh -L` works.
+ */
 export const isLoopbackHost = ({ host = '' }: IncomingHttpHeaders): boolean =>
   /^(127\.0\.0\.1|localhost)(:\d+)?$/.test(host)
 
@@ -12,7 +15,10 @@ export class PageAccess {
   readonly token = randomBytes(24).toString('base64url')
   readonly #reports = new Map<string, string>()
 
-  /** Returns the path below which the reports of a testnet are served. Its secret opens nothing else, because a link is easily passed on. */
+  /**
+   * Returns the secret path below which the reports of a testnet are served. This secret gives access to nothing else,
+   * because links are easily passed on.
+   */
   reportsOf(testnet: string): string {
     return this.#reports.getOrInsertComputed(testnet, () => `/reports/${randomBytes(24).toString('base64url')}/`)
   }
@@ -24,7 +30,10 @@ export class PageAccess {
     return testnet === undefined ? undefined : { testnet, experiment }
   }
 
-  /** Whether a WebSocket may be opened. Its subprotocol is the token, as browsers can set no other header. */
+  /**
+   * Tells whether a request may open a WebSocket. Browsers cannot set other headers, so the token is sent as the
+   * subprotocol.
+   */
   admits(headers: IncomingHttpHeaders): boolean {
     if (!isLoopbackHost(headers) || headers.origin !== `http://${headers.host}`) return false
     return isSameSecret(headers['sec-websocket-protocol'] ?? '', this.token)

@@ -6,9 +6,10 @@ import { pathToFileURL } from 'node:url'
 import type { Terminal } from '../terminal.ts'
 
 /**
- * Opens the address with the program in BROWSER, or with that of the system. A failure of the program is only reported.
- * Other users can see its arguments, so it gets a private file that redirects to the address, as with Jupyter.
- * Returns a function that removes the file.
+ * Opens the URL with the program in BROWSER, or with the system's default. If the program fails, this only prints a
+ * message.
+ * The URL contains the token, and other users can see a program's arguments. So, as in Jupyter, the program gets a
+ * private file that redirects to the URL. Returns a function that removes that file.
  */
 export function launchBrowser(url: string, terminal: Terminal): () => void {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-open-'))
@@ -17,7 +18,7 @@ export function launchBrowser(url: string, terminal: Terminal): () => void {
   const program = terminal.env.BROWSER || (process.platform === 'darwin' ? 'open' : 'xdg-open')
   const failed = (): void =>
     terminal.err(`${program} did not open a browser; open the address yourself, or set BROWSER`)
-  // Detached, so that Ctrl-C does not end the browser.
+  // The browser is detached, so that Ctrl-C does not end it.
   spawn(program, [pathToFileURL(file).href], { env: terminal.env, detached: true, stdio: 'ignore' })
     .once('error', failed)
     .once('exit', code => code === 0 || failed())

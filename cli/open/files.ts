@@ -1,14 +1,17 @@
-// The files of the page. They contain nothing about a testnet, so they are served without the token.
+// Holds the static files of the page. They contain nothing about a testnet, so they are served without the token.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { STYLE } from '../../chaos/report/html/style.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 
-/** Nodes accept browsers on any free port of loopback. */
+/**
+ * This Content-Security-Policy allows WebSockets to any port of loopback, because nodes accept browsers on any free
+ * port.
+ */
 const PAGE_POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-/** The worker verifies signatures in WebAssembly. */
+/** The light node's worker needs WebAssembly to verify signatures. */
 const WORKER_POLICY = "default-src 'none'; script-src 'wasm-unsafe-eval'"
 
 const HTML = `<!doctype html>

@@ -6,15 +6,15 @@ import type { Driver } from '../../sdk/driver.ts'
 const READ_TIMEOUT_MS = 30_000
 const headers = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store', 'referrer-policy': 'no-referrer' }
 
-/** Answers with the report, or with the reason why there is none. Never rejects. */
+/** Responds with the report, or with the reason why there is none. It never rejects. */
 export async function serveReport(
-  place: Driver,
+  driver: Driver,
   { testnet, experiment }: { readonly testnet: string; readonly experiment: string },
   response: ServerResponse,
 ): Promise<void> {
   try {
     const signal = AbortSignal.timeout(READ_TIMEOUT_MS)
-    const { record, verdict, logs, threads } = await place.finishedRun(testnet, experiment, signal)
+    const { record, verdict, logs, threads } = await driver.finishedRun(testnet, experiment, signal)
     const html = verdictHtml(record, verdict, logs, { threads })
     response.writeHead(200, { ...headers, 'content-type': 'text/html; charset=utf-8' }).end(html)
   } catch (error) {

@@ -10,20 +10,23 @@ import { serveReport } from './reports.ts'
 import { PageSession, type ServedTestnet } from './session.ts'
 
 const HOST = '127.0.0.1'
-/** Browsers keep IndexedDB by port: on the same one, the light node finds the headers of earlier visits. */
-const USUAL_PORT = 7470
-/** One for each page. */
+/**
+ * The page uses a fixed port where it can. Browsers keep IndexedDB by port, so the light node then finds the headers of
+ * earlier visits.
+ */
+const DEFAULT_PORT = 7470
+/** Limits the open pages, each of which has one socket. */
 const MAX_SOCKETS = 8
-/** Browsers send the cookies of all other servers on loopback. */
+/** Headers can be large, because browsers send along the cookies of all other servers on loopback. */
 const MAX_HEADER_BYTES = 64 * 1024
 
 export interface PageServer {
-  /** The address of the page, including the token. */
+  /** This is the address of the page, including the token. */
   readonly url: string
   close(): Promise<void>
 }
 
-/** Serves the page. Without `port` it takes the usual one, or any if that is taken. @throws UsageError */
+/** Serves the page. Without `port` it uses the default port, or any free one if that is taken. @throws UsageError */
 export async function servePage(served: ServedTestnet, port: number | undefined): Promise<PageServer> {
   const files = pageFiles()
   const access = new PageAccess()
@@ -32,11 +35,11 @@ export async function servePage(served: ServedTestnet, port: number | undefined)
     const report = method === 'GET' ? access.reportIn(url) : undefined
     if (!isLoopbackHost(headers)) response.writeHead(403).end('use the address that `trellis open` printed\n')
     else if (file) response.writeHead(200, file.headers).end(file.body)
-    else if (report) void serveReport(served.place, report, response)
+    else if (report) void serveReport(served.driver, report, response)
     else response.writeHead(404).end()
   })
   const sockets = new WebSocketServer({ noServer: true, maxPayload: 4 * MAX_INPUT_CHARS })
-  // The transport was chosen for the network stack of the first testnet.
+  // The transport was chosen for the network stack of the first testnet, so linked testnets use the relay.
   const servedAs = (testnet: string): ServedTestnet =>
     testnet === served.testnet ? served : { ...served, testnet, transport: 'relay' }
   const linked = new Set([served.testnet])
@@ -63,7 +66,7 @@ export async function servePage(served: ServedTestnet, port: number | undefined)
 
 async function listenOn(port: number | undefined, handler: RequestListener): Promise<RunningServer> {
   try {
-    return await listen(handler, { host: HOST, port: port ?? USUAL_PORT, maxHeaderBytes: MAX_HEADER_BYTES })
+    return await listen(handler, { host: HOST, port: port ?? DEFAULT_PORT, maxHeaderBytes: MAX_HEADER_BYTES })
   } catch (error) {
     if (port === undefined) return await listenOn(0, handler)
     throw new UsageError(`the page cannot be served: ${(error as Error).message}`, 'choose another --port')

@@ -1,4 +1,5 @@
-// One WebSocket of the page: answers its requests, and forwards the events of a feed once it asks for them.
+// Handles one WebSocket of the page. It answers the page's requests, and forwards the events of the live feed once the
+// page asks for them.
 
 import type { WebSocket } from 'ws'
 import { z } from 'zod'
@@ -24,11 +25,14 @@ import { startUploaded } from './uploaded-experiment.ts'
 
 const MAX_REQUESTS = 64
 const READ_TIMEOUT_MS = 15_000
-/** Unsent bytes above which events are dropped; the next picture is complete. */
-const SLOW_BYTES = 2 * 1024 * 1024
+/**
+ * Events are dropped while more bytes than this are unsent. That is safe, because each picture of the testnet is
+ * complete.
+ */
+const MAX_UNSENT_BYTES = 2 * 1024 * 1024
 
 export interface ServedTestnet {
-  readonly place: Driver
+  readonly driver: Driver
   readonly testnet: string
   readonly readonly: boolean
   readonly transport: PageTransport
@@ -41,10 +45,13 @@ export class PageSession {
   readonly #closed = new AbortController()
   readonly #linked: Set<string>
   #feed: Feed | undefined
-  /** The nodes of the latest picture. The page names nodes, never addresses. */
+  /** These are the nodes of the latest picture. The page may name only nodes, and never addresses. */
   #nodes: readonly NodeRow[] = []
 
-  /** `reports`: as in the greeting. The keys of the testnets to which the page links are added to `linked`. */
+  /**
+   * `reports` is the path below which the testnet's reports are served. The session adds to `linked` the keys of the
+   * testnets to which the page links, so that the server admits sockets for them.
+   */
   constructor(socket: WebSocket, served: ServedTestnet, reports: string, linked: Set<string>) {
     this.#linked = linked
     this.#socket = socket
@@ -59,32 +66,32 @@ export class PageSession {
       this.#closed.abort()
       this.#feed?.close()
     })
-    const { transport, place, testnet, readonly } = served
-    this.#page.notify('greet', { transport, place: place.place, testnet, readonly, reports })
+    const { transport, driver, testnet, readonly } = served
+    this.#page.notify('greet', { transport, place: driver.place, testnet, readonly, reports })
   }
 
   async #answer(request: PageRequest): Promise<PageAnswers[keyof PageAnswers]> {
-    const { place, testnet, transport } = this.#served
+    const { driver, testnet, transport } = this.#served
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(READ_TIMEOUT_MS)])
     switch (request.kind) {
       case 'setFocus':
-        this.#feed ??= place.feed(event => this.#forward(event))
+        this.#feed ??= driver.feed(event => this.#forward(event))
         this.#feed.setFocus({ testnet, node: request.node, blocks: PAGE_BLOCKS })
         return null
       case 'library':
         return await this.#control().library(testnet)
       case 'genesis':
-        return (await place.genesis(testnet, signal)) ?? null
+        return (await driver.genesis(testnet, signal)) ?? null
       case 'peers': {
-        const peers = await place.peers(testnet, this.#node(request.node), signal)
+        const peers = await driver.peers(testnet, this.#node(request.node), signal)
         const known = new Set(peers.flatMap(({ id, name }) => [id, name]).filter(Boolean))
         return this.#nodes.filter(({ name, peerId }) => known.has(name) || known.has(peerId)).map(({ name }) => name)
       }
       case 'listen':
-        if (transport === 'relay' || !place.browsers) throw new Error('this page reaches nodes through the relay')
-        return await place.browsers.listen(testnet, this.#node(request.node).name, transport, signal)
+        if (transport === 'relay' || !driver.browsers) throw new Error('this page reaches nodes through the relay')
+        return await driver.browsers.listen(testnet, this.#node(request.node).name, transport, signal)
       case 'read':
-        return await place.read(this.#node(request.node), request.path, signal)
+        return await driver.read(this.#node(request.node), request.path, signal)
       case 'start': {
         const control = this.#control()
         const entry = (await control.library(testnet)).find(({ name }) => name === request.experiment)
@@ -106,21 +113,23 @@ export class PageSession {
 
   #control(): ExperimentControl {
     if (this.#served.readonly) throw new Error('the page was opened with --readonly')
-    return this.#served.place.control
+    return this.#served.driver.control
   }
 
   #forward(event: FeedEvent): void {
-    if (event.kind === 'testnet') this.#nodes = event.picture.nodes
-    if (event.kind === 'testnet') for (const key of event.picture.linked ?? []) this.#linked.add(key)
-    // The token is for one testnet and those that belong to it: the list of the others is not sent.
-    if (event.kind === 'testnets' || this.#socket.bufferedAmount > SLOW_BYTES) return
+    if (event.kind === 'testnet') {
+      this.#nodes = event.picture.nodes
+      for (const key of event.picture.linked ?? []) this.#linked.add(key)
+    }
+    // The token covers only one testnet and those linked to it, so the list of all testnets is not sent.
+    if (event.kind === 'testnets' || this.#socket.bufferedAmount > MAX_UNSENT_BYTES) return
     const shown =
       event.kind === 'detail' ? { ...event, detail: { ...event.detail, log: event.detail.log.map(readable) } } : event
     this.#page.notify('show', shown)
   }
 }
 
-/** A line of a log as the dashboard shows it. */
+/** Formats a log line as the dashboard shows it. */
 const readable = (line: string): string =>
   logCells(line)
     .map(({ text }) => text)

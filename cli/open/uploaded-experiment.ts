@@ -10,7 +10,10 @@ import { readExperiment } from '../../sdk/documents.ts'
 import type { ExperimentControl } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 
-/** `name` is for messages only. Returns a sentence about the start. @throws InputError, UsageError, or what `start` throws */
+/**
+ * Starts the experiment in `text`, and returns a sentence that confirms the start. `name` is used only in messages.
+ * @throws InputError, UsageError, or whatever `control.start` throws
+ */
 export async function startUploaded(
   control: ExperimentControl,
   testnet: string,

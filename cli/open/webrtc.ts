@@ -1,4 +1,5 @@
-// The released package does not install the native library of WebRTC, which few users need (docs/guides/watch.md).
+// Checks for the native WebRTC library. The released package does not install it, because few users need it
+// (docs/guides/watch.md).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageFolder } from '../../foundation/package-folder.ts'
@@ -6,7 +7,10 @@ import { UsageError } from '../../sdk/errors.ts'
 
 const LIBRARY = 'node-datachannel'
 
-/** Checks that nodes can load the library. Their bundles are beside ours, so they find the same packages. @throws UsageError */
+/**
+ * Checks that nodes can load the library. Their bundles lie beside the command's, so they resolve the same packages.
+ * @throws UsageError if the library is not installed
+ */
 export function requireWebrtc(): void {
   try {
     import.meta.resolve(LIBRARY)

@@ -1,4 +1,4 @@
-// The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
+// Formats the endpoints, the chain id and the funded accounts of a testnet, for people and as variables for a shell.
 
 import { environmentAt } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
@@ -6,7 +6,7 @@ import { isService } from '../../api/testnet/roles.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 
-/** A few lines with one node and one account. `envCommand`: the command that prints all of them, as it is shown. */
+/** Returns a few lines that show one node and one account. They refer to `envCommand`, which prints all of them. */
 export function accessLines(access: TestnetAccess, envCommand: string): string[] {
   const { chainId, parameters, accounts } = access
   const node = defaultNode(access)
@@ -30,9 +30,9 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
   ]
 }
 
-/** How the pods of a cluster reach the testnet. */
+/** Returns lines that tell how other pods of the cluster can reach the testnet. */
 export function exposureLines({ status }: { readonly status?: TestnetStatus }): string[] {
-  // Trellis neither opens nor closes the pods that it has only attached to.
+  // Trellis does not control the access to pods to which it has only attached.
   if (status?.members) return []
   const lines = (status?.groups ?? []).flatMap(({ name, endpoints, secret }) =>
     endpoints
@@ -44,6 +44,6 @@ export function exposureLines({ status }: { readonly status?: TestnetStatus }): 
     : ['these URLs are closed to other pods until a group has `expose: {}` (docs/guides/kubernetes/platform.md)']
 }
 
-/** Lines for a POSIX shell. */
+/** Returns `export` lines for a POSIX shell. */
 export const exportLines = (access: TestnetAccess, node: TestnetAccess['nodes'][number]): string[] =>
   Object.entries(environmentAt(access, node)).map(([name, value]) => `export ${name}=${shellLine(value)}`)

@@ -1,5 +1,6 @@
-// A running experiment: its phase, the faults with their countdown, and the branches with their members. During a partition and
-// until it has healed, each side has a line, always in the same order, so that both chains can be watched.
+// Formats a running experiment: its phase, the faults with their countdown, and the branches with their nodes. From the
+// start of a partition until it has healed, each side has a line. The order of the sides is fixed, so that the user can
+// watch each chain.
 
 import type { Branch } from '../../api/observing/branch.ts'
 import { shortHash } from '../../api/values/hash.ts'
@@ -7,18 +8,18 @@ import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chao
 import { END_OF_FAULTS, type FaultProgress, type RunProgress } from '../../chaos/progress/progress.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/text/theme.ts'
-import { phases } from '../../sdk/model/phase-labels.ts'
+import { phaseLabels } from '../../sdk/model/phase-labels.ts'
 import { withTimeLeft } from '../../sdk/model/time-left.ts'
 
-/** Sides of a partition that are shown. */
+/** At most this many sides of a partition are shown. */
 const MAX_SIDES = 6
 
-/** Several lines, for a terminal that redraws them. */
+/** Returns the progress as several lines, for a terminal that redraws them. */
 export function progressBlock(progress: RunProgress, now: number, paint: Paint): string {
   const { phase, faults, chains } = progress
-  const lines = [`${paint('strong', phases[phase])}${waitText(progress)}`]
+  const lines = [`${paint('strong', phaseLabels[phase])}${waitText(progress)}`]
   for (const fault of faults) lines.push(`  ${faultLine(fault, now, paint)}`)
-  const states = chains?.flatMap(own => stateLines(own, paint).map(line => `  ${own.testnet}:${line.slice(1)}`))
+  const states = chains?.flatMap(chain => stateLines(chain, paint).map(line => `  ${chain.testnet}:${line.slice(1)}`))
   return [...lines, ...(states ?? stateLines(progress, paint))].join('\n')
 }
 
@@ -39,12 +40,12 @@ export function phaseLine(progress: RunProgress, now: number): string {
   const labels = active.map(fault => ` ${withTimeLeft(faultLabel(fault), fault, now)}`).join(';')
   // A fault that ends when it is done has no countdown, so the line says what it waits for.
   const hasOwnWait = active.some(({ mayEndEarly }) => mayEndEarly) && message !== END_OF_FAULTS
-  return `${phases[phase]}${active.length === 0 || hasOwnWait ? labels + waitText(progress) : labels}`
+  return `${phaseLabels[phase]}${active.length === 0 || hasOwnWait ? labels + waitText(progress) : labels}`
 }
 
-/** Returns what `progressBlock` has in one line, for logs. */
+/** Returns the content of `progressBlock` in one line, for logs. */
 export function progressLine(progress: RunProgress, now: number): string {
-  const states = progress.chains?.flatMap(own => stateTexts(own).map(text => `${own.testnet}: ${text}`))
+  const states = progress.chains?.flatMap(chain => stateTexts(chain).map(text => `${chain.testnet}: ${text}`))
   return [phaseLine(progress, now), ...(states ?? stateTexts(progress))].join(' | ')
 }
 
@@ -82,11 +83,11 @@ function headLines({ heads }: RunProgress, paint: Paint): string[] {
   )
 }
 
-/** The trunk needs no name while all nodes are on it. */
+/** Describes a head. It leaves out the branch's name while all nodes are on the trunk. */
 const headText = ({ name, hash, height }: Branch, all: readonly Branch[]): string =>
   `${name === TRUNK && all.length === 1 ? '' : `${branchLabel(name)}, `}head ${shortHash(hash, 8)} at ${height}`
 
-/** The partition whose sides are shown: one in force, or one that has ended and not healed yet. */
+/** Returns the partition whose sides are shown: one that is active, or one that has ended and not yet healed. */
 function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | undefined {
   if (views.length === 0) return undefined
   const cuts = faults.filter(({ sides }) => sides.length > 1)
@@ -99,16 +100,19 @@ function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | un
 interface Side {
   readonly number: number
   readonly members: readonly string[]
-  /** The branch and height of the side's highest head. */
+  /** This text gives the branch and the height of the side's highest head. */
   readonly head: string
 }
 
 function sides(cut: FaultProgress, { views, heads }: RunProgress): Side[] {
   const branches = branchByNode(heads)
   return cut.sides.slice(0, MAX_SIDES).map((members, index) => {
-    const own = new Set(members)
-    const [top] = views.filter(({ name }) => own.has(name) && branches.has(name)).sort((a, b) => b.height - a.height)
-    const head = top ? `${branchLabel(branches.get(top.name)!.name)} at ${top.height}` : 'no answer'
+    const memberSet = new Set(members)
+    const [top] = views
+      .filter(({ name }) => memberSet.has(name) && branches.has(name))
+      .sort((a, b) => b.height - a.height)
+    const branch = top && branches.get(top.name)
+    const head = top && branch ? `${branchLabel(branch.name)} at ${top.height}` : 'no answer'
     return { number: index + 1, members, head }
   })
 }

@@ -1,4 +1,4 @@
-// The text of `trellis check`: one line per check.
+// Formats the output of `trellis check`, with one line for each check.
 
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/text/theme.ts'
@@ -6,14 +6,17 @@ import type { CheckRow, CheckState } from '../../sdk/check/row.ts'
 import type { TestnetCheck } from '../../sdk/check/testnet.ts'
 import { formatTable } from './table.ts'
 
-/** Glyph, style and word of each state. */
+/** Gives each state its glyph, its style and its word. */
 const marks: Readonly<Record<CheckState, readonly [string, Style, string]>> = {
   ok: [glyphs.good, 'good', 'ok'],
   missing: [glyphs.bad, 'bad', 'failed'],
   without: [glyphs.warn, 'warn', 'limited'],
 }
 
-/** Checks that failed are repeated in full below the table, as a column would cut their text. */
+/**
+ * Formats the table of checks. Those with a fix are repeated in full below the table, because a column would cut their
+ * text.
+ */
 export function checkText(rows: readonly CheckRow[], options: { columns: number; paint: Paint }): string {
   const { columns, paint } = options
   const text = formatTable<CheckRow>(
@@ -47,7 +50,9 @@ export function checkProgressLine({ phase, faults }: RunProgress): string {
 
 export const ALL_NODES_HINT = 'if the client needs all nodes of the file, add --all-nodes'
 
-/** Returns the last line of the check of a testnet. `isReduced`: it ran with fewer nodes than its file has. */
+/**
+ * Returns the last line of a testnet's check. `isReduced` says that the check ran with fewer nodes than the file has.
+ */
 export function checkSummary({ rows, result, isComplete }: TestnetCheck, isReduced: boolean): string {
   const names = (state: CheckState): string =>
     [...new Set(rows.flatMap(row => (row.state === state ? row.name : [])))].join(', ')

@@ -1,19 +1,24 @@
-// The text of `trellis plan` for an experiment.
+// Formats the output of `trellis plan` for an experiment.
+
 import { valuesOf } from '../../api/experiment/vary.ts'
 import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/experiment/plan.ts'
 import { shortNames } from '../../chaos/report/comparison.ts'
+import { required } from '../../foundation/required.ts'
 import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { PlannedRun } from '../../sdk/experiment-plan.ts'
 import { type RunWarning, runWarnings } from '../../sdk/model/run-warnings.ts'
 import { formatTable } from './table.ts'
 
-/** Nodes of one side that are named. */
+/** A list names at most this many nodes. */
 const MAX_NAMED = 12
-/** Nodes in a cell of a table that are named. */
+/** A cell of a table names at most this many nodes. */
 const MAX_IN_CELL = 4
 
-/** One line per run of a matrix: its values, and the nodes that each fault hits. */
+/**
+ * Formats the plan of an experiment with variations. Each run gets a line with its values and the nodes that each fault
+ * hits.
+ */
 export function runsPlanText(
   experiment: string,
   runs: readonly PlannedRun[],
@@ -34,11 +39,13 @@ export function runsPlanText(
         { title: 'RUN', cell: ({ number }) => String(number), right: true },
         ...shortNames(fields).map((title, index) => ({
           title: title.toUpperCase(),
-          cell: ({ values }: (typeof rows)[number]) => String(values[fields[index]!]),
+          cell: ({ values }: (typeof rows)[number]) =>
+            String(values[required(fields[index], 'the varied field', index)]),
         })),
         ...faults.map((title, index) => ({
           title: `${title.toUpperCase()} HITS`,
-          cell: ({ plan }: (typeof rows)[number]) => hits(plan.faults[index]!, options.wide ? MAX_NAMED : MAX_IN_CELL),
+          cell: ({ plan }: (typeof rows)[number]) =>
+            hits(required(plan.faults[index], 'the planned fault', title), options.wide ? MAX_NAMED : MAX_IN_CELL),
         })),
       ],
       options,
@@ -79,14 +86,17 @@ function faultLines(fault: PlannedFault, { finality, testnet }: ExperimentPlan):
   const { name, kind, change, fromMs, toMs, when, pick, repeat, targets, sides } = fault
   const expectation = (side: PlannedSide): string => expectationOf(side, fault.finality ?? finality)
   const from = fromMs === null ? (when ?? 'after a new block') : `from ${span(fromMs)}`
-  const end = toMs === null ? 'until the end' : fromMs === null ? '' : `to ${span(toMs)}`
+  const boundedEnd = fromMs === null || toMs === null ? '' : `to ${span(toMs)}`
+  const end = toMs === null ? 'until the end' : boundedEnd
   const to = change && end ? 'until the set shows it' : end
   const time = [repeat && plural(repeat.times, 'time'), from, to].filter(Boolean).join(' ')
   if (fault.linkTo) return ['', `${name}: ${kind} ${time}, between ${fault.testnet ?? testnet} and ${fault.linkTo}`]
   const varies = repeat && !repeat.hasSameTargets && !pick
+  const ofProcess = fault.process ? `the process ${fault.process} of ` : ''
+  const ofTestnet = fault.testnet ? ` of ${fault.testnet}` : ''
   const head = [
     '',
-    `${name}: ${kind}${change ? ` (${change})` : ''} ${time}, ${varies ? 'first ' : ''}on ${fault.process ? `the process ${fault.process} of ` : ''}${hits(fault, MAX_NAMED)}${fault.testnet ? ` of ${fault.testnet}` : ''}`,
+    `${name}: ${kind}${change ? ` (${change})` : ''} ${time}, ${varies ? 'first ' : ''}on ${ofProcess}${hits(fault, MAX_NAMED)}${ofTestnet}`,
     ...(fault.isImplied ? ['  Trellis adds this fault, because the previous release halts'] : []),
     ...(pick ? [`  only the run shows which of ${listed(targets, MAX_NAMED)} it hits, and who keeps the quorum`] : []),
   ]

@@ -1,4 +1,4 @@
-// The table of `trellis chaos list`: one line per experiment.
+// Formats the table of `trellis chaos list`, with one line for each experiment.
 
 import { age } from '../../foundation/text/format.ts'
 import type { ExperimentRow } from '../../sdk/model/experiment-rows.ts'
@@ -23,7 +23,9 @@ export function experimentTable(
   return formatTable(rows, columns, options)
 }
 
-/** Returns the table of the runs of this machine. It does not cut the sentences, which are the reason to look at it. */
+/**
+ * Returns the table of the runs on this machine. It never cuts the messages, because they are what the user looks for.
+ */
 export function localRunTable(rows: readonly ExperimentRow[], wide: boolean): string {
   const columns: Column<ExperimentRow>[] = [
     { title: 'NAME', cell: row => row.name },

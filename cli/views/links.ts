@@ -1,9 +1,9 @@
-// The configured links of a testnet: delays as a table of regions, everything else in words.
+// Formats the configured links of a testnet: the delays as a table of regions, and everything else in words.
 import { type Link, linkValue, type StreamProperty } from '../../api/control/link.ts'
 import type { RegionLink } from '../../testnet/spec.ts'
 import { formatTable } from './table.ts'
 
-/** Pairs of regions named in one line; the others are counted. */
+/** A line names at most this many pairs of regions, and counts the others. */
 const MAX_PAIRS = 4
 
 const figure = (value: number): string => String(Number(value.toPrecision(4)))
@@ -13,7 +13,7 @@ function rate(bytes: number): string {
   return `${figure(bytes / 1_000 ** power)} ${['', 'k', 'M', 'G'][power]}B/s`
 }
 
-/** Empty for values without an effect. */
+/** Describes each property of a link. A value that has no effect gives an empty text. */
 const words: { readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]: (value: number) => string } = {
   delayMs: ms => (ms > 0 ? `delay ${figure(ms)} ms` : ''),
   jitterMs: ms => (ms > 0 ? `jitter ${figure(ms)} ms` : ''),
@@ -22,7 +22,10 @@ const words: { readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]
   rate: bytes => (Number.isFinite(bytes) ? `at most ${rate(bytes)}` : ''),
 }
 
-/** `links`: every ordered pair of regions that have nodes. Undefined when all are open. */
+/**
+ * Describes the links, or returns undefined if there is nothing to say. `links` has every ordered pair of regions with
+ * nodes.
+ */
 export function linksText(links: readonly RegionLink[], columns: number): string | undefined {
   const regions = [...new Set(links.map(({ from }) => from))]
   const hasTable = regions.length > 1

@@ -1,4 +1,4 @@
-// The table of `trellis nodes`: one line per node.
+// Formats the table of `trellis nodes`, with one line for each node.
 
 import type { Endpoints } from '../../api/access.ts'
 import type { Paint } from '../../foundation/text/theme.ts'
@@ -10,7 +10,8 @@ type Row = NodeRow & { readonly endpoints: Endpoints }
 
 export function nodeTable(rows: readonly Row[], options: { wide: boolean; columns: number; paint: Paint }): string {
   const number = (value: number | null): string => (value === null ? '-' : String(value))
-  // `URL` is the API of Trellis, which is all that our own node has.
+  // Clients get a column for each endpoint. The built-in node has only the API of Trellis, which the column `URL`
+  // shows.
   const ofClients = ({ endpoints }: Row): string[] =>
     endpoints.rpc === endpoints.trellis ? [] : Object.keys(endpoints).filter(name => name !== 'trellis')
   const columns: Column<Row>[] = [
@@ -49,6 +50,9 @@ export function nodeTable(rows: readonly Row[], options: { wide: boolean; column
   return formatTable(rows, anyReason ? columns : columns.filter(column => column.title !== 'REASON'), options)
 }
 
-/** The pid on this machine, the pod and its machine in a cluster. */
-const processOf = ({ pid, pod, machine }: NodeRow): string =>
-  pid !== null ? String(pid) : pod === '' ? '-' : machine === '' ? pod : `${pod} on ${machine}`
+/** Returns the pid of a node on this machine, or its pod and Kubernetes node in a cluster. */
+function processOf({ pid, pod, machine }: NodeRow): string {
+  if (pid !== null) return String(pid)
+  if (pod === '') return '-'
+  return machine === '' ? pod : `${pod} on ${machine}`
+}

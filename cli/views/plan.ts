@@ -1,8 +1,9 @@
-// The text of `trellis plan` for a Testnet.
+// Formats the output of `trellis plan` for a Testnet.
 
 import type { ReleaseFacts } from '../../api/testnet/releases.ts'
 import { isService } from '../../api/testnet/roles.ts'
 import { entryText } from '../../chaos/model/calendar/calendar.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
 import { linksText } from './links.ts'
@@ -25,7 +26,8 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
   const { chain, promises } = plan
   const services = plan.nodes.filter(isService).length
   const isAttached = plan.nodes.some(({ attached, selected }) => attached ?? selected)
-  const { selected } = plan.nodes[0]!
+  const { selected } = required(plan.nodes[0], 'the first node')
+  const { images } = plan
   const head = [
     `Testnet ${plan.testnet}: ${plural(plan.nodes.length - services, 'node')}, ${services > 0 ? `${plural(services, 'service')}, ` : ''}${plural(chain.validators, 'validator')}${promises ? '' : `, ${plural(chain.accounts, 'account')}`}`,
     ...(!promises && twoSidesCanFinalize(chain.quorum)
@@ -50,13 +52,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
           { title: 'NAME', cell: node => node.name },
           { title: 'ROLE', cell: node => node.role },
           {
-            title: selected
-              ? selected.isSupervised
-                ? 'SERVICE'
-                : options.inPods
-                  ? 'POD'
-                  : 'CONTAINER'
-              : 'ALREADY RUNS AT',
+            title: sourceTitle(selected, options.inPods),
             cell: node => node.selected?.source ?? node.attached?.origin ?? node.name,
           },
           {
@@ -72,7 +68,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
           { title: 'HOST', cell: node => node.host },
           { title: 'P2P', cell: node => String(node.p2p), right: true },
           { title: 'HTTP', cell: node => String(node.http), right: true },
-          ...(plan.images ? [{ title: 'IMAGE', cell: ({ group }: PlannedNode) => plan.images![group] ?? '-' }] : []),
+          ...(images ? [{ title: 'IMAGE', cell: ({ group }: PlannedNode) => images[group] ?? '-' }] : []),
           { title: 'PEER ID', cell: node => node.peerId, wide: true },
         ],
     options,
@@ -88,6 +84,13 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
     ),
     ...(selected?.isSupervised === false ? ['', options.inPods ? TOUCHES_PODS : TOUCHES] : []),
   ].join('\n')
+}
+
+/** Returns the title of the column that says where an attached node comes from. */
+function sourceTitle(selected: PlannedNode['selected'], isInPods = false): string {
+  if (!selected) return 'ALREADY RUNS AT'
+  if (selected.isSupervised) return 'SERVICE'
+  return isInPods ? 'POD' : 'CONTAINER'
 }
 
 function finalityText({ chain: { finality, checkpointInterval, quorum }, promises }: TestnetPreview): string {

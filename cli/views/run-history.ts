@@ -1,4 +1,5 @@
-// The table of `trellis chaos list NAME` for a series: one line per run, with its heal time as a bar.
+// Formats the table of `trellis chaos list NAME` for a series of runs. Each run has a line, with its heal time as a
+// bar.
 
 import { median } from '../../foundation/math/statistics.ts'
 import { plural, secondsText } from '../../foundation/text/format.ts'
@@ -32,7 +33,7 @@ const noteOf = ({ phase, reason, cause, values, specChanged }: HistoryRow): stri
     .filter(Boolean)
     .join('; ')
 
-/** Sums up the heal times; no line when there are none. */
+/** Returns a line that sums up the heal times, or no line if no run has healed. */
 export function healSummary(rows: readonly HistoryRow[]): string[] {
   const times = healTimes(rows)
   const middle = median(times)

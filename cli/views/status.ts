@@ -1,4 +1,4 @@
-// The text of `trellis status`.
+// Formats the output of `trellis status`.
 import { shortHash } from '../../api/values/hash.ts'
 import { branchLabel } from '../../chaos/model/chain/branches.ts'
 import { age } from '../../foundation/text/format.ts'
@@ -7,7 +7,7 @@ import { glyphs, type Paint } from '../../foundation/text/theme.ts'
 import type { ConditionRow, HeadSummary, TestnetSummary } from '../../sdk/model/testnet-summary.ts'
 import { type Column, formatTable } from './table.ts'
 
-/** One line per testnet. */
+/** Returns a table with one line for each testnet. */
 export function testnetTable(
   rows: readonly TestnetSummary[],
   options: { wide: boolean; columns: number; namespaces: boolean },
@@ -28,7 +28,7 @@ export function testnetTable(
   return formatTable(rows, columns, options)
 }
 
-/** Conditions, and the heads when there is more than one. */
+/** Formats the conditions of a testnet, and its heads if there is more than one. */
 export function conditionLines(
   conditions: readonly ConditionRow[],
   heads: readonly HeadSummary[],
@@ -42,7 +42,7 @@ export function conditionLines(
   return [...lines, ...(heads.length > 1 ? headLines(heads) : [])].join('\n')
 }
 
-/** Each branch with the nodes that follow it. */
+/** Returns a line for each branch, with the nodes that follow it. */
 function headLines(groups: readonly HeadSummary[]): string[] {
   return groups.map(
     ({ name, hash, height, count, members, forkHeight }) =>

@@ -1,21 +1,21 @@
-// A text table: columns as wide as their content, separated by two blanks.
+// Formats a text table. Each column is as wide as its content, and two blanks separate the columns.
 import { cut, padEnd, padStart, widthOf } from '../../foundation/text/width.ts'
 
 export interface Column<T> {
   readonly title: string
   readonly cell: (row: T) => string
-  /** Aligned right, as numbers are. */
+  /** Whether the cells are aligned to the right, like numbers. */
   readonly right?: boolean
-  /** Shown with `-o wide` only. */
+  /** Whether the column is shown only with `-o wide`. */
   readonly wide?: boolean
-  /** Applied after padding, so that colour codes do not count. */
+  /** Colours a cell. It is called after padding, so that colour codes do not count towards the width. */
   readonly paint?: (row: T, text: string) => string
 }
 
 const GAP = '  '
-const MIN_LAST = 12
+const MIN_LAST_COLUMN_WIDTH = 12
 
-/** Lines of the table with its header; the last column is cut so that no line is wider than `columns`. */
+/** Formats the table with its header. The last column is cut, so that the lines fit into `options.columns`. */
 export function formatTable<T>(
   rows: readonly T[],
   all: readonly Column<T>[],
@@ -28,7 +28,7 @@ export function formatTable<T>(
   )
   const last = shown.length - 1
   const before = widths.slice(0, last).reduce((sum, width) => sum + width + GAP.length, 0)
-  widths[last] = Math.min(widths[last] ?? 0, Math.max(MIN_LAST, options.columns - before))
+  widths[last] = Math.min(widths[last] ?? 0, Math.max(MIN_LAST_COLUMN_WIDTH, options.columns - before))
   const line = (texts: readonly string[], row: T | undefined): string =>
     shown
       .map((column, index) => {

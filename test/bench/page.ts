@@ -83,7 +83,7 @@ async function frameRate(chromium: Chromium): Promise<Row> {
   const nodes = cleanup.adopt(await ManyNodes.start(root, 'many', MANY_NODES), started => started.stop())
   await nodes.become('cut')
   const place = withDeliveries(localDriver({ TRELLIS_HOME: root }))
-  const server = await servePage({ place, testnet: 'many', readonly: true, transport: 'relay' }, 0)
+  const server = await servePage({ driver: place, testnet: 'many', readonly: true, transport: 'relay' }, 0)
   cleanup.defer(server.close)
   const page = await chromium.open(server.url)
   await page.look({ width: 1_280 })

@@ -54,7 +54,10 @@ describe.skipIf(path === undefined)('the page', () => {
       peers: async () => [],
       finishedRun: async () => ({ record, verdict: judge(record) }),
     } satisfies Partial<Driver> as unknown as Driver
-    const server = await servePage({ place, testnet: record.testnet.name, readonly: true, transport: 'relay' }, 0)
+    const server = await servePage(
+      { driver: place, testnet: record.testnet.name, readonly: true, transport: 'relay' },
+      0,
+    )
     onTestFinished(server.close)
     page = await chromium.open(server.url)
     return await listener.promise

@@ -29,7 +29,7 @@ const finalized = async (): Promise<number> => Number((await shows('#light', /Fi
 
 /** On a new port, for which the browser has no headers yet. Returns the address. */
 async function visit(place: Driver, transport: PageTransport): Promise<string> {
-  const server = await servePage({ place, testnet: 'followed', readonly: true, transport }, 0)
+  const server = await servePage({ driver: place, testnet: 'followed', readonly: true, transport }, 0)
   onTestFinished(server.close)
   chromium ??= await startChromium(path!)
   page = await chromium.open(server.url)

@@ -231,7 +231,7 @@ describe.skipIf(path === undefined)('the page', () => {
       return await place.browsers!.listen(testnet, node, ...rest)
     }
     const liarFirst = { ...place, browsers: { ...place.browsers!, listen } }
-    const server = await servePage({ place: liarFirst, testnet: 'shown', readonly: true, transport: 'websocket' }, 0)
+    const server = await servePage({ driver: liarFirst, testnet: 'shown', readonly: true, transport: 'websocket' }, 0)
     onTestFinished(server.close)
     await visit(server.url)
     await shows('#light', /Head 0 .* miner-0 sent invalid headers/)

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander'
 import { commandPathOf, examples } from '../../cli/examples.ts'
 import { exitCodeTexts } from '../../cli/exit-codes.ts'
-import { build } from '../../cli/program.ts'
+import { buildCommands } from '../../cli/program.ts'
 import type { Terminal } from '../../cli/terminal.ts'
 import { plain } from '../../foundation/text/theme.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
@@ -21,7 +21,7 @@ const noTerminal: Terminal = {
 }
 
 /** Returns the tree of commands, for reading their definitions. */
-export const silentProgram = (): Command => build(noTerminal, () => {})
+export const silentProgram = (): Command => buildCommands(noTerminal, () => {})
 
 /** docs/reference/cli.md, generated from the commands. */
 export function commandPage(): string {

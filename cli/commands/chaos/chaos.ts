@@ -1,5 +1,5 @@
-// trellis chaos run FILE: breaks a testnet, heals it, judges it. trellis chaos abort: ends an experiment.
-// The other commands of `chaos` have their own files.
+// Defines `trellis chaos run`, which breaks a testnet, heals it and judges it, and `trellis chaos abort`, which ends an
+// experiment. The other subcommands of `chaos` have their own files.
 
 import { type Command, Option } from 'commander'
 import type { SetExit } from '../../exit-codes.ts'

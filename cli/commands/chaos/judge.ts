@@ -1,17 +1,19 @@
-// trellis chaos judge [RUN]: judges a finished run again. trellis chaos report [RUN]: finds or writes its HTML report.
+// Defines `trellis chaos judge`, which judges a finished run again, and `trellis chaos report`, which finds or writes
+// the HTML report of a run.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
+import { required } from '../../../foundation/required.ts'
 import type { Recording, StepListener } from '../../../sdk/driver.ts'
-import { numbered, secondsOf } from '../../../sdk/recorded-run.ts'
+import { numberedFile, secondsOf } from '../../../sdk/recorded-run.ts'
 import { judgeRecording, type RunResult, storeRecord } from '../../../sdk/run.ts'
 import { runFiles } from '../../../sdk/run-folder/files.ts'
 import { rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
 import { addPlaceOptions, type PlaceOptions } from '../place.ts'
-import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './reports.ts'
+import { addReportOptions, checkReports, type ReportOptions, reportComparison, reportRun } from './reports.ts'
 import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
 type JudgeOptions = PlaceOptions & ReportOptions
@@ -40,7 +42,10 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
   )
 }
 
-/** Prints the verdict in a folder, which may have the findings of the user's checks. False when it has no report. */
+/**
+ * Prints the verdict that is stored in the run's folder. Unlike a new verdict, it may include the findings of the
+ * user's checks. Returns false, and prints nothing, if the folder has no verdict or no report.
+ */
 function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: Terminal): boolean {
   const { folder, record, verdict } = found
   const file = folder && join(folder, runFiles.report)
@@ -49,11 +54,14 @@ function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: 
   const times = record
     ? { seconds: secondsOf(record.phases) }
     : judgeRecording({ reported: verdict }, notesTo(terminal))
-  report({ ...found, ...times, verdict }, options, terminal, () => {})
+  reportRun({ ...found, ...times, verdict }, options, terminal, () => {})
   return true
 }
 
-/** Prints the verdict and writes the requested reports. Returns whether it has fetched a folder with a report. */
+/**
+ * Judges a run, prints the verdict and writes the requested reports. A string is the name of an experiment in the
+ * cluster. Returns true if it has downloaded the run's folder, which contains a report.
+ */
 async function judgeRun(
   run: StoredRunEvidence | string,
   options: JudgeOptions,
@@ -62,8 +70,10 @@ async function judgeRun(
 ): Promise<boolean> {
   if (typeof run !== 'string') {
     const { record, verdict, logs, threads, dataFile, folder, source } = run
-    const recording = record ? { record } : { reported: verdict!, whyNoRecord: 'its folder has none' }
-    report(
+    const recording = record
+      ? { record }
+      : { reported: required(verdict, 'the stored verdict'), whyNoRecord: 'its folder has none' }
+    reportRun(
       { ...judgeAgain(recording, options.record, notesTo(terminal)), logs, threads, dataFile, folder, source },
       options,
       terminal,
@@ -73,17 +83,17 @@ async function judgeRun(
   }
   const { compareRuns, finishedExperiment, requireRecord } = await import('../../../sdk/cluster/experiments/results.ts')
   return await withClusterOf(options, terminal, async (cluster, progress, signal) => {
-    const over = await finishedExperiment(cluster, run, progress, signal)
+    const finished = await finishedExperiment(cluster, run, progress, signal)
     const judgeOne = (recording: Recording, number: number): RunResult =>
-      judgeAgain(recording, options.record && numbered(options.record, number), progress)
-    const comparison = await compareRuns(cluster, over, judgeOne, progress, signal)
+      judgeAgain(recording, options.record && numberedFile(options.record, number), progress)
+    const comparison = await compareRuns(cluster, finished, judgeOne, progress, signal)
     if (comparison) {
       reportComparison(comparison, options, terminal, setExit)
       return false
     }
-    const recording = await requireRecord(cluster, over, progress, signal, rootOfRunFolders(terminal.env))
+    const recording = await requireRecord(cluster, finished, progress, signal, rootOfRunFolders(terminal.env))
     const evidence = { logs: await recording.logs(), threads: await recording.threads(), folder: recording.folder }
-    report({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
+    reportRun({ ...judgeAgain(recording, options.record, progress), ...evidence }, options, terminal, setExit)
     return recording.folder !== undefined
   })
 }

@@ -1,16 +1,17 @@
-// trellis chaos list [NAME]: the experiments and past runs, or the runs of one schedule, of repeats or of a matrix.
+// Defines `trellis chaos list`, which lists running experiments and past runs. With a name it lists the runs of one
+// experiment, such as those of its schedule.
 
 import type { Command } from 'commander'
 import { plural } from '../../../foundation/text/format.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
 import type { Driver } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
-import { type ExperimentRow, inOrder, pastRow } from '../../../sdk/model/experiment-rows.ts'
+import { type ExperimentRow, pastRow, sortExperimentRows } from '../../../sdk/model/experiment-rows.ts'
 import { type HistoryRow, historyRows } from '../../../sdk/model/run-history.ts'
 import { pastRuns } from '../../../sdk/run-folder/store.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { type Listing, outputOption, rowFormats } from '../../output.ts'
-import { addWatchOption, type RepeatOptions, show } from '../../repeat.ts'
+import { addWatchOption, type RepeatOptions, showListing } from '../../repeat.ts'
 import type { Terminal } from '../../terminal.ts'
 import { experimentTable, localRunTable } from '../../views/experiments.ts'
 import { healSummary, historyTable } from '../../views/run-history.ts'
@@ -35,20 +36,21 @@ export function addList(chaos: Command, terminal: Terminal): void {
       .addOption(outputOption(rowFormats)),
   ).action((name: string | undefined, options: ListOptions) =>
     withDriver(options, terminal, async (driver, cluster) => {
-      if (!cluster) return show(options, terminal, signal => listHere(driver, name, options, terminal, signal))
+      if (!cluster)
+        return showListing(options, terminal, signal => listOnThisMachine(driver, name, options, terminal, signal))
       if (name === undefined)
-        return show(options, terminal, signal => listAll(driver, cluster, options, terminal, signal))
+        return showListing(options, terminal, signal => listInCluster(driver, cluster, options, terminal, signal))
       if (options.allNamespaces) throw new UsageError('a name does not go with --all-namespaces', 'use -n NAMESPACE')
-      return show(options, terminal, signal => listHistory(cluster, name, terminal, signal))
+      return showListing(options, terminal, signal => listHistory(cluster, name, terminal, signal))
     }),
   )
 }
 
-/** The runs of a matrix have the name of their experiment and a number. */
+/** Tells whether a run belongs to the named experiment. With variations, a run's name is that name plus a number. */
 const isRunOf = (name: string | undefined, run: string): boolean =>
   name === undefined || run === name || run.replace(/-\d+$/, '') === name
 
-async function listHere(
+async function listOnThisMachine(
   driver: Driver,
   name: string | undefined,
   { output = 'table' }: ListOptions,
@@ -76,7 +78,7 @@ async function listHere(
   }
 }
 
-async function listAll(
+async function listInCluster(
   driver: Driver,
   cluster: Cluster,
   { allNamespaces: namespaces = false, output }: ListOptions,
@@ -87,7 +89,7 @@ async function listAll(
   const existing = await driver.experiments(signal)
   const { deleted, notes } = await listDeletedRuns(cluster, existing, namespaces, signal)
   const shown = output === undefined || output === 'table' ? deleted.slice(0, MAX_SHOWN_RUNS) : deleted
-  const rows = inOrder([...existing, ...shown])
+  const rows = sortExperimentRows([...existing, ...shown])
   const older = deleted.length - shown.length
   const none = `no experiment exists ${cluster.place}; start one with \`${terminal.program} chaos run FILE\``
   return {

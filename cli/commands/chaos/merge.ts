@@ -1,4 +1,4 @@
-// trellis chaos merge RESULT...: joins the results of the shards of a suite.
+// Defines `trellis chaos merge`, which joins the results of the shards of a suite into one result.
 
 import type { Command } from 'commander'
 import { listed } from '../../../foundation/text/listed.ts'

@@ -1,4 +1,5 @@
-// The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
+// Produces the output of `chaos run`, `chaos judge` and `chaos report`: the verdict on stdout, the report files and the
+// exit code.
 
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -7,15 +8,15 @@ import type { Coverage } from '../../../api/observing/coverage.ts'
 import { type Comparison, exitCodes, type Verdict } from '../../../api/results/verdict.ts'
 import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
 import { compare } from '../../../chaos/report/comparison.ts'
-import { comparisonMarkdown } from '../../../chaos/report/comparison-markdown.ts'
-import { comparisonText } from '../../../chaos/report/comparison-text.ts'
-import { verdictJson } from '../../../chaos/report/json.ts'
-import { verdictJunit } from '../../../chaos/report/junit.ts'
-import { lcovOf } from '../../../chaos/report/lcov.ts'
-import type { LineOptions } from '../../../chaos/report/lines.ts'
-import { RESTORE_NOTE } from '../../../chaos/report/scene.ts'
-import type { SummaryOptions } from '../../../chaos/report/summary.ts'
-import { verdictText } from '../../../chaos/report/text.ts'
+import { RESTORE_NOTE } from '../../../chaos/report/evidence/scene.ts'
+import { comparisonMarkdown } from '../../../chaos/report/formats/comparison-markdown.ts'
+import { verdictJson } from '../../../chaos/report/formats/json.ts'
+import { verdictJunit } from '../../../chaos/report/formats/junit.ts'
+import { lcovOf } from '../../../chaos/report/formats/lcov.ts'
+import { comparisonText } from '../../../chaos/report/terminal/comparison-text.ts'
+import type { LineOptions } from '../../../chaos/report/terminal/lines.ts'
+import type { SummaryOptions } from '../../../chaos/report/terminal/summary.ts'
+import { verdictText } from '../../../chaos/report/terminal/text.ts'
 import { plain } from '../../../foundation/text/theme.ts'
 import { assertWritable, writeReport } from '../../../sdk/output-file.ts'
 import type { RunResult } from '../../../sdk/run.ts'
@@ -23,7 +24,7 @@ import { reportPageOf, shownScene } from '../../../sdk/run-folder/files.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { seenFrom, suiteFiles } from '../../../sdk/suite/results.ts'
 import type { ExitCode, SetExit } from '../../exit-codes.ts'
-import { encode, type Format, outputOption } from '../../output.ts'
+import { encodeOutput, type Format, outputOption } from '../../output.ts'
 import { pastableCommand } from '../../pastable-command.ts'
 import type { Terminal } from '../../terminal.ts'
 
@@ -38,7 +39,7 @@ export interface ReportOptions {
   readonly verbose?: boolean
 }
 
-/** Adds the options that need only verdicts. */
+/** Adds the options for output that can be made from verdicts alone, without the records of the runs. */
 export const addResultOptions = (command: Command): Command =>
   command
     .option('--report <file>', 'write a report as one HTML file')
@@ -53,8 +54,11 @@ export const addReportOptions = (command: Command): Command =>
     .option('--coverage <file>', "write which of the clients' code ran, as lcov")
     .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `report`')
 
-/** Reports one run. Its record has been written already. `source` is the file from which it was read. */
-export function report(
+/**
+ * Prints the verdict of one run, writes the requested reports and sets the exit code. The caller has already written
+ * the file of `--record`. `source` is the file from which the record was read, if any.
+ */
+export function reportRun(
   result: RunResult & { readonly source?: string | undefined },
   options: ReportOptions,
   terminal: Terminal,
@@ -95,7 +99,7 @@ export function reportCoverage(coverage: Coverage | undefined, options: ReportOp
   else terminal.err(`nothing was written for --coverage: ${why}`)
 }
 
-/** Reports the runs of a suite. */
+/** Prints the table of a suite's runs, writes the requested reports and sets the exit code. */
 export function reportComparison(
   comparison: Comparison,
   options: ReportOptions,
@@ -107,15 +111,15 @@ export function reportComparison(
     const file = options[option as keyof typeof suiteFiles]
     if (file) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
   }
-  if (output === 'json' || output === 'yaml') terminal.out(encode(comparison, output))
+  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(comparison, output))
   else {
     if (verbose) for (const { verdict } of comparison.runs) terminal.out(verdictFor(verdict, { verbose }, terminal))
-    terminal.out(comparisonText(comparison, linesFor(terminal)))
+    terminal.out(comparisonText(comparison, lineOptionsFor(terminal)))
   }
   setExit(exitCodes[comparison.result] as ExitCode)
 }
 
-export const linesFor = ({ columns, paint }: Terminal): LineOptions => ({
+export const lineOptionsFor = ({ columns, paint }: Terminal): LineOptions => ({
   color: paint !== plain,
   ...(Number.isFinite(columns) && { width: columns }),
 })
@@ -126,11 +130,14 @@ function verdictFor(
   terminal: Terminal,
   results: Partial<SummaryOptions> = {},
 ): string {
-  if (output === 'json' || output === 'yaml') return encode(verdict, output)
-  return verdictText(verdict, { verbose, ...results, ...linesFor(terminal) })
+  if (output === 'json' || output === 'yaml') return encodeOutput(verdict, output)
+  return verdictText(verdict, { verbose, ...results, ...lineOptionsFor(terminal) })
 }
 
-/** Called before the run. Throws UsageError when a report could not be written after it. */
+/**
+ * Checks before a run that its reports can be written afterwards.
+ * @throws UsageError if a file cannot be written
+ */
 export function checkReports(
   files: Partial<Record<'report' | 'reportJson' | 'junit' | 'summary' | 'record' | 'coverage', string | undefined>>,
 ): void {

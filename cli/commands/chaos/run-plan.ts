@@ -7,11 +7,12 @@ import { testnetsIn } from '../../../api/testnet/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf } from '../../../api/testnet/testnet.ts'
 import { seedOfTargets } from '../../../chaos/experiment/resolve.ts'
 import { runLabel } from '../../../chaos/report/comparison.ts'
+import { required } from '../../../foundation/required.ts'
 import type { RunRequest, StepListener } from '../../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../../sdk/errors.ts'
 import type { PlannedRun } from '../../../sdk/experiment-plan.ts'
 import { runWarnings } from '../../../sdk/model/run-warnings.ts'
-import { numbered } from '../../../sdk/recorded-run.ts'
+import { numberedFile } from '../../../sdk/recorded-run.ts'
 import { assertRunnable, mapOrRefuseAll } from '../../../sdk/refusals.ts'
 import type { SuiteIdentity } from '../../../sdk/suite/results.ts'
 import { expectedMsOf, type SuiteRun } from '../../../sdk/suite/selection.ts'
@@ -21,25 +22,25 @@ import { checkReports } from './reports.ts'
 import { type RunCommand, type RunOptions, whatNeedsOperator } from './run-setup.ts'
 import { jobsFor, selectRuns } from './suite.ts'
 
-/** `name` is that of the experiment, where a folder has several. */
+/** `name` is the name of the experiment. It is set only for the experiments of a folder. */
 type SourcedRun = PlannedRun & Pick<RunRequest, 'written'> & { readonly name?: string }
-/** `index` is its place among all runs, also those that `--shard` and `--rerun` leave out. */
+/** `index` is the run's position among all runs, including those that `--shard` and `--rerun` leave out. */
 export type NumberedRun = RunRequest & SuiteRun & ShownRun & { readonly index: number }
 
 export interface CommandPlan {
-  /** One for each experiment and each combination of its variations. */
+  /** There is one entry for each experiment and each combination of its variations. */
   readonly planned: readonly PlannedRun[]
-  /** The runs that this command carries out. */
+  /** This command carries out these runs. */
   readonly runs: readonly NumberedRun[]
-  /** How many runs go on at a time; undefined lets the room of the machine or the cluster decide. */
+  /** This many runs execute at a time. If it is undefined, the free capacity of the machine or cluster decides. */
   readonly jobs: number | undefined
   /** Whether the result is a table of runs, and not the verdict of one. */
   readonly isCompared: boolean
-  /** What that table says beside its runs. */
+  /** These are the fields of that table other than its runs and its result. */
   readonly suite: Omit<Comparison, 'result' | 'runs'>
 }
 
-/** Each costs a second simulation, for its logs. */
+/** Limits the folders that `--seeds` writes for each result, because each needs a second simulation for its logs. */
 const MAX_SEED_FOLDERS = 10
 
 /** Plans the runs, and checks that their reports can be written. @throws UsageError */
@@ -56,18 +57,24 @@ export async function planCommand(command: RunCommand): Promise<CommandPlan> {
   return { planned, runs, jobs, isCompared, suite: { ...about, ...selection, combinations: runs.length } }
 }
 
-/** Tells whether the command simulates many seeds. A seed repeats its run, so few of those leave a folder, and the suite leaves none. */
+/**
+ * Tells whether the command simulates many seeds. Any such run can be repeated from its seed, so only a few of them
+ * write a folder, and the suite writes none.
+ */
 export const simulatesSeeds = ({ simulated = false, seeds }: RunOptions): boolean => simulated && seeds !== undefined
 
-/** Prints before the first run what may make one inconclusive. Throws UsageError when a run could not prove anything. */
+/**
+ * Prints warnings about anything that may make a run inconclusive.
+ * @throws UsageError if a run could not prove anything
+ */
 export function warnBeforeRuns(runs: readonly PlannedRun[], progress: Pick<StepListener, 'line'>, prefix = ''): void {
   assertRunnable(runs, prefix)
   for (const warning of runWarnings(runs)) progress.line(`${prefix}${runWarningText(warning)}`)
 }
 
 /**
- * Plans the runs of all experiments. For those of a folder it prints their warnings, and a line for each portable one
- * that does not fit, which is then left out. It throws the refusals of all others together.
+ * Plans the runs of all experiments, and throws their refusals together. For a folder it also prints the warnings. A
+ * portable experiment of a folder that does not fit the testnet is no error: it is reported in one line and left out.
  */
 async function planAll({ driver, sources, on, isFolder, progress, stop }: RunCommand) {
   const planned: SourcedRun[] = []
@@ -75,13 +82,13 @@ async function planAll({ driver, sources, on, isFolder, progress, stop }: RunCom
   await mapOrRefuseAll(sources, async ({ file, parsed, written }) => {
     const { name } = parsed.value.metadata
     try {
-      // `runAll` starts a testnet for each object, so with a copy no experiment meets what another has left.
+      // `runAll` starts one testnet for each distinct object. The copy gives every experiment a fresh testnet.
       const runs = await driver.plan(
         { document: parsed, file, on: structuredClone(on) ?? parsed.value.spec.testnet },
         stop,
       )
       if (isFolder) warnBeforeRuns(runs, progress, `${name}: `)
-      const spec = { ...(written.spec as object), testnet: runs[0]!.testnet.metadata.name }
+      const spec = { ...(written.spec as object), testnet: required(runs[0], 'the first run').testnet.metadata.name }
       planned.push(...runs.map(run => ({ ...run, written: { ...written, spec }, ...(isFolder && { name }) })))
     } catch (error) {
       if (!isFolder || !(error instanceof UnfitError)) throw error
@@ -93,7 +100,7 @@ async function planAll({ driver, sources, on, isFolder, progress, stop }: RunCom
   return { planned, unfit }
 }
 
-/** Refuses `--coverage` where no record would have it. */
+/** Refuses `--coverage` if the records of these runs would contain no coverage. */
 function assertCoverage(planned: readonly PlannedRun[]): void {
   if (planned.some(({ experiment }) => experiment.spec.soak))
     throw new UsageError(
@@ -116,7 +123,7 @@ function assertCoverage(planned: readonly PlannedRun[]): void {
       )
 }
 
-/** Returns that by which `--rerun` recognizes an earlier result of the same command. */
+/** Returns the values by which `--rerun` recognizes an earlier result of the same command. */
 function identityOf(
   { isFolder, file, experiment, options, cluster }: RunCommand,
   planned: readonly PlannedRun[],
@@ -142,13 +149,16 @@ function sharedByAllRuns({ options, operatorCluster, force }: RunCommand): Parti
   }
 }
 
-/** Chooses the runs of `--seeds` that leave a folder: the first of each result but a pass. A seed repeats any other. */
+/**
+ * Chooses which simulated runs of `--seeds` write a folder: the first few that failed, and the first few that were
+ * inconclusive. Any other run can be repeated from its seed.
+ */
 function firstFailures(): RunRequest['needsFolder'] {
   const counts = { failed: 0, inconclusive: 0 }
   return ({ result }) => result !== 'passed' && ++counts[result] <= MAX_SEED_FOLDERS
 }
 
-/** Returns the document of one run, without the fields of a series. */
+/** Returns the document of one run, without the fields that apply only to a series of runs. */
 const asSingleRun = ({ metadata, spec: { keep: _keep, suspend: _suspend, ...spec } }: PlannedRun['experiment']) => ({
   metadata,
   spec,
@@ -157,7 +167,7 @@ const asSingleRun = ({ metadata, spec: { keep: _keep, suspend: _suspend, ...spec
 /** Makes a request for each combination of the variations and each seed. */
 function requestsOf(
   planned: readonly SourcedRun[],
-  { simulated, seed: given, seeds, record }: RunOptions,
+  { simulated, seed: seedOption, seeds, record }: RunOptions,
   isCompared: boolean,
   shared: Partial<RunRequest>,
 ): NumberedRun[] {
@@ -166,13 +176,15 @@ function requestsOf(
       '--record is for a single run, and this command simulates several',
       'leave it out; `--seed SEED` runs one of them again',
     )
-  const first = given ?? (simulated || seeds ? seedOf(planned[0]!.testnet) : undefined)
-  const all = seeds === undefined ? [first] : Array.from({ length: seeds }, (_, index) => `${first}-${index + 1}`)
+  const baseSeed =
+    seedOption ?? (simulated || seeds ? seedOf(required(planned[0], 'the first run').testnet) : undefined)
+  const allSeeds =
+    seeds === undefined ? [baseSeed] : Array.from({ length: seeds }, (_, index) => `${baseSeed}-${index + 1}`)
   return planned
-    .flatMap(run => all.map(seed => ({ ...run, seed })))
+    .flatMap(run => allSeeds.map(seed => ({ ...run, seed })))
     .map(({ testnet, experiment, plan, assignments, seed, written, name }, index) => {
       const values = { ...(name && { experiment: name }), ...valuesOf(assignments), ...(seeds && seed && { seed }) }
-      // Real nodes have no seed, so it only chooses the targets.
+      // Real nodes cannot be seeded, so for them the seed only chooses the targets.
       const { spec } = experiment
       const seeded = seed === undefined ? spec : { ...spec, seed: seedOfTargets(experiment, seed) }
       return {
@@ -184,7 +196,7 @@ function requestsOf(
         values,
         label: runLabel(values),
         expectedMs: expectedMsOf(plan),
-        recordFile: record && isCompared ? numbered(record, index + 1) : record,
+        recordFile: record && isCompared ? numberedFile(record, index + 1) : record,
       }
     })
 }
@@ -192,7 +204,7 @@ function requestsOf(
 function chooseJobs(command: RunCommand, runs: readonly NumberedRun[]): number | undefined {
   const { options, experiment, cluster, start, progress } = command
   const what = whatNeedsOperator(experiment, options)
-  // `jobsFor` does not see repetitions, and would suggest a file with --on, which such an experiment refuses.
+  // `jobsFor` does not know about repetitions. It would advise --on with a file, which such an experiment refuses.
   if (cluster && what && (options.jobs ?? 1) > 1) {
     const { name } = experiment.metadata
     progress.line(`--jobs has no effect, because ${what} leaves ${name} to the operator, which makes one run at a time`)

@@ -7,15 +7,15 @@ import { shellLine } from '../../../sdk/shell-line.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { exitCode } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
-import { report, reportComparison, reportCoverage } from './reports.ts'
+import { reportComparison, reportCoverage, reportRun } from './reports.ts'
 import type { RunsOutcome } from './run-loop.ts'
 import type { CommandPlan } from './run-plan.ts'
 import { type RunCommand, type RunOptions, suggestedCommand } from './run-setup.ts'
 
 export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: RunsOutcome): void {
-  const { given, options, terminal, setExit } = command
+  const { argument, options, terminal, setExit } = command
   const { only, runs, pageLine, keptTestnet } = outcome
-  if (only) report(only, options, terminal, setExit)
+  if (only) reportRun(only, options, terminal, setExit)
   else if (runs.length === 0 && plan.runs.length > 0) setExit(exitCode.interrupted)
   else reportComparison(compare(plan.suite, runs), options, terminal, setExit)
   if (pageLine) terminal.err(pageLine)
@@ -23,7 +23,7 @@ export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: R
     reportCoverage(outcome.coverage, options, terminal)
     for (const line of folderLines(outcome, terminal)) terminal.err(line)
   }
-  if (options.seeds !== undefined) for (const line of replays(runs, given, options, terminal)) terminal.err(line)
+  if (options.seeds !== undefined) for (const line of replayLines(runs, argument, options, terminal)) terminal.err(line)
   if (keptTestnet) terminal.err(keptLine(keptTestnet, command))
 }
 
@@ -41,8 +41,8 @@ function folderLines({ folders }: RunsOutcome, { program }: Terminal): string[] 
   return lines.length < folders.length ? [...lines, `\`${program} chaos list\` shows the folders of all runs`] : lines
 }
 
-/** Says how to repeat the slowest run, and each that did not pass. */
-function replays(
+/** Returns the commands that repeat the slowest run, and each run that did not pass. */
+function replayLines(
   runs: readonly ComparedRun[],
   file: string,
   { on, simulated }: RunOptions,

@@ -1,7 +1,9 @@
-// The argument of `chaos report` and `judge`: a run of this machine, or the name of an experiment in a cluster.
+// Resolves the argument of `chaos report` and `chaos judge` to a run on this machine, or to the name of an experiment
+// in a cluster.
 
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { required } from '../../../foundation/required.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
@@ -11,14 +13,17 @@ import { isRunOf, pastRuns, rootOfRunFolders } from '../../../sdk/run-folder/sto
 import type { Terminal } from '../../terminal.ts'
 import { clusterOf, namesCluster, type PlaceOptions } from '../place.ts'
 
-/** The text for the help of those commands. */
+/** The help of both commands describes the argument with this text. */
 export const RUN_ARGUMENT =
   'RUN is the folder of a run, its name in `chaos list`, its journal, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
 
-/** A run of this machine. It has a record, a verdict or both; a file has only the record. */
+/** Describes a run on this machine. A folder has a record, a verdict or both, and a file has only the record. */
 export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string; readonly source?: string }
 
-/** Returns the run that the argument means, or the name to look up in the cluster. @throws UsageError */
+/**
+ * Returns the run that the argument refers to, or else the name to look up in the cluster.
+ * @throws UsageError if there is no such run
+ */
 export function findRun(
   run: string | undefined,
   options: PlaceOptions,
@@ -28,14 +33,14 @@ export function findRun(
   const isInCluster = namesCluster(options, terminal)
   const found = run === undefined ? undefined : attemptStat(run)
   if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
-  if (!isName || found?.isFile()) return { record: readRun(run!), source: run! }
+  if (run !== undefined && (!isName || found?.isFile())) return { record: readRun(run), source: run }
   const past = pastRuns(rootOfRunFolders(terminal.env))
   const named = past.find(({ name }) => name === run)
   if (named) return inFolder(named.folder, terminal)
   if (isInCluster && run !== undefined) return run
   const last = past.find(each => run === undefined || isRunOf(run, each))
   if (last) return inFolder(last.folder, terminal)
-  if (found?.isDirectory()) return inFolder(resolve(run!), terminal)
+  if (run !== undefined && found?.isDirectory()) return inFolder(resolve(run), terminal)
   throw new UsageError(
     run === undefined
       ? 'no run has left a folder on this machine'
@@ -45,7 +50,7 @@ export function findRun(
   )
 }
 
-/** `readRun` explains why a path cannot be read. */
+/** Returns undefined for a path that cannot be read. `readRun` later reports the reason. */
 function attemptStat(path: string) {
   try {
     return statSync(path)
@@ -70,9 +75,9 @@ export async function withClusterOf<T>(
   terminal: Terminal,
   use: (cluster: Cluster, progress: StepListener, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const cluster = (await clusterOf(options, terminal))!
+  const cluster = required(await clusterOf(options, terminal), 'the cluster of the run')
   try {
-    // Nothing is changed, so Ctrl-C may simply end the process.
+    // These commands change nothing, so Ctrl-C may simply end the process.
     return await use(cluster, notesTo(terminal), new AbortController().signal)
   } finally {
     cluster.close()

@@ -1,5 +1,6 @@
-// trellis chaos run FILE or FOLDER, in all three worlds. Each step has a file: chaos-run-setup.ts reads the files and chooses
-// the world, chaos-run-plan.ts plans the runs, chaos-run-loop.ts carries them out, and chaos-run-results.ts reports them.
+// Runs `trellis chaos run` for a file or a folder, on this machine, in a cluster or in the simulator. Each step has its
+// own file: run-setup.ts reads the files and chooses where to run, run-plan.ts plans the runs, run-loop.ts carries them
+// out, and run-results.ts reports them.
 
 import { isSeries } from '../../../chaos/experiment/schema.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
@@ -16,18 +17,19 @@ import { type CommandPlan, planCommand, warnBeforeRuns } from './run-plan.ts'
 import { reportOutcome } from './run-results.ts'
 import { type RunCommand, type RunOptions, readRunSetup, suggestedCommand } from './run-setup.ts'
 
-/** Returns false when it was interrupted before there was a result. */
+/** Runs the command. Returns false if it was interrupted before there was a result. */
 export async function chaosRun(
-  given: string,
+  argument: string,
   options: RunOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): Promise<boolean> {
   const { simulated = false } = options
-  const setup = await readRunSetup(given, options, terminal)
+  const setup = await readRunSetup(argument, options, terminal)
   const { cluster, on } = setup
-  const real = simulated ? undefined : await driverOf(cluster, terminal)
-  const driver: RunDriver = real ?? (await import('../../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
+  const realDriver = simulated ? undefined : await driverOf(cluster, terminal)
+  const driver: RunDriver =
+    realDriver ?? (await import('../../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
     const next = cluster ? 'stop waiting' : 'stop immediately'
@@ -36,10 +38,10 @@ export async function chaosRun(
   })
   const display = new RunDisplay(progress, terminal, { hasVirtualTime: simulated })
   try {
-    if (real && options.keepRunning && typeof on === 'object') {
+    if (realDriver && options.keepRunning && typeof on === 'object') {
       const fix = (name: string): string =>
         `delete it with ${suggestedCommand(cluster, `down ${name}`)}, or leave out --keep-running`
-      await assertFreeNames(real, on, fix)
+      await assertFreeNames(realDriver, on, fix)
     }
     return await planAndRun({ ...setup, options, terminal, setExit, driver, progress, display, stop, force })
   } finally {
@@ -66,8 +68,8 @@ async function planAndRun(command: RunCommand): Promise<boolean> {
 /** Tells whether the cluster has the experiment already, so that this command starts nothing. */
 async function isOnlyFollowed({ operatorCluster, experiment, options, stop }: RunCommand): Promise<boolean> {
   if (!operatorCluster || options.replace) return false
-  const { exists } = await import('./in-cluster.ts')
-  return exists(operatorCluster, experiment, stop)
+  const { experimentExists } = await import('./in-cluster.ts')
+  return experimentExists(operatorCluster, experiment, stop)
 }
 
 /** Submits the experiment as it is written, so that the operator makes its runs. */

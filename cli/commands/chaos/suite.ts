@@ -1,4 +1,5 @@
-// The part of `trellis chaos run` that is about several runs: which of them take place, how many at a time, and their one result.
+// The part of `trellis chaos run` that handles a suite, which is a command with several runs. It decides which runs
+// take place and how many at a time, and stores their joint result.
 
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
@@ -24,34 +25,42 @@ export interface SuiteOptions {
   readonly jobs?: number
   readonly shard?: Pick<Shard, 'number' | 'of'>
   readonly failFast?: boolean
-  /** The file of an earlier result, or true for the last one on this machine. */
+  /** This is the file of an earlier result, or true for the last result on this machine. */
   readonly rerun?: string | true
 }
 
-/** Returns the runs that `--shard` and `--rerun` leave, and what the result says about the others. @throws UsageError */
+/**
+ * Selects the runs according to `--shard` and `--rerun`. It also returns what the suite's result says about the runs
+ * that were left out.
+ * @throws UsageError if `--rerun` does not fit the earlier result
+ */
 export function selectRuns<Run extends SuiteRun>(
   all: readonly Run[],
   { shard, rerun }: SuiteOptions,
   about: SuiteIdentity,
   runsFolder: string,
 ): Pick<Comparison, 'shard' | 'passedBefore'> & { readonly runs: readonly Run[] } {
-  const own = shard ? takeShard(all, shard) : { runs: all }
-  if (!rerun) return own
+  const selected = shard ? takeShard(all, shard) : { runs: all }
+  if (!rerun) return selected
   const earlier = rerun === true ? lastSuiteResult(runsFolder, about) : readSuiteResult(rerun)
   if (suiteText(earlier) !== suiteText(about))
     throw new UsageError(
       `${rerun} is the result of ${suiteText(earlier)}, and not of ${suiteText(about)}`,
       'repeat the command that wrote it, or leave out --rerun',
     )
-  const [twice] =
+  const [duplicate] =
     Map.groupBy(all, ({ values }) => valuesText(values))
       .entries()
       .find(([, alike]) => alike.length > 1) ?? []
-  if (twice) throw new UsageError(`--rerun cannot tell apart two runs of ${twice}`, 'give each experiment its own name')
-  return { ...own, ...withoutPassed(own.runs, earlier) }
+  if (duplicate)
+    throw new UsageError(`--rerun cannot tell apart two runs of ${duplicate}`, 'give each experiment its own name')
+  return { ...selected, ...withoutPassed(selected.runs, earlier) }
 }
 
-/** Returns the number of runs at a time, or undefined to let the room of the machine or the cluster decide. It says why runs must take turns. */
+/**
+ * Returns how many runs execute at a time, or undefined to let the free capacity of the machine or cluster decide. If
+ * the runs must execute one after another, it prints the reason.
+ */
 export function jobsFor(
   runs: readonly Pick<RunRequest, 'testnet'>[],
   { jobs, simulated, keepRunning }: SuiteOptions,
@@ -68,10 +77,13 @@ export function jobsFor(
   return why ? 1 : jobs
 }
 
-/** Leaves the folder of the suite, and returns the line that names its page. A full disk must not cost the result, so it never throws. */
-export function keepResult(runsFolder: string, ...given: Parameters<typeof compare>): string {
+/**
+ * Writes the folder of the suite, and returns a line that says where its report is. It never throws, so that a full
+ * disk does not cost the user the result.
+ */
+export function keepResult(runsFolder: string, ...suiteAndRuns: Parameters<typeof compare>): string {
   try {
-    return `report of all runs: ${shownPath(join(keepSuite(runsFolder, compare(...given)), suiteFiles.report.name))}`
+    return `report of all runs: ${shownPath(join(keepSuite(runsFolder, compare(...suiteAndRuns)), suiteFiles.report.name))}`
   } catch (error) {
     return `the folder of the suite cannot be written: ${(error as Error).message}`
   }
