@@ -29,12 +29,16 @@ export function withContractFiles(resolution: Resolution, folder: string): Resol
   const contracts = written.map((contract: unknown, index) => {
     const { data } = namingFile.safeParse(contract)
     if (!data) return contract
-    const { file, ...own } = data
+    const { file, ...otherFields } = data
     try {
       const { abi, bytecode = '' } = readArtifact(resolve(folder, file))
       // An interface has the code `0x`.
       const digits = bytecode.replace(/^0x/, '')
-      return { abi, ...(digits !== '' && own.address === undefined && { bytecode: `0x${digits}` }), ...own }
+      return {
+        abi,
+        ...(digits !== '' && otherFields.address === undefined && { bytecode: `0x${digits}` }),
+        ...otherFields,
+      }
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       const fix = 'name the JSON file that the compiler has written, relative to this file'
@@ -47,7 +51,7 @@ export function withContractFiles(resolution: Resolution, folder: string): Resol
   return { ...resolution, plain, violations }
 }
 
-/** @throws UsageError */
+/** Reads the ABI and the code from the output of a compiler. @throws UsageError if it has no ABI */
 function readArtifact(path: string) {
   const { data } = artifactSchema.safeParse(tryParseJson(readInput(path)))
   if (!data) throw new UsageError(`${shownPath(path)} has no ABI`, 'compile the contract')

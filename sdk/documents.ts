@@ -17,7 +17,7 @@ import { testnetKindIn } from './presets.ts'
 
 const MAX_FOLDER_FILES = 200
 
-/** A Testnet, and the same as written, without defaults: only written fields are applied to a cluster. */
+/** Holds a Testnet twice: with its defaults, and as written. Only the written fields are applied to a cluster. */
 export interface TestnetFile {
   readonly testnet: Testnet
   readonly written: Pick<Testnet, 'metadata'> & {
@@ -26,14 +26,16 @@ export interface TestnetFile {
   }
 }
 
-/** The file's Testnet, under another name when one is given. Throws InputError or UsageError. */
+/** Reads the file's Testnet, and renames it if a name is given. @throws InputError, UsageError */
 export const readTestnet = (file: string, name: string | undefined): Testnet => readTestnetFile(file, name).testnet
 
-/** Reads the Testnet of a file, or returns a name as it is. No name of a testnet has a dot or a slash. */
+/**
+ * Reads the Testnet if `on` is a path, and otherwise returns it as a name. A testnet's name never has a dot or a slash.
+ */
 export const readTestnetOrName = (on: string): Testnet | string =>
   on === '-' || /[./]/.test(on) ? readTestnet(on, undefined) : on
 
-/** Throws InputError or UsageError. */
+/** Reads the Testnets of a file, and checks the rules between them. @throws InputError, UsageError */
 export function readTestnetFile(
   file: string,
   name: string | undefined,
@@ -44,16 +46,18 @@ export function readTestnetFile(
   const problems = all.flatMap(({ value, problem }) => checkAmong(value, values).map(problem))
   if (problems.length > 0) throw new InputError(problems)
   const testnet = joinTestnets(values)
-  const [first, ...others] = all.map(({ plain }) => plain as TestnetFile['written'])
-  const metadata = { ...first!.metadata, ...(name && { name }) }
+  const [firstDocument, ...otherDocuments] = all
+  const first = firstDocument.plain as TestnetFile['written']
+  const others = otherDocuments.map(({ plain }) => plain as TestnetFile['written'])
+  const metadata = { ...first.metadata, ...(name && { name }) }
   return {
-    testnet: renamed(testnet, name),
-    written: { metadata, spec: first!.spec, ...(testnet.others && { others }) },
+    testnet: renameTestnet(testnet, name),
+    written: { metadata, spec: first.spec, ...(testnet.others && { others }) },
   }
 }
 
 /** Returns the testnet under this name, if one is given. @throws UsageError when it is not valid */
-export function renamed(testnet: Testnet, name: string | undefined): Testnet {
+export function renameTestnet(testnet: Testnet, name: string | undefined): Testnet {
   if (name === undefined) return testnet
   assertAlone(testnet, 'another name')
   if (!testnetSchema.shape.metadata.shape.name.safeParse(name).success) {
@@ -65,7 +69,10 @@ export function renamed(testnet: Testnet, name: string | undefined): Testnet {
   return { ...testnet, metadata: { ...testnet.metadata, name } }
 }
 
-/** @throws UsageError when the testnet's file has others. `what` does not work for several, and begins the sentence. */
+/**
+ * Refuses a file with several Testnets. `what` names the feature that works only for one, and begins the message.
+ * @throws UsageError
+ */
 export function assertAlone({ metadata, others }: Testnet, what: string): void {
   if (!others) return
   const names = [metadata.name, ...others.map(other => other.metadata.name)].join(', ')
@@ -85,7 +92,10 @@ export function assertNoNamespace(...documents: readonly Resource[]): void {
       )
 }
 
-/** The file's ChaosExperiment; its `problem` adds the place in the file to later findings. Throws InputError or UsageError. */
+/**
+ * Reads the file's ChaosExperiment. The document's `problem` gives later errors their place in the file.
+ * @throws InputError, UsageError
+ */
 export function readExperiment(
   file: string,
   documents: readonly ParsedDocument<Resource>[] = readDocuments(file),
@@ -93,16 +103,16 @@ export function readExperiment(
   const [only, second] = allOfKind<ChaosExperiment>(documents, file, 'ChaosExperiment', 'trellis up')
   const message = 'is the second ChaosExperiment of this file'
   if (second) refuse(second, [{ path: ['kind'], message, fix: 'put each into a separate file' }])
-  return only!
+  return only
 }
 
-/** A ChaosExperiment, and the same as written, without defaults. */
+/** Holds a ChaosExperiment twice: with its defaults, and as written. */
 export interface ExperimentFile {
   readonly parsed: ParsedDocument<ChaosExperiment>
   readonly written: Pick<ChaosExperiment, 'metadata'> & { readonly spec: unknown }
 }
 
-/** Throws InputError or UsageError. */
+/** Reads the file's ChaosExperiment, both with its defaults and as written. @throws InputError, UsageError */
 export function readExperimentFile(
   file: string,
   documents: readonly ParsedDocument<Resource>[] = readDocuments(file),
@@ -112,7 +122,10 @@ export function readExperimentFile(
   return { parsed, written: { metadata, spec } }
 }
 
-/** Returns the soak with this length, as if its file had it. @throws UsageError for another experiment, or a wrong length */
+/**
+ * Returns the soak test with this length, as if its file had set it.
+ * @throws UsageError if the experiment is no soak test, or the length is invalid
+ */
 export function withSoakLength({ parsed, written }: ExperimentFile, length: string): ExperimentFile {
   const { value } = parsed
   if (!value.spec.soak)
@@ -143,18 +156,19 @@ const libraryFolder = (): string => join(packageFolder(), 'examples/chaos')
 export const libraryFiles = (): string[] => filesInFolder(libraryFolder()) ?? []
 
 /**
- * Returns the path that a user means: a path as it is, the file of an experiment of the library such as `halves`, or for `all` the
- * library's folder. @throws UsageError for a name that is neither a file nor in the library
+ * Resolves the argument that names experiments. A path stays as it is, a name such as `halves` gives that file of the
+ * library, and `all` gives the library's folder.
+ * @throws UsageError if a name is neither a file nor in the library
  */
-export function experimentPath(given: string): string {
-  if (!/^[a-z][a-z0-9-]*$/.test(given) || existsSync(given)) return given
-  if (given === 'all') return libraryFolder()
-  // It takes hours, so it is not among `all`.
-  if (given === 'soak') return join(packageFolder(), 'examples/soak.yaml')
+export function experimentPath(argument: string): string {
+  if (!/^[a-z][a-z0-9-]*$/.test(argument) || existsSync(argument)) return argument
+  if (argument === 'all') return libraryFolder()
+  // The soak test takes hours, so it is not in the folder that `all` runs.
+  if (argument === 'soak') return join(packageFolder(), 'examples/soak.yaml')
   const names = libraryFiles().map(file => basename(file, '.yaml'))
-  if (names.includes(given)) return join(libraryFolder(), `${given}.yaml`)
+  if (names.includes(argument)) return join(libraryFolder(), `${argument}.yaml`)
   throw new UsageError(
-    `${given} does not exist`,
+    `${argument} does not exist`,
     `name a file, or an experiment of the library: ${[...names, 'soak'].join(', ')}`,
     'not-found',
   )
@@ -165,7 +179,7 @@ export function refuse(document: ParsedDocument<Resource>, violations: readonly 
   if (violations.length > 0) throw new InputError(violations.map(violation => document.problem(violation)))
 }
 
-/** Everything in the file. Throws InputError or UsageError. */
+/** Reads all documents in the file. @throws InputError, UsageError */
 export const readDocuments = (file: string): ParsedDocument<Resource>[] =>
   parseResources(readInput(file), file, testnetKindIn(file))
 
@@ -174,13 +188,13 @@ function allOfKind<T extends Resource>(
   file: string,
   kind: T['kind'],
   otherCommand: string,
-): ParsedDocument<T>[] {
-  const found = all.filter((document): document is ParsedDocument<T> => document.kind === kind)
-  if (found.length === 0) {
+): [ParsedDocument<T>, ...ParsedDocument<T>[]] {
+  const [first, ...others] = all.filter((document): document is ParsedDocument<T> => document.kind === kind)
+  if (!first) {
     throw new UsageError(
       `${file} contains no ${kind}, only ${all.map(document => document.kind).join(', ')}`,
       `name a file with a ${kind}, or use \`${otherCommand}\` for this one`,
     )
   }
-  return found
+  return [first, ...others]
 }

@@ -1,5 +1,5 @@
-// The one interface to testnets. A driver runs them on this machine (local/), in a cluster (cluster/) or in virtual time
-// (simulated/). The library, the commands, the dashboard and the page are its users.
+// The one interface to testnets. Each world has a driver: this machine (local/), a cluster (cluster/) and the simulator
+// (simulated/). The library, the commands, the dashboard and the page all use a driver.
 
 import type { TestnetStatus } from '../api/cluster/status.ts'
 import type { Genesis } from '../api/configs/node-config.ts'
@@ -33,20 +33,24 @@ import type { Script } from './script.ts'
 import type { Feed, OnFeed } from './watch/feed.ts'
 import type { LibraryEntry } from './watch/picture.ts'
 
-/** All methods throw errors that `describeFailure` can explain. */
+/** Starts, reads and breaks the testnets of one world. All methods throw errors that `describeFailure` can explain. */
 export interface Driver {
-  /** `this machine`, or the context and namespace. */
+  /** This is `this machine`, or a cluster's context and namespace. */
   readonly place: string
-  /** The folder of this machine in which each run leaves one of its own. */
+  /** Each run writes its own folder into this folder on this machine. */
   readonly runsFolder: string
 
-  /** Starts the testnet. The signal ends the start, and also a testnet in the foreground. */
+  /**
+   * Starts the testnet. Aborting the signal cancels the start, and also stops a testnet that runs in the foreground.
+   */
   up(request: UpRequest, progress: StepListener, signal: AbortSignal): Promise<StartedTestnet>
-  /** Checks the experiment against its testnet and this world, and returns its runs: one for each combination of its matrix. */
+  /**
+   * Checks the experiment against its testnet and this world. Returns one run for each combination of its variations.
+   */
   plan(request: PlanRequest, signal: AbortSignal): Promise<PlannedRun[]>
   /** Carries out one run. When the signal aborts, it lifts the faults. Only `run` (run.ts) calls it. */
   record(request: RunRequest, progress: StepListener, signal: AbortSignal): Promise<Recording>
-  /** In a cluster: returns the function that reads the room for copies of the named testnet. */
+  /** Returns a function that reads how much room there is for copies of the named testnet. Only a cluster has it. */
   roomReader?(testnet: string): (signal: AbortSignal) => Promise<ClusterReading>
   /** Aborts the named experiment, or the only one, and waits until its faults are lifted. */
   abort(name: string | undefined, onProgress: (text: string) => void, signal: AbortSignal): Promise<AbortedExperiment>
@@ -70,16 +74,19 @@ export interface Driver {
   experiments(signal: AbortSignal): Promise<ExperimentRow[]>
   /** Returns the document of a running testnet. */
   testnet(name: string): Promise<Testnet>
-  /** Returns the named testnet, or all. A single one comes with its conditions. */
+  /** Returns the status of the named testnet, or of all. A single testnet comes with its conditions. */
   reports(name: string | undefined): Promise<WithNotes<TestnetReport[]>>
   /** Returns the nodes of the named testnet, or of the only one. */
   nodes(name: string | undefined): Promise<WithNotes<NodeRow[]>>
   /**
-   * Returns the same nodes with their endpoints, and the chain's id and accounts. Those of a cluster work inside it, or with
-   * `forward` on this machine until `close`.
+   * Returns the nodes with their endpoints, and the chain's id and accounts. A cluster's endpoints work only inside the
+   * cluster. With `forward`, they work on this machine until `close` is called.
    */
   access(name: string | undefined, options?: { readonly forward: boolean }): Promise<WithNotes<TestnetAccess>>
-  /** Resolves after the last line, or with the signal. Returns notes about nodes without a log. */
+  /**
+   * Passes log lines to `onLines`, until the last line or until the signal aborts. Returns notes about nodes without a
+   * log.
+   */
   logs(request: LogRequest, onLines: OnLines, signal: AbortSignal): Promise<readonly string[]>
 
   /** Returns the key (`testnetKeyOf`) of the named testnet or of the only one; undefined when there are none or several. */
@@ -89,18 +96,24 @@ export interface Driver {
   peers(testnet: string, node: NodeRow, signal: AbortSignal): Promise<readonly PeerStatus[]>
   /** Sends a GET request to the node's public port. */
   read(node: NodeRow, path: string, signal: AbortSignal): Promise<NodeResponse>
-  /** Reads the genesis from the configuration, not from a running node. Undefined for the chains of other projects. */
+  /**
+   * Reads the genesis from the configuration, and not from a running node. Returns undefined for the chains of other
+   * projects.
+   */
   genesis(testnet: string, signal: AbortSignal): Promise<Genesis | undefined>
   /** Returns the record and the verdict of an experiment that has ended on the testnet. */
   finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<FinishedRun>
   readonly control: ExperimentControl
-  /** Absent in a cluster: a browser cannot reach pods. */
+  /** This is absent in a cluster, because a browser cannot reach pods. */
   readonly browsers?: BrowserAccess
 
   close(): void
 }
 
-/** The part that all three worlds have. A simulated testnet exists only during a run, so there is nothing to look at. */
+/**
+ * The part of a driver that all three worlds have. A simulated testnet exists only during a run, so it cannot be
+ * inspected.
+ */
 export type RunDriver = Pick<Driver, 'runsFolder' | 'up' | 'plan' | 'record' | 'roomReader' | 'close'>
 /** The part that only the dashboard and the page use. */
 export type LiveDriver = Pick<
@@ -108,50 +121,55 @@ export type LiveDriver = Pick<
   'choose' | 'feed' | 'peers' | 'read' | 'genesis' | 'finishedRun' | 'control' | 'browsers'
 >
 
-/** Receives what a long call is doing. */
+/** Receives the progress of a long call. */
 export interface StepListener {
-  /** Replaces the text about what is awaited. */
+  /** Replaces the text that says what the call is waiting for. */
   update(text: string): void
-  /** Adds a line that stays. */
+  /** Prints a line that later updates do not erase. */
   line(text: string): void
 }
 
-/** `from`, `allowsFailedNodes` and `force` are for this machine. A cluster prefers `written`. */
+/**
+ * Describes a testnet to start. `from`, `allowsFailedNodes` and `force` apply only on this machine. A cluster applies
+ * `written` if it is present.
+ */
 export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from'> {
   readonly written?: TestnetFile['written']
   /** Paths in the testnet are relative to this file. */
   readonly file: string
-  /** A cluster cannot see this process end, so there only `stop` or a ttl ends the testnet. */
+  /** A cluster cannot see this process end, so there the testnet ends only through `stop` or its ttl. */
   readonly lifetime: Lifetime
   readonly timeoutMs?: number | undefined
-  /** Whether the testnet counts as ready although some of its nodes cannot run. A new testnet of clients never does. */
+  /**
+   * Whether the testnet counts as ready although some nodes cannot run. This never applies to a new testnet of clients.
+   */
   readonly allowsFailedNodes?: boolean
-  /** When it aborts, the nodes are killed without waiting for a clean end. */
+  /** When this signal aborts, the nodes are killed without waiting for a clean shutdown. */
   readonly force?: AbortSignal
   /** Whether to take over the fields that another field manager has set in a cluster. */
   readonly forceConflicts?: boolean | undefined
 }
 
 export interface StartedTestnet {
-  /** Resolves when the nodes are ready, and in a cluster with what the Testnet then says. */
+  /** Waits until the nodes are ready. In a cluster it returns the Testnet's status at that time. */
   ready(): Promise<{ readonly isSuspended: boolean; readonly status?: TestnetStatus } | undefined>
   /** Waits for a limited time until the nodes agree. After that, the steady-state phase of a run decides. */
   converged?(finalizing: boolean): Promise<void>
-  /** Ends this testnet and deletes its data. Another one that has taken its name stays. */
+  /** Stops this testnet and deletes its data. It leaves alone a newer testnet that has the same name. */
   stop(): Promise<void>
-  /** Lets it outlive this process. */
+  /** Lets the testnet outlive this process. */
   detach?(): void
   readonly local?: {
-    /** Its state root, and its state folder in that. */
+    /** `root` holds the state folders of testnets, and `folder` is the one of this testnet. */
     readonly root: string
     readonly folder: string
-    /** The file through which Prometheus finds the nodes. */
+    /** Prometheus finds the nodes through this file. */
     readonly metricsTargets: string
     /** Returns the present state of its nodes. */
     record(): TestnetRecord
-    /** Resolves with the cause when no process is left. */
+    /** Waits until no process of the testnet is left, and returns why it ended. */
     ended(): Promise<EndCause>
-    /** Returns how to continue from its data or delete them; undefined when there are none. */
+    /** Returns advice on how to continue from the testnet's data or delete it, or undefined if no data is left. */
     dataAdvice(): string | undefined
   }
 }
@@ -160,29 +178,48 @@ export interface PlanRequest {
   readonly document: ParsedDocument<ChaosExperiment>
   /** Paths in the experiment are relative to this file. */
   readonly file: string
-  /** The name of a testnet that exists, or one that will be started for the runs. The name in the experiment does not count. */
+  /**
+   * This is the name of an existing testnet, or a Testnet that will be started for the runs. It overrides the name in
+   * the experiment.
+   */
   readonly on: string | Testnet
 }
 
-/** A run that `plan` has returned. With a script, its faults are only the plan that bounds the run. */
+/**
+ * Describes a run that `plan` has returned. With a script, the experiment's faults are only a plan that bounds the run.
+ */
 export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
-  /** What `up` has started for the run. On this machine a private testnet cannot be found by its name. */
+  /**
+   * This is the testnet that `up` has started for the run. On this machine, a private testnet cannot be found by its
+   * name.
+   */
   readonly on?: StartedTestnet | undefined
   readonly script?: Script | undefined
-  /** A function of a test with the library. Only on this machine. */
+  /** A test that uses the library can pass its own workload function. It works only on this machine. */
   readonly ownWorkload?: WorkloadProgram | undefined
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
-  /** Returns the experiment that repeats the run, where that is not `experiment`: the faults of a script, with their times. */
+  /**
+   * Returns the experiment that repeats the run, if that differs from `experiment`. For a script, it has the faults
+   * that the script injected, with their times.
+   */
   readonly repeatedBy?: ((record: RunRecord) => ChaosExperiment) | undefined
-  /** With this, only a run for which it returns true leaves a folder, or one that cannot be judged. For thousands of runs. */
+  /**
+   * If this is set, a run writes a folder only if it returns true or the run cannot be judged. It is meant for commands
+   * with thousands of runs.
+   */
   readonly needsFolder?: ((verdict: Verdict) => boolean) | undefined
-  /** On this machine, no stage begins after which the run would not be over at this time, in milliseconds since the epoch. */
+  /** On this machine, a stage begins only if the run can still be over by this time, in epoch milliseconds. */
   readonly endsBy?: number | undefined
-  /** On this machine: the run is there to show the gaps, so none keeps it from beginning. */
+  /**
+   * Whether the run's purpose is to show its gaps, so that no gap makes the runner refuse it. It applies only on this
+   * machine.
+   */
   readonly showsGaps?: boolean
-  /** Whether the testnet is deleted after this run, so that a node may be ended for its stacks. */
+  /** Whether the testnet is deleted after this run. If so, Trellis may end a node to get its stacks. */
   readonly endsTestnet?: boolean | undefined
-  /** A trial of a search keeps the scene of its failure although it leaves no folder. */
+  /**
+   * Whether the run is a trial of a search. A trial keeps the evidence of its failure, although it writes no folder.
+   */
   readonly isTrial?: boolean
   /** Whether the folders of older runs stay, however many there are. */
   readonly keepsOlderRuns?: boolean
@@ -193,46 +230,59 @@ export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
     origin: RunOrigin,
     copy?: (line: string) => void,
   ) => JournalSink & { readonly paths: RunPaths | undefined }
-  /** The same for a runner in another process that has no secrets. Returns the function that appends its text. */
+  /**
+   * Opens the journal for a runner in another process, whose text has no secrets. Returns a function that appends text.
+   */
   readonly openJournalFile?: () => (text: string) => void
-  /** Puts the verdict so far of a soak into the run's folder, and returns that. `run` provides it too. */
+  /** Writes a soak test's verdict so far into the run's folder, and returns the folder. `run` provides this too. */
   readonly keepSoFar?: (recording: Recording) => Promise<string | undefined>
-  /** In a later round of a soak: how the one before has ended. */
+  /** In a later round of a soak test, this says how the previous round ended. */
   readonly previous?: PreviousRound | undefined
-  /** Where a copy of the record is stored. */
+  /** A copy of the record is written to this file. */
   readonly recordFile?: string | undefined
-  /** In the simulator all random choices follow from it. It is that of the testnet by default. */
+  /** In the simulator, all random choices derive from this seed. The default is the testnet's seed. */
   readonly seed?: string | undefined
-  /** A cluster needs the experiment without its defaults. */
+  /** This is the experiment without its defaults, which a cluster needs. */
   readonly written?: ExperimentFile['written']
-  /** With this, the experiment stays in the cluster under its own name. `replace` first deletes one of that name. */
+  /**
+   * If this is set, the experiment stays in the cluster under its own name. `replace` first deletes an experiment of
+   * that name.
+   */
   readonly keep?: { readonly replace: boolean; readonly detach: boolean }
-  /** When it aborts, neither a cluster nor the scene of a failure is waited for. */
+  /** When this signal aborts, the run stops waiting for the cluster, and stops collecting the evidence of a failure. */
   readonly force?: AbortSignal
 }
 
-/** What a run has left. `reported` is the world's own result: that of the operator, or that a simulation has crashed. */
+/**
+ * Holds what a run has produced. `reported` is the world's own result: the operator's verdict, or the failure of a
+ * simulation that has crashed.
+ */
 export type Recording = (
   | { readonly record: RunRecord; readonly reported?: Verdict | undefined }
   | { readonly record?: undefined; readonly reported: Verdict }
 ) & {
-  /** The journal of a runner in another process. It has no secrets. */
+  /** This is the journal of a runner in another process. It has no secrets. */
   readonly journal?: string | undefined
-  /** How long a run without a record took. */
+  /** For a run without a record, this is how long it took. */
   readonly seconds?: number
   readonly whyNoRecord?: string | undefined
   /**
-   * Returns the lines of all nodes for this run, merged by time and bounded (logs/merge.ts). It works as long as the driver is open and
-   * the testnet exists. The simulator runs the seed again for it.
+   * Returns the log lines of all nodes for this run, merged by time and bounded (logs/merge.ts). It works as long as
+   * the driver is open and the testnet exists. The simulator produces the logs by running the seed again.
    */
   readonly logs?: () => Promise<readonly LogLine[]>
-  /** Saves the data of the nodes after a failure, and returns the path of the file; undefined where there are none to save. */
+  /**
+   * Saves the data of the nodes after a failure. Returns the path of the file, or undefined if there is nothing to
+   * save.
+   */
   readonly saveData?: () => Promise<string | undefined>
-  /** Returns what the threads of the nodes are doing, if the verdict is about a hang. That may end them, so it comes last. */
+  /**
+   * Returns the stacks of the nodes' threads, if the verdict is about a hang. That may end the nodes, so call it last.
+   */
   readonly threads?: (verdict: Verdict) => Promise<readonly ThreadDump[]>
-  /** The tokens of the testnet and the secrets in its environment, which must stay out of the run's folder. */
+  /** These are the testnet's tokens and the secrets in its environment. They must not appear in the run's folder. */
   readonly secrets?: readonly string[]
-  /** The folder to which the paths in the testnet are relative; absent where they are not those of this machine. */
+  /** The paths in the testnet are relative to this folder. It is absent if they are not paths of this machine. */
   readonly testnetFolder?: string
   /** Frees the testnet for the next run. */
   close?(): void | Promise<void>
@@ -249,9 +299,9 @@ interface FinishedRun {
 
 interface AbortedExperiment {
   readonly name: string
-  /** On this machine its testnet can name it too. */
+  /** On this machine, this is the experiment's testnet, by whose name it can also be aborted. */
   readonly testnet?: string
-  /** Its status, if it ended by itself before the abort reached it. */
+  /** This is the experiment's status, if it ended by itself before the abort reached it. */
   readonly ended?: { readonly phase?: string | undefined; readonly message?: string | undefined }
 }
 
@@ -263,26 +313,26 @@ interface DownRequest {
 
 interface EndedTestnet {
   readonly name: string
-  /** The other testnets of its file, which have ended with it. */
+  /** These are the other testnets of the same file, which have ended with this one. */
   readonly others?: readonly string[]
-  /** The folder in which its data is kept. */
+  /** If the testnet's data is kept, it is in this folder. */
   readonly keptIn?: string
-  /** Whether its nodes run on, because Trellis did not start them. */
+  /** Whether the nodes keep running, because Trellis did not start them. */
   readonly isDetached?: boolean
-  /** How many node processes had lost their supervisor. */
+  /** This many node processes had lost their supervisor. */
   readonly orphans: number
 }
 
 export interface DumpSource {
   readonly name: string
-  /** Undefined when its record is lost. */
+  /** This is undefined if the testnet's record is lost. */
   readonly testnet: Testnet | undefined
-  /** The files that only this world has, by their path. Each function returns text, plain data or nothing. */
+  /** These are the files that only this world has, by their path. Each function returns text, plain data or nothing. */
   readonly files: Record<string, () => unknown>
 }
 
 interface RestartRequest {
-  /** Undefined means the only one. */
+  /** If this is undefined, the request is for the only testnet. */
   readonly testnet: string | undefined
   readonly node: string
   /** Whether to delete the node's data first. */
@@ -292,17 +342,20 @@ interface RestartRequest {
 }
 
 export interface LogRequest extends LogSelection {
-  /** Undefined means the only one. */
+  /** If this is undefined, the request is for the only testnet. */
   readonly testnet: string | undefined
-  /** Undefined means all nodes. */
+  /** If this is undefined, the request is for all nodes. */
   readonly node: string | undefined
   readonly follow: boolean
 }
 
-/** Takes lines in the order of their times. There may be none. */
+/** Receives log lines in the order of their times. The list may be empty. */
 export type OnLines = (lines: readonly LogLine[]) => void
 
-/** Actions on experiments that outlive the caller. Each returns a sentence about what was done, or throws the reason. */
+/**
+ * Starts and aborts experiments that outlive the caller. `start` and `abort` return a sentence about what they did, or
+ * throw the reason why they could not.
+ */
 export interface ExperimentControl {
   abort(testnet: string, experiment: string): Promise<string>
   start(testnet: string, file: string): Promise<string>
@@ -317,7 +370,7 @@ export interface NodeResponse {
 }
 
 export interface BrowserAccess {
-  /** Over which a browser can connect to the nodes, the preferred first. */
+  /** Returns the transports over which a browser can connect to the nodes, the preferred one first. */
   transports(testnet: string): readonly BrowserTransport[]
   /** Makes the node accept browsers, and returns the address to dial. */
   listen(testnet: string, node: string, transport: BrowserTransport, signal: AbortSignal): Promise<string>

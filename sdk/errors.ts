@@ -1,10 +1,10 @@
-// The errors of requests that cannot be carried out. Each says what was wrong, and the fix.
+// Defines the errors of requests that cannot be carried out. Each says what was wrong, and how to fix it.
 import type { ErrorCode } from './library/error.ts'
 
-/** A usage error: what was wrong, and the fix. */
+/** The user has asked for something that cannot be done. The message says what was wrong, and `fix` what to do. */
 export class UsageError extends Error {
   readonly fix: string
-  /** The code for users of the library. */
+  /** Users of the library get this code. */
   readonly code: ErrorCode
   constructor(message: string, fix: string, code: ErrorCode = 'refused') {
     super(message)
@@ -17,7 +17,7 @@ export class UsageError extends Error {
 /** A portable experiment needs something that the testnet or its chain lacks. */
 export class UnfitError extends UsageError {
   override readonly name = 'UnfitError'
-  /** The sentence about the chain. */
+  /** This sentence says what the chain lacks. */
   readonly reason: string
   constructor(experiment: string, testnet: string, reason: string, fix = 'choose another experiment or testnet') {
     super(`${experiment} does not fit ${testnet}: ${reason}`, fix)
@@ -25,7 +25,10 @@ export class UnfitError extends UsageError {
   }
 }
 
-/** Ctrl-C or a signal before there was a result. `fix` says what keeps running without the command, and how to end it. */
+/**
+ * Ctrl-C or a signal came before there was a result. `fix` says what keeps running without the command, and how to end
+ * it.
+ */
 export class InterruptedError extends UsageError {
   override readonly name = 'InterruptedError'
   override readonly code = 'interrupted'

@@ -1,4 +1,5 @@
-// The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
+// Plans an experiment on its testnet. Before the first run begins, it computes what each run will do and what is wrong
+// with it.
 
 import { lacksOfHost } from '../api/control/host-faults.ts'
 import { isOfTestnet } from '../api/experiment/vary.ts'
@@ -17,6 +18,7 @@ import type { IntendedRun } from '../chaos/model/intended-run.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
 import { findGapObstacles, lacksWithoutWatch } from '../chaos/verdict/foresight.ts'
+import { required } from '../foundation/required.ts'
 import { listed } from '../foundation/text/listed.ts'
 import { unsupportedHere } from '../local/start/program.ts'
 import { lacksOf, type WorldName } from '../testnet/experiments/abilities.ts'
@@ -32,14 +34,14 @@ import { assertAlone, refuse } from './documents.ts'
 import { UnfitError, UsageError } from './errors.ts'
 import { unusedFieldsText } from './model/unused-fields.ts'
 
-/** A transaction beside its payload: sender, recipient, amount, nonce and signature. */
+/** A transaction has this many bytes beside its payload, for the sender, recipient, amount, nonce and signature. */
 const TRANSACTION_BYTES = 180
 
 const CHOOSE_AMONG_SEVERAL =
   'choose another experiment, or another Testnet of the file: move that to the top, or start the file with `trellis up` and write `--on NAME`'
 
-/** Returns a warning that names the limits which a portable experiment has lost on this chain, if there are any. */
-function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): Warning[] {
+/** Returns a warning if some limits of a portable experiment are left out on this chain. */
+function droppedLimitWarnings({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): Warning[] {
   const names: string[] = (spec.limits ?? [])
     .filter(({ figure, during }) => !limits.some(kept => kept.figure === figure && kept.during === during))
     .map(({ figure }) => figure)
@@ -49,7 +51,7 @@ function leftOut({ spec }: ChaosExperiment, { limits = [], heal }: Experiment): 
 }
 
 /** Returns a warning if a fault would delete or damage the data of nodes whose part of a shared volume is unknown. */
-function onSharedVolumes({ compiled }: IntendedRun, { spec }: Testnet): Warning[] {
+function sharedVolumeWarnings({ compiled }: IntendedRun, { spec }: Testnet): Warning[] {
   const destructive = compiled.filter(({ traits }) => traits.loses === 'chain' || traits.loses === 'integrity')
   const hit = new Set(destructive.flatMap(({ targets }) => targets))
   const sharing = spec.groups.flatMap(({ nodes = [] }) => nodes).filter(node => node.sharedPath && hit.has(node.name))
@@ -60,8 +62,8 @@ function onSharedVolumes({ compiled }: IntendedRun, { spec }: Testnet): Warning[
   return [{ fatal: false, text: `${problem}; ${fix}` }]
 }
 
-/** On one machine, `up` reports the fields of the Testnet. */
-function unused(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTest): Warning[] {
+/** Warns about fields that have no effect in this world. On this machine, `up` already reports those of the Testnet. */
+function unusedFieldWarnings(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTest): Warning[] {
   if (world === 'cluster') return []
   const texts =
     world === 'local'
@@ -70,29 +72,35 @@ function unused(experiment: ChaosExperiment, { testnet, world }: TestnetUnderTes
   return texts.flatMap(text => (text ? { fatal: false, text } : []))
 }
 
-/** A warning ends with advice on how to change the experiment, which is of no use to somebody who only runs it. */
+/**
+ * Cuts off the advice at the end of a warning. It tells how to change the experiment, which does not help a user who
+ * only runs it.
+ */
 const withoutAdvice = ({ text }: Warning): string => text.replace(/[:;] (?:[^:;`]|`[^`]*`)*$/, '')
 
 export interface TestnetUnderTest {
   readonly testnet: Testnet
   readonly world: WorldName
-  /** Absent when it is started for the runs. `endsAt` is the end of its ttl, in milliseconds since the epoch. */
+  /** This is absent if the testnet is started for the runs. `endsAt` is the end of its ttl, in epoch milliseconds. */
   readonly running?: { readonly endsAt?: number | undefined }
 }
 
-/** @throws UsageError when the experiment would end before it begins */
+/** Throws a UsageError if the experiment has `abort: true`, and so would end before it begins. */
 export function assertNotAborted({ metadata, spec }: ChaosExperiment): void {
   if (spec.abort)
     throw new UsageError(`${metadata.name} has \`abort: true\`, which ends it before it begins`, 'remove that line')
 }
 
 export interface PlannedRun extends MatrixRun {
-  /** The same object for runs that share a testnet. */
+  /** Runs that share a testnet have the same object here. */
   readonly testnet: Testnet
   readonly plan: ExperimentPlan
 }
 
-/** The runs of the experiment on that testnet, even if it names another. Throws InputError or UnfitError when one does not fit. */
+/**
+ * Plans the runs of the experiment on the given testnet, even if the experiment names another.
+ * @throws InputError or UnfitError if a run does not fit
+ */
 export function planRuns(
   document: ParsedDocument<ChaosExperiment>,
   place: TestnetUnderTest,
@@ -104,7 +112,8 @@ export function planRuns(
   const experiment = { ...value, spec: { ...value.spec, testnet: chosen.metadata.name } }
   if (place.running) refuse(document, checkShared(experiment))
   const planned: PlannedRun[] = []
-  // How long the faults of earlier runs on the same testnet last: its ttl is at least that much shorter.
+  // This sums up how long the faults of earlier runs on the same testnet last. They use up at least that much of its
+  // ttl.
   let spentMs = 0
   const misfits: Misfit[] = []
   const violations = violationsInRuns(experiment, run => {
@@ -112,9 +121,9 @@ export function planRuns(
     if ('violations' in varied) return varied.violations
     const parts = experimentParts(run.experiment, varied.value)
     const violations = parts.flatMap(part => {
-      const own = checkPart(part, place.world)
-      if (value.spec.portable) misfits.push(...own.map(({ message }) => ({ part, reason: message })))
-      return own
+      const partViolations = checkPart(part, place.world)
+      if (value.spec.portable) misfits.push(...partViolations.map(({ message }) => ({ part, reason: message })))
+      return partViolations
     })
     if (violations.length > 0) return violations
     const beginsAt = now + (run.assignments.some(isOfTestnet) ? 0 : spentMs)
@@ -135,7 +144,9 @@ export function planRuns(
   return planned
 }
 
-/** A refusal takes the place of the plan, so it must also name what the plan would have shown as errors. */
+/**
+ * Turns the plans' fatal warnings into violations. A refusal is shown in place of the plan, so it must name them too.
+ */
 function obstaclesAsViolations(planned: readonly PlannedRun[]): RuleViolation[] {
   const fatal = planned.flatMap(({ plan }) => plan.warnings).filter(({ fatal }) => fatal)
   const byText = new Map(fatal.map(warning => [warning.text, warning]))
@@ -143,8 +154,9 @@ function obstaclesAsViolations(planned: readonly PlannedRun[]): RuleViolation[] 
 }
 
 /**
- * Returns the testnets with the one first that the experiment is about. A portable experiment is written for any testnet, so it takes
- * the first if it names none of them. @throws InputError
+ * Reorders the testnets, so that the one that the experiment names comes first. A portable experiment is written for
+ * any testnet, so if it names none of them, the order stays.
+ * @throws InputError
  */
 function chooseFirst(document: ParsedDocument<ChaosExperiment>, testnet: Testnet): Testnet {
   const { spec } = document.value
@@ -196,13 +208,14 @@ function planPart(
   const { experiment, testnet: facts } = run
   const around = surroundingsOf(testnet, facts, endOf(place, testnet, now), beginsAt)
   const ofMachine = machineLacks(testnet, place.world)
-  // A testnet that is started for the run gets the watch, and a simulated disk needs none.
+  // A testnet that is started for the run gets `watchWrites` by default, and a simulated disk does not need it.
   const isWatched = place.world === 'simulated' || (testnet.spec.chaos?.watchWrites ?? !place.running)
   const lacksOfNode = (node: string) => ({ ...(!isWatched && lacksWithoutWatch(facts, node)), ...ofMachine?.(node) })
   const plan = planExperiment(experiment, facts, { ...around, lacksOf: lacksOfNode })
-  // A folder passes without its unfit experiments, so a gap that nobody has accepted must not make one unfit.
+  // A gap that the user has not accepted is an error, and does not make the experiment unfit. Otherwise a folder would
+  // skip the experiment and pass.
   const gaps = findGapObstacles(run).map(gap => ({ fatal: true, ...gap }))
-  // What the chain need not survive is known only once its file has closed such a gap.
+  // Until the file closes such a gap, it is unknown which faults the chain must survive.
   const isFitOpen = facts.survivesCrash === 'unknown' && gaps.length > 0
   const unfitReasons = written.spec.portable
     ? findUnfitReasons(plan, isFitOpen ? undefined : whyUnfit(experiment, testnet))
@@ -210,9 +223,9 @@ function planPart(
   const warnings = [
     ...plan.warnings,
     ...gaps,
-    ...onSharedVolumes(run, testnet),
-    ...leftOut(part.experiment, experiment),
-    ...unused(part.experiment, place),
+    ...sharedVolumeWarnings(run, testnet),
+    ...droppedLimitWarnings(part.experiment, experiment),
+    ...unusedFieldWarnings(part.experiment, place),
   ]
   const soak = written.spec.soak && { soak: describeSoak({ ...part, world: place.world }, now) }
   return { plan: { ...plan, ...soak, warnings }, unfitReasons }
@@ -220,12 +233,16 @@ function planPart(
 
 /** Returns the plan of the whole run, in which each fault is described by the testnet that it hits. */
 function joinPlans(parts: readonly (ExperimentPart & { readonly plan: ExperimentPlan })[]): ExperimentPlan {
-  const first = parts[0]!
+  const first = required(parts[0], 'the first testnet of the run')
   if (first.others.length === 0) return first.plan
   const plans = parts.map(({ plan }) => plan)
   const faults = first.experiment.spec.faults.map((fault, index) => {
     const { plan } = parts.find(({ ownFaults }) => ownFaults.includes(fault)) ?? first
-    return { ...plan.faults[index]!, testnet: plan.testnet, finality: plan.finality }
+    return {
+      ...required(plan.faults[index], 'the planned fault', fault.name),
+      testnet: plan.testnet,
+      finality: plan.finality,
+    }
   })
   const warnings = plans.flatMap(plan =>
     plan.warnings.map(each => ({ ...each, text: `${plan.testnet}: ${each.text}` })),
@@ -237,7 +254,7 @@ function joinPlans(parts: readonly (ExperimentPart & { readonly plan: Experiment
   return { ...first.plan, testnet, faults, payers, warnings, longestMs, ...(heal && { heal }) }
 }
 
-/** When its ttl is over, milliseconds since the epoch; undefined when it has none. */
+/** Returns when the testnet's ttl expires, in epoch milliseconds, or undefined if it has no ttl. */
 function endOf(place: TestnetUnderTest, { spec: { ttl } }: Testnet, now: number): number | undefined {
   if (place.running) return place.running.endsAt
   return ttl === undefined ? undefined : now + milliseconds(ttl)
@@ -249,7 +266,7 @@ export function surroundingsOf(
   endsAt: number | undefined,
   now: number,
 ): TestnetOutlook {
-  const { rate, modestRate, payloadBytes, whyNoSending } = load!
+  const { rate, modestRate, payloadBytes, whyNoSending } = required(load, 'the load of the testnet')
   return {
     loadBytes: whyNoSending ? 0 : (rate ?? modestRate) * (payloadBytes + TRANSACTION_BYTES),
     hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',

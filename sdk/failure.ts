@@ -8,9 +8,9 @@ import type { ErrorCode } from './library/error.ts'
 
 export interface Failure {
   readonly code: ErrorCode
-  /** What was wrong, where, and the fix: one sentence for each problem. */
+  /** There is one sentence for each problem. It says what was wrong, where, and how to fix it. */
   readonly problems: readonly string[]
-  /** Lines of evidence, such as the end of a log. */
+  /** These lines are evidence, such as the end of a log. */
   readonly detail: readonly string[]
 }
 
@@ -21,7 +21,7 @@ const localCodes: Partial<Record<LocalErrorCode, ErrorCode>> = {
   interrupted: 'interrupted',
 }
 
-/** Explains an error. An unexpected one keeps its stack, for a bug report. */
+/** Explains an error. An unexpected error keeps its stack, for a bug report. */
 export function describeFailure(error: unknown): Failure {
   if (error instanceof SeveralRefusals)
     return failure('refused', [...new Set(error.errors.flatMap(each => describeFailure(each).problems))])

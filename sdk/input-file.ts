@@ -6,7 +6,7 @@ import { UsageError } from './errors.ts'
 /** UTF-8 takes at most four bytes a character. */
 const MAX_BYTES = MAX_INPUT_CHARS * 4
 
-/** The text of a file; `-` reads standard input. Throws UsageError. */
+/** Returns the text of a file, or of standard input for `-`. @throws UsageError */
 export function readInput(file: string): string {
   let fd: number | undefined
   try {

@@ -1,4 +1,5 @@
-// Ctrl-C, SIGTERM and a closed terminal as abort signals: `stop` with the first, which ends in order, `force` with the second.
+// Turns Ctrl-C, SIGTERM and a closed terminal into abort signals. The first one aborts `stop`, which asks for an
+// orderly end. The second one aborts `force`.
 
 import { InterruptedError } from './errors.ts'
 
@@ -11,7 +12,7 @@ export interface Interrupts {
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** One Ctrl-C may arrive twice: from the terminal, and forwarded by the parent process. */
-const SAME_MS = 500
+const SAME_INTERRUPT_MS = 500
 
 export function listenForInterrupts(onFirst: () => void = () => {}): Interrupts {
   const stop = new AbortController()
@@ -19,7 +20,7 @@ export function listenForInterrupts(onFirst: () => void = () => {}): Interrupts 
   let firstAt = 0
   const listener = (): void => {
     if (stop.signal.aborted) {
-      if (performance.now() - firstAt > SAME_MS) force.abort()
+      if (performance.now() - firstAt > SAME_INTERRUPT_MS) force.abort()
       return
     }
     firstAt = performance.now()

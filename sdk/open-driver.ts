@@ -5,7 +5,11 @@ import type { HostSettings } from './library/protocol.ts'
 import { localDriver } from './local/driver.ts'
 import { PROGRAM } from './program-names.ts'
 
-/** Returns the driver of the cluster, in the namespace of the document, or else that of this machine with this state root. @throws UsageError */
+/**
+ * Returns the driver of the chosen cluster, in the document's namespace. Without a cluster it returns the driver of
+ * this machine, with `root` as its state root.
+ * @throws UsageError
+ */
 export async function openDriver(
   { cluster: choice }: Pick<HostSettings, 'cluster'>,
   document: { readonly metadata: { readonly namespace?: string | undefined } },

@@ -3,14 +3,17 @@ import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { fromSystemError } from '../local/errors.ts'
 import { UsageError } from './errors.ts'
 
-/** Throws now what writing the file would throw after a long run. It leaves the file as it was. */
+/**
+ * Checks that the file can be written, so that the error comes now and not after a long run. It leaves the file as it
+ * was.
+ */
 export function assertWritable(file: string): void {
   const known = existsSync(file)
   attempt(file, () => closeSync(openSync(file, 'a')))
   if (!known) rmSync(file, { force: true })
 }
 
-/** @throws LocalError, UsageError */
+/** Writes the file, and explains a failure with a fix. @throws LocalError, UsageError */
 export const writeReport = (file: string, text: string): void => attempt(file, () => writeFileSync(file, text))
 
 function attempt(file: string, write: () => unknown): void {

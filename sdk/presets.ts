@@ -12,15 +12,16 @@ import { type Kind, parseDocuments } from '../api/parsing/parse.ts'
 import { isPresetFile, type PresetFile, presetFiles } from '../api/testnet/protocols.ts'
 import type { Testnet } from '../api/testnet/testnet.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
+import { required } from '../foundation/required.ts'
 import { withContractFiles } from './contract-files.ts'
 import { readInput } from './input-file.ts'
 import { shownPath } from './shown-path.ts'
 
-/** The preset in a package or a folder. */
+/** A package or a folder has its preset in a file of this name. */
 const PRESET_FILE = 'trellis-preset.yaml'
-/** Presets that build on each other. More are a cycle. */
+/** At most this many presets may build on each other. A longer chain is taken for a cycle. */
 const MAX_LAYERS = 8
-/** The fields of a client that hold commands or their words. */
+/** These fields of a client hold commands or their arguments. */
 const commandFields = new Set([
   'args',
   'exec',
@@ -38,7 +39,7 @@ const commandFields = new Set([
   ...validatorChanges,
 ])
 
-/** Returns the kind Testnet for this file, to which the paths of presets and contracts are relative. */
+/** Returns the `Kind` that parses the Testnets of this file. It resolves presets and contracts relative to the file. */
 export const testnetKindIn = (file: string): Kind<Testnet> => ({
   ...testnetKind,
   resolve: plain =>
@@ -52,8 +53,8 @@ export const testnetKindIn = (file: string): Kind<Testnet> => ({
 export const presetSends = (name: PresetFile): boolean => sendsTransactions(execOf(name))
 
 /**
- * Returns the settings without those that come unchanged from a preset file of Trellis. A valid Testnet no longer names such a
- * preset, so it is recognized by its command.
+ * Returns the settings without those that come unchanged from one of Trellis' preset files. A parsed Testnet no longer
+ * names such a preset, so this recognizes it by its command.
  */
 export function withoutOurPreset(exec: ExecSettings): ExecSettings {
   const preset = exec.command && presetFiles.map(execOf).find(({ command }) => isDeepStrictEqual(command, exec.command))
@@ -67,7 +68,11 @@ function execOf(name: PresetFile): ExecSettings {
   return execSettings.parse(client.exec)
 }
 
-/** `base`: the folder of the file that names the preset. `home`: that of the testnet. @throws InputError, UsageError */
+/**
+ * Reads a preset and those that it builds on. `base` is the folder of the file that names the preset, and `home` is the
+ * testnet's folder.
+ * @throws InputError, UsageError
+ */
 function readPreset(from: string, base: string, home: string, depth: number): ReturnType<PresetReader> {
   if (depth > MAX_LAYERS)
     return { message: `more than ${MAX_LAYERS} presets build on each other`, fix: 'remove the cycle' }
@@ -78,7 +83,7 @@ function readPreset(from: string, base: string, home: string, depth: number): Re
     throw new InputError([
       second.problem({ path: ['kind'], message: 'is a second Preset', fix: 'put each into a separate file' }),
     ])
-  const { value, problem } = document!
+  const { value, problem } = required(document, 'the document in', file)
   const next = splitClient(value.spec.client)
   const client = withPathsFrom(next?.rest ?? value.spec.client, dirname(file), home) as PresetLayer['client']
   const variations = withClientPaths(value.spec.variations, dirname(file), home) as PresetLayer['variations']
@@ -106,14 +111,17 @@ function findPreset(from: string, base: string): string | Exclude<ReturnType<Pre
     : { message: `${shownPath(file)} does not exist`, fix: 'name a file of `kind: Preset`' }
 }
 
-/** Looks where Node.js would, but ignores `exports`, which lists code. */
+/** Looks for a package where Node.js would. It ignores `exports`, which lists only code. */
 function findInPackages(name: string, folder: string): string | undefined {
   const path = join(folder, 'node_modules', name)
   if (existsSync(path)) return path
   return dirname(folder) === folder ? undefined : findInPackages(name, dirname(folder))
 }
 
-/** Returns a client whose words with `./` or `../`, which are relative to `folder`, lead from `home` to the same files. */
+/**
+ * Rewrites the words of commands that begin with `./` or `../`. They were relative to `folder`, and become relative to
+ * `home`.
+ */
 function withPathsFrom(part: unknown, folder: string, home: string): unknown {
   if (Array.isArray(part)) return part.map(each => withPathsFrom(each, folder, home))
   if (typeof part === 'object' && part !== null)
@@ -128,7 +136,7 @@ function withPathsFrom(part: unknown, folder: string, home: string): unknown {
   return path.startsWith('../') ? path : `./${path}`
 }
 
-/** Does the same for each `client` in the variations. */
+/** Applies `withPathsFrom` to each `client` in the variations. */
 function withClientPaths(part: unknown, folder: string, home: string): unknown {
   if (typeof part !== 'object' || part === null || Array.isArray(part)) return part
   return Object.fromEntries(

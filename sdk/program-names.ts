@@ -1,4 +1,4 @@
-// The two names of the command, for messages that say what to run next.
+// The command has these two names. Messages use them to say what to run next.
 
 export const PROGRAM = 'trellis'
 export const PLUGIN = 'kubectl trellis'

@@ -1,4 +1,4 @@
-// Reads and writes the files with the record of a run. They may be longer than a string can be.
+// Reads and writes files with the record of a run. Such a file may be longer than the longest string.
 
 import { closeSync, openSync, readSync, writeFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
@@ -8,7 +8,7 @@ import { isJournal, JournalReader } from '../chaos/journal/lines.ts'
 import { RecordVersionError, type RunRecord } from '../chaos/journal/record.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { recordTexts } from '../chaos/journal/record-pieces.ts'
-import { runJson } from '../chaos/report/json.ts'
+import { runJson } from '../chaos/report/formats/json.ts'
 import { UsageError } from './errors.ts'
 
 const PIECE_BYTES = 4 * 1_024 ** 2
@@ -37,7 +37,7 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
       else document += text
     }
     const record = journal?.finish() ?? parseRunRecord(document)
-    // The journal knows no faults, so an unknown one is refused here.
+    // The journal's reader does not know the kinds of fault, so an unknown kind is refused here.
     for (const { action } of record.experiment.faults) faultTypeOf(action)
     return record
   } catch (error) {
@@ -50,7 +50,7 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
   }
 }
 
-/** How long a run took. */
+/** Returns how long a run took, from its first phase to its last. */
 export function secondsOf(phases: readonly { readonly at: number }[]): number {
   const first = phases[0]
   const last = phases.at(-1)
@@ -80,7 +80,7 @@ function* readOutput(file: string): Generator<string> {
 }
 
 /** Returns the file of one of several runs: `run.json` of the third run is `run-3.json`. */
-export function numbered(file: string, number: number): string {
+export function numberedFile(file: string, number: number): string {
   const { dir, name, ext } = parse(file)
   return join(dir, `${name}-${number}${ext}`)
 }

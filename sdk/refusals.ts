@@ -28,7 +28,7 @@ export function assertRunnable(runs: readonly PlannedRun[], prefix = ''): void {
     throw new UsageError(lines.map(line => prefix + line).join('\n'), 'see `trellis plan EXPERIMENT`')
 }
 
-/** Returns the result for each input, in turn. It goes on after one that is refused, and then throws all refusals together. */
+/** Maps the inputs one after another. It goes on after an input is refused, and then throws all refusals together. */
 export async function mapOrRefuseAll<T, R>(inputs: readonly T[], use: (input: T) => R | Promise<R>): Promise<R[]> {
   const results: R[] = []
   const refusals: Error[] = []
@@ -46,7 +46,10 @@ export async function mapOrRefuseAll<T, R>(inputs: readonly T[], use: (input: T)
   return results
 }
 
-/** Throws UsageError if a testnet of the file exists, which a temporary one would change and then delete. */
+/**
+ * Throws a UsageError if a testnet of the file already exists, because a temporary testnet would change and then delete
+ * it.
+ */
 export async function assertFreeNames(
   driver: Pick<Driver, 'reports'>,
   testnet: Testnet,

@@ -1,6 +1,6 @@
 import { INSTEAD_OF_VARY } from '../api/experiment/variations.ts'
 
-/** What to use in place of each option of the library that was removed. The command's flags had the same names. */
+/** Says what to use in place of each removed option of the library. The command's flags had the same names. */
 export const removedOptions: ReadonlyMap<string, string> = new Map([
   ['vary', INSTEAD_OF_VARY],
   [

@@ -1,4 +1,5 @@
-// One run of an experiment, in any world: the driver records it, its journal goes into the run's folder, and only then it is judged.
+// Runs one experiment, in any world. The driver records the run, its journal goes into the run's folder, and only then
+// is it judged.
 
 import type { LogLine } from '../api/observing/log-line.ts'
 import { type Verdict, worst } from '../api/results/verdict.ts'
@@ -17,16 +18,16 @@ export interface RunResult extends KeptEvidence, Pick<Recording, 'whyNoRecord'> 
 
 /** The result of a run that has just ended. It has no secrets. Its functions work as long as the testnet and the driver exist. */
 export interface EndedRun extends RunResult {
-  /** Returns the lines of all nodes, also where `logs` is absent. */
+  /** Returns the log lines of all nodes, even if `logs` is absent. */
   readLogs(): Promise<readonly LogLine[]>
   /** Replaces the verdict in the folder, as when a check of the user has failed. */
   revise(verdict: Verdict): Promise<KeptEvidence>
 }
 
 /**
- * Runs one experiment, leaves its folder and returns its verdict. When the signal aborts, it lifts the faults and judges what
- * was recorded.
- * @throws what the driver throws when the run cannot begin, and as `concludeRun`
+ * Runs one experiment, writes its folder and returns its verdict. When the signal aborts, it lifts the faults and
+ * judges what was recorded.
+ * @throws whatever the driver throws if the run cannot begin, and the errors of `concludeRun`
  */
 export async function run(
   driver: Pick<RunDriver, 'runsFolder' | 'record'>,
@@ -53,7 +54,10 @@ export async function run(
   }
 }
 
-/** Judges a recording, and leaves its folder in `root`. @throws UsageError `internal` when the judge throws; it names the folder */
+/**
+ * Judges a recording, and writes its folder in `root`.
+ * @throws UsageError with the code `internal` if the judge throws; its message names the folder
+ */
 export async function concludeRun(
   root: string,
   request: RunRequest,
@@ -102,7 +106,7 @@ export function judgeRecording(recording: Recording, progress: StepListener): Ru
   return { record, verdict: worseOf(judge(record), reported, progress), seconds: secondsOf(record.phases) }
 }
 
-/** Writes the file of `--record`. A full disk must not cost the verdict, so a failure is only reported. */
+/** Writes the file of `--record`. An error is only printed, so that the verdict is shown even if the disk is full. */
 export function storeRecord(record: RunRecord, file: string, progress: StepListener): void {
   try {
     writeRun(file, record)
@@ -111,7 +115,10 @@ export function storeRecord(record: RunRecord, file: string, progress: StepListe
   }
 }
 
-/** The operator's runner has judged the record too. It may be of another version. */
+/**
+ * Returns the worse of two verdicts. They can differ, because the operator's runner has judged the record too, and may
+ * be of another version.
+ */
 export function worseOf(verdict: Verdict, reported: Verdict | undefined, progress: StepListener): Verdict {
   if (!reported || reported.result === verdict.result) return verdict
   const said = reported.result.replace(/^./, letter => letter.toUpperCase())

@@ -1,5 +1,5 @@
-// The side of a scripted experiment that gives the orders: holds the state that the runner follows (chaos/experiment/script.ts), and learns
-// from the runner's reports when an order is carried out.
+// The controlling side of a scripted experiment. It holds the state that the runner follows
+// (chaos/experiment/script.ts), and learns from the runner's reports when a fault is in force or over.
 import { EventEmitter, once } from 'node:events'
 import type { FaultSpec } from '../chaos/experiment/schema.ts'
 import type { ScriptState } from '../chaos/experiment/script.ts'
@@ -8,7 +8,7 @@ export class Script {
   #state: ScriptState
   readonly #inForce = new Set<string>()
   readonly #over = new Set<string>()
-  /** The nodes that the runner has picked, by fault. */
+  /** Holds the nodes that the runner has picked, by the name of the fault. */
   readonly picked = new Map<string, string[]>()
   readonly #reports = new EventEmitter().setMaxListeners(0)
 
@@ -16,7 +16,7 @@ export class Script {
     this.#state = { faults: [first], limits, lifted: [], isComplete: false }
   }
 
-  /** A new object after each change. */
+  /** Returns the state, which is a new object after each change. */
   get state(): ScriptState {
     return this.#state
   }
@@ -33,7 +33,7 @@ export class Script {
     this.#state = { ...this.#state, isComplete: true }
   }
 
-  /** Takes the runner's report on a fault that all its targets have, or have had. */
+  /** Takes the runner's report that a fault is in force on all its targets, or is over. */
   report(
     name: string,
     { isOver, picked }: { readonly isOver: boolean; readonly picked?: readonly string[] | undefined },

@@ -1,22 +1,25 @@
-// Reads the files beside a Testnet's file that its commands need into `spec.scripts`, for pods and containers.
+// Copies the files that a Testnet's commands need into `spec.scripts`, so that pods and containers get them.
+
 import { isUtf8 } from 'node:buffer'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { pathWordsOf } from '../api/check/clients/scripts.ts'
 import { isAmongScripts, MAX_SCRIPTS, MAX_SCRIPTS_BYTES, type ShippedScript } from '../api/testnet/scripts.ts'
 import { linkedTestnets, orderTestnets, testnetsIn } from '../api/testnet/several-testnets.ts'
+import { required } from '../foundation/required.ts'
 import { withBridgeServices } from '../testnet/services.ts'
 import type { TestnetFile } from './documents.ts'
 import { UsageError } from './errors.ts'
 import { shownPath } from './shown-path.ts'
 
-/** A relative path after `import`, `from`, `require` or `new URL` in JavaScript or TypeScript. */
+/** Matches a relative path after `import`, `from`, `require` or `new URL` in JavaScript or TypeScript. */
 const LOADED_PATH = /\b(?:import|from|require|URL)[\s(]*["'`](\.\.?\/[^"'`\n]*)["'`]/g
 const INTO_IMAGE = 'put it into the image, and write its name or its absolute path there'
 
 /**
- * Returns the Testnet as written, with the files and folders that its commands and `spec.scripts` name, and the files that those load.
- * @throws UsageError for one that is missing, too large, or no text
+ * Returns the Testnet as written, with the files and folders that its commands and `spec.scripts` name, and the files
+ * that those load.
+ * @throws UsageError for a file that is missing, too large, or not text
  */
 export function withScripts(
   { testnet: { spec }, written }: TestnetFile,
@@ -29,7 +32,7 @@ export function withScripts(
   const seen = new Set(inline.map(({ path }) => resolve(home, path)))
   let bytes = inline.reduce((sum, { text = '' }) => sum + Buffer.byteLength(text), 0)
 
-  /** `named`: the path in the Testnet for which this one is needed. */
+  /** Adds a file or a folder. `named` is the path in the Testnet because of which it is needed. */
   function add(path: string, named: string, isNeeded: boolean, entersFolders = true): void {
     if (seen.has(path)) return
     const refuse = (why: string, fix = INTO_IMAGE) =>
@@ -77,11 +80,21 @@ export function documentsForCluster({ testnet, written }: TestnetFile, file: str
       'give both the same namespace, and link them with `uses`, `dependsOn` or `bridges`',
     )
   return orderTestnets(all).order.map(name => {
-    const own = all.find(each => each.metadata.name === name)!
-    const plain = testnet.others ? testnetsIn(written).find(each => each.metadata.name === name)! : written
+    const member = required(
+      all.find(each => each.metadata.name === name),
+      'the testnet',
+      name,
+    )
+    const plain = testnet.others
+      ? required(
+          testnetsIn(written).find(each => each.metadata.name === name),
+          'the written testnet',
+          name,
+        )
+      : written
     return {
-      testnet: own,
-      written: withScripts({ testnet: { ...own, spec: withBridgeServices(own.spec) }, written: plain }, file),
+      testnet: member,
+      written: withScripts({ testnet: { ...member, spec: withBridgeServices(member.spec) }, written: plain }, file),
     }
   })
 }
@@ -90,7 +103,7 @@ function statsOf(path: string) {
   try {
     return statSync(path)
   } catch {
-    // It is missing, below a file, or behind a loop of links.
+    // The path is missing, leads through a file, or has a loop of links.
     return undefined
   }
 }

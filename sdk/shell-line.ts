@@ -1,20 +1,20 @@
-// Command lines for `sh`: run and printed in the same form.
+// Builds and runs command lines for `sh`. A line is printed in the same form in which it is run.
 import { spawn } from 'node:child_process'
 import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { UsageError } from './errors.ts'
 
-/** Lines of a failed command that its error quotes. */
+/** The error of a failed command quotes this many lines. */
 const QUOTED_LINES = 5
-/** These would push the message of an error out of the quote. */
+/** Stack frames are skipped, because they would push the error's message out of the quoted lines. */
 const stackFrame = /^\s+at \S/
 
 /** Quotes words where necessary, so that the line can be copied into a shell. */
 export const shellLine = (...words: readonly string[]): string =>
   words.map(word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ')
 
-/** The program of that name in PATH. */
+/** Returns the path of the named program in PATH, or undefined. */
 export const findInPath = (program: string, env: NodeJS.ProcessEnv): string | undefined =>
   (env.PATH ?? '')
     .split(delimiter)
@@ -36,11 +36,11 @@ export interface ShellOptions {
   readonly env: NodeJS.ProcessEnv
   readonly cwd?: string
   readonly signal: AbortSignal
-  /** Called with each line of stderr. */
+  /** This is called with each line of stderr. */
   readonly onLine: (line: string) => void
 }
 
-/** Resolves with stdout. @throws UsageError with the last lines of stderr when the command fails */
+/** Runs the line and returns its stdout. @throws UsageError with the last lines of stderr if the command fails */
 export async function runShellLine(line: string, { env, cwd, signal, onLine }: ShellOptions): Promise<string> {
   signal.throwIfAborted()
   const child = spawn('sh', ['-c', line], { env, cwd, stdio: ['inherit', 'pipe', 'pipe'] })

@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path'
 
-/** A path for messages: relative to the working directory, or absolute outside it. */
+/** Formats a path for a message. It is relative if it lies in the working directory, and absolute otherwise. */
 export function shownPath(file: string): string {
   const path = relative('', file)
   return path.startsWith('..') ? resolve(file) : path

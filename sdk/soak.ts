@@ -17,12 +17,14 @@ import { run } from './run.ts'
 import { runFiles } from './run-folder/files.ts'
 import { pruneRunFolders } from './run-folder/store.ts'
 
-/** The folders of the latest rounds stay. The round that fails is the last. */
+/** Only the folders of the latest rounds are kept. A failed round is always among them, because it is the last. */
 const KEPT_ROUNDS = { ofEachResult: 3, bytes: 256 * 1024 ** 2 }
 
-/** What a world does for a soak. It holds the testnet for all rounds. */
+/** Describes what a world provides for a soak test. It holds the testnet for all rounds. */
 export interface SoakWorld extends Pick<SoakSubject, 'world'>, Pick<RunDriver, 'record'> {
-  /** Puts the verdict so far into the folder of the soak, and returns that; undefined when it cannot be written. */
+  /**
+   * Writes the verdict so far into the soak test's folder. Returns the folder, or undefined if it cannot be written.
+   */
   keep(verdict: Verdict): Promise<string | undefined>
 }
 
@@ -77,10 +79,14 @@ async function runRound(context: SoakContext, planned: PlannedRound, state: Soak
   const onProgress = (now: RunProgress): void => request.onProgress?.({ ...now, notes: [] })
   const shared = { testnet, ownWorkload, keepsLogs, endsTestnet, onProgress, ...(force && { force }) }
   const ofRound = { ...shared, experiment: planned.experiment, previous: state.previous }
-  const { record, verdict, folder: own } = await run({ runsFolder, record: world.record }, ofRound, progress, signal)
+  const {
+    record,
+    verdict,
+    folder: roundFolder,
+  } = await run({ runsFolder, record: world.record }, ofRound, progress, signal)
   if (!record) throw new Error(verdict.reason)
-  if (own) pruneRunFolders(runsFolder, own, Date.now(), KEPT_ROUNDS)
+  if (roundFolder) pruneRunFolders(runsFolder, roundFolder, Date.now(), KEPT_ROUNDS)
   const time = `${age(Date.now() - state.startedAt)} of ${age(state.plannedMs)}`
   progress.line(`round ${number}, after ${time}: ${resultWords[verdict.result]}: ${verdict.reason}`)
-  return afterRound(state, { number, verdict, folder: own && relative(folder, own) }, historyOf(record))
+  return afterRound(state, { number, verdict, folder: roundFolder && relative(folder, roundFolder) }, historyOf(record))
 }

@@ -1,4 +1,4 @@
-// Checks that the nodes and net agents of a cluster are of the operator's build.
+// Checks that the nodes and net agents of a cluster run the same build of Trellis as the operator.
 import pLimit from 'p-limit'
 import { SAME_BUILD } from '../../api/cluster/conditions.ts'
 import { agentsOfOtherBuilds, buildIn } from '../../operator/other-builds.ts'
@@ -18,12 +18,12 @@ const MAX_REQUESTS = 16
 export async function nodeBuildRows(cluster: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
   const testnets = await listClusterTestnets(cluster, undefined, signal)
     .catch(() => listClusterTestnets(cluster, cluster.namespace, signal))
-    // The rows of the definitions and of the permissions say why.
+    // The rows about the CRDs and the permissions report this error.
     .catch(() => [])
   return testnets.flatMap(testnet => testnetBuildRow(testnet) ?? [])
 }
 
-/** Returns the row of a Testnet that has the condition. Pure. */
+/** Returns the row of a Testnet whose status has the condition about builds. */
 function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow | undefined {
   const condition = status?.conditions?.find(({ type }) => type === SAME_BUILD)
   if (!condition) return undefined
@@ -32,10 +32,13 @@ function testnetBuildRow({ metadata, status }: StoredTestnet): CheckRow | undefi
   return row(`testnet ${metadata.namespace}/${metadata.name}`, what, fix)
 }
 
-/** Returns a row if net agents have another build than the operator. A caller who may not reach them gets none. */
+/**
+ * Returns a row if some net agents run another build than the operator. A user who may not reach the agents gets no
+ * row.
+ */
 export async function agentBuildRows(
   cluster: Cluster,
-  own: string | undefined,
+  operatorBuild: string | undefined,
   signal: AbortSignal,
 ): Promise<CheckRow[]> {
   const pods = await listAgentPods(cluster, signal).catch(error => (isRefusal(error) ? [] : Promise.reject(error)))
@@ -48,6 +51,6 @@ export async function agentBuildRows(
     return status === 200 ? [{ name: spec?.nodeName ?? metadata.name, build: buildIn(text) }] : []
   }
   const agents = await pLimit(MAX_REQUESTS).map(pods.filter(isReady), ask)
-  const others = agentsOfOtherBuilds(agents.flat(), own)
+  const others = agentsOfOtherBuilds(agents.flat(), operatorBuild)
   return others ? [missing('build of the net agents', others.what, others.fix)] : []
 }

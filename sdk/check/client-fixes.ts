@@ -1,5 +1,5 @@
-// The advice of `trellis check FILE` that depends on how the file describes its clients. It asks to correct a field of `client.exec`
-// only where the file, or a preset of the user, has written that field.
+// Chooses the advice of `trellis check FILE` according to how the file describes its clients. The advice asks the user
+// to correct a field of `client.exec` only if their file or their own preset has set that field.
 
 import { type ExecSettings, hasOwnQuery } from '../../api/client/exec.ts'
 import { clientNameOf } from '../../api/testnet/protocols.ts'
@@ -9,24 +9,24 @@ import { withoutOurPreset } from '../presets.ts'
 
 type Spec = Testnet['spec']
 
-/** How one group gets its client. */
+/** Describes where one group's client comes from. */
 interface GroupClient {
-  /** The fields of `client.exec` that do not come from a preset of Trellis. */
+  /** These are the fields of `client.exec` that do not come from one of Trellis' presets. */
   readonly exec: ExecSettings
-  /** Whether the nodes are Trellis' own, with or without an execution client. */
+  /** Whether the group runs built-in nodes, with or without an execution client. */
   readonly isBuiltIn: boolean
-  /** The other fields of `client` that the file has written. */
+  /** These are the other fields of `client` that the file sets. */
   readonly changes: readonly string[]
 }
 
 const CHANGING_FIELDS = ['command', 'version', 'image', 'args', 'env', 'files', 'exec'] as const
 const SEE_LOGS = 'see the logs of the nodes'
 
-const isOwn = ({ exec }: GroupClient): boolean => exec.command !== undefined || hasOwnQuery(exec)
+const isDescribedByUser = ({ exec }: GroupClient): boolean => exec.command !== undefined || hasOwnQuery(exec)
 
 function nodeFix(client: GroupClient): string {
   const { changes } = client
-  if (isOwn(client)) return 'correct `client.exec` (docs/guides/own-client.md)'
+  if (isDescribedByUser(client)) return 'correct `client.exec` (docs/guides/own-client.md)'
   if (changes.length === 0) return `${SEE_LOGS}, and check this machine with \`trellis check\``
   return `${SEE_LOGS}, and check ${listed(
     changes.map(field => `\`client.${field}\``),
@@ -64,7 +64,7 @@ const fixesOfGroup = {
 export interface ClientFixes extends Readonly<Record<keyof typeof fixesOfGroup, string>> {
   /** Whether the user has written the command of a client, and so decides where it listens and keeps its data. */
   readonly hasOwnCommand: boolean
-  /** Whether the user has described a client, so that no preset of Trellis has it make blocks. */
+  /** Whether the user has described a client themselves, so that no preset of Trellis ensures that it makes blocks. */
   readonly hasOwnClient: boolean
 }
 
@@ -78,8 +78,8 @@ export function clientFixes({ chain, groups }: Spec): ClientFixes {
   })
   const joined = (fixOf: (client: GroupClient) => string): string => {
     const byFix = Map.groupBy(clients, fixOf)
-    const parts = [...byFix].map(([fix, some]) =>
-      byFix.size === 1 ? fix : `for ${listed(some.map(({ name }) => name))}, ${fix}`,
+    const parts = [...byFix].map(([fix, members]) =>
+      byFix.size === 1 ? fix : `for ${listed(members.map(({ name }) => name))}, ${fix}`,
     )
     return parts.join('; ')
   }
@@ -93,6 +93,6 @@ export function clientFixes({ chain, groups }: Spec): ClientFixes {
     slowStop: joined(fixesOfGroup.slowStop),
     uncleanStop: joined(fixesOfGroup.uncleanStop),
     hasOwnCommand: clients.some(({ exec }) => exec.command),
-    hasOwnClient: clients.some(isOwn),
+    hasOwnClient: clients.some(isDescribedByUser),
   }
 }

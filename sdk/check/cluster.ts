@@ -16,13 +16,16 @@ import { fetchText } from '../cluster/text.ts'
 import { clusterAgents } from '../install/agent-start.ts'
 import { agentBuildRows, nodeBuildRows } from './builds.ts'
 import { compareSchemas } from './definitions.ts'
-import { rightRows, rights } from './rights.ts'
+import { neededRights, rightRows } from './rights.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 /** This must match the chart's kubeVersion. */
 const MIN_MINOR = 30
 
-/** An unreachable server is a row, not an error. @throws only the signal's reason */
+/**
+ * Checks the cluster, and returns a row for each check. An unreachable server gives a failed row, and not an error.
+ * @throws only the reason of the signal
+ */
 export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<CheckRow[]> {
   const row = async (name: string, look: () => Promise<CheckRow[]>): Promise<CheckRow[]> => {
     try {
@@ -30,7 +33,7 @@ export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, sign
     } catch (error) {
       signal.throwIfAborted()
       const found = error instanceof Error ? error.message : String(error)
-      // Without permission to look, the check's subject may still be fine.
+      // If the user may not look, the thing itself may still be in order.
       return isForbidden(error)
         ? [without(name, found, 'cannot be checked: ask an administrator of the cluster')]
         : [missing(name, found, 'check the context, and whether the cluster runs')]
@@ -46,8 +49,8 @@ export async function clusterRows(cluster: Cluster, env: NodeJS.ProcessEnv, sign
     row('net agents', () => agentRow(cluster, signal)),
     row('testnets', () => nodeBuildRows(cluster, signal)),
     row('permissions', async () => {
-      const allowed = await Promise.all(rights.map(right => mayI(cluster, right, signal)))
-      return rightRows(rights, allowed, cluster.namespace)
+      const allowed = await Promise.all(neededRights.map(right => isAllowed(cluster, right, signal)))
+      return rightRows(neededRights, allowed, cluster.namespace)
     }),
     row('namespace', () => namespaceRow(cluster, signal)),
   ])
@@ -80,9 +83,9 @@ async function definitionRow(cluster: Cluster, plural: string, signal: AbortSign
     if (!isForbidden(error)) throw error
     // Without permission to read definitions, the discovery document shows what is served.
     const { resources: served } = await api.send({ method: 'GET', path: `/apis/${API_VERSION}`, signal })
-    const there = (served as { name?: string }[] | undefined)?.some(each => each.name === plural)
+    const isServed = (served as { name?: string }[] | undefined)?.some(each => each.name === plural)
     return [
-      there
+      isServed
         ? ok(name, `${API_VERSION} is served; you may not read its fields`)
         : missing(name, 'is not installed', installHint(cluster)),
     ]
@@ -140,9 +143,9 @@ async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: Abo
   ]
 }
 
-async function mayI(
+async function isAllowed(
   { api, namespace }: Cluster,
-  { verb, group, resource, subresource, name }: (typeof rights)[number],
+  { verb, group, resource, subresource, name }: (typeof neededRights)[number],
   signal: AbortSignal,
 ): Promise<boolean> {
   const resourceAttributes = {

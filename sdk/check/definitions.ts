@@ -1,6 +1,6 @@
-// Compares the fields of a cluster's custom resource definitions with those of the chart. Pure.
+// Compares the fields of a cluster's custom resource definitions with those of the chart.
 
-/** Paths of all fields of a schema (OpenAPI v3): `spec.groups[].count`. */
+/** Lists the paths of all fields in an OpenAPI v3 schema, such as `spec.groups[].count`. */
 function fieldsOf(schema: unknown, path = ''): string[] {
   if (typeof schema !== 'object' || schema === null) return []
   const { properties, items, additionalProperties } = schema as Record<string, unknown>
@@ -11,16 +11,19 @@ function fieldsOf(schema: unknown, path = ''): string[] {
   return [...inner, ...fieldsOf(items, `${path}[]`), ...fieldsOf(additionalProperties, `${path}[*]`)]
 }
 
-/** Fields that only one of them has. Fields of metadata belong to the server and are ignored. */
+/**
+ * Returns the fields that `theirs` lacks, and the foreign ones that only `theirs` has. It ignores metadata, which
+ * belongs to the server.
+ */
 export function compareSchemas(
   ours: unknown,
   theirs: unknown,
 ): { readonly lacking: readonly string[]; readonly foreign: readonly string[] } {
   const mine = new Set(fieldsOf(ours))
   const stored = new Set(fieldsOf(theirs))
-  const own = (field: string): boolean => !field.startsWith('metadata.')
+  const isCompared = (field: string): boolean => !field.startsWith('metadata.')
   return {
-    lacking: [...mine].filter(field => own(field) && !stored.has(field)),
-    foreign: [...stored].filter(field => own(field) && !mine.has(field)),
+    lacking: [...mine].filter(field => isCompared(field) && !stored.has(field)),
+    foreign: [...stored].filter(field => isCompared(field) && !mine.has(field)),
   }
 }

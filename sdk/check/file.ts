@@ -1,15 +1,16 @@
-// `trellis check FILE`: checks each Testnet of the file by itself, and then their bridges. Each trial starts new chains, so that what
-// one does to a chain cannot fail another.
+// Carries out `trellis check FILE`. It checks each Testnet of the file by itself, and then their bridges. Each trial
+// starts new chains, so that one trial cannot make another fail.
 
 import { worst } from '../../api/results/verdict.ts'
 import { bridgesOf } from '../../api/testnet/several-testnets.ts'
 import type { RunDriver, StepListener } from '../driver.ts'
-import { numbered } from '../recorded-run.ts'
+import { numberedFile } from '../recorded-run.ts'
 import { type CheckRequest, type TestnetCheck, tryBridges, tryTestnet } from './testnet.ts'
 
 /**
- * Checks the `forms` that `checkedForms` has returned for the request's testnet. It stops at a chain that cannot run, because the later
- * ones may need it. @throws as `tryTestnet`
+ * Checks the `forms`, which are the testnets that `checkedForms` has derived from the file. It stops at a chain that
+ * cannot run, because the later ones may need it.
+ * @throws the same errors as `tryTestnet`
  */
 export async function tryFile(
   driver: RunDriver,
@@ -20,7 +21,7 @@ export async function tryFile(
   const hasSeveral = forms.length > 1
   const checks: TestnetCheck[] = []
   const nextRecordFile = () =>
-    request.recordFile && hasSeveral ? numbered(request.recordFile, checks.length + 1) : request.recordFile
+    request.recordFile && hasSeveral ? numberedFile(request.recordFile, checks.length + 1) : request.recordFile
   for (const testnet of forms) {
     const checked = await tryTestnet(driver, { ...request, testnet, recordFile: nextRecordFile() }, progress, signal)
     const prefix = hasSeveral ? `${testnet.metadata.name}/` : ''

@@ -1,5 +1,6 @@
-// Follows a new testnet up to its first blocks and its first transaction. A run would show a mistake in these only at its end.
-// The same holds for what the nodes report while the run waits for its steady state.
+// Watches a new testnet up to its first blocks and its first transaction, so that `trellis check` can report a mistake
+// early. A run would report it only at its end. For the same reason, the nodes are also queried while the run waits for
+// its steady state.
 
 import type { NodeStatus } from '../../api/observing/observation.ts'
 import type { Wallet } from '../../api/workload/wallet.ts'
@@ -7,6 +8,7 @@ import { MAX_RECENT } from '../../chaos/journal/record.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { askNode, type PollTarget } from '../../chaos/target/node-watcher.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { cannotRun, requiredNodes, type TestnetRecord } from '../../local/state/record.ts'
 import { readinessOf } from '../../runtime/readiness.ts'
 import type { StepListener } from '../driver.ts'
@@ -17,8 +19,10 @@ import { WalletTrial } from './wallet-trial.ts'
 
 const POLL_MS = 500
 const ANSWER_MS = 2_000
-/** Nodes that are still without peers after this time are pointed out. Some clients dial later, so it decides nothing. */
-const LONELY_MS = 4_000
+/**
+ * The user is told about a node that has no peers after this time. It is only a hint, because some clients dial later.
+ */
+const NO_PEERS_HINT_MS = 4_000
 
 export interface FirstBlocksParts {
   /** Returns the present state of the nodes. */
@@ -26,12 +30,12 @@ export interface FirstBlocksParts {
   readonly questions: NodeQuestions
   readonly facts: TestnetFacts
   readonly clients: ClientFixes
-  /** Returns the wallet of a node that sends through `exec.submit`. The run tries the others. */
+  /** Returns the node's wallet if the node sends through `exec.submit`. Other wallets are tested later, by the run. */
   readonly mappedWallet: (node: string) => Wallet | undefined
   readonly withinMs: number
 }
 
-/** Asks the nodes that are there from the start, and shows the first problem that each reports. */
+/** Queries the nodes that run from the start, and shows the first problem that each of them reports. */
 export class NodeQuestions {
   readonly targets: readonly PollTarget[]
   readonly #testnet: string
@@ -50,7 +54,9 @@ export class NodeQuestions {
     this.#progress = progress
   }
 
-  /** Returns the statuses of the nodes that answer, and a mistake that they make certain. */
+  /**
+   * Returns the statuses of the nodes that answer. If the answers prove a mistake in the file, it also returns that.
+   */
   async ask(): Promise<{ readonly statuses: NodeStatus[]; readonly mistake: CheckRow | undefined }> {
     const options = { testnet: this.#testnet, maxRecent: MAX_RECENT, withinMs: ANSWER_MS }
     const answers = await Promise.all(this.targets.map(async to => ({ ...to, ...(await askNode(to, options)) })))
@@ -68,7 +74,7 @@ export class NodeQuestions {
     return { statuses, mistake: reorgMistake(statuses, this.#facts) }
   }
 
-  /** Returns the first mistake, or undefined when the signal aborts before it. */
+  /** Polls until it finds a mistake, and returns it. Returns undefined if the signal aborts first. */
   async untilMistake(signal: AbortSignal): Promise<CheckRow | undefined> {
     for (; !signal.aborted; await pause(2 * POLL_MS, signal)) {
       const { mistake } = await this.ask()
@@ -78,7 +84,10 @@ export class NodeQuestions {
   }
 }
 
-/** Returns the first mistake. Returns undefined when there is none, when only the run can tell, and when the signal aborts. */
+/**
+ * Watches the first blocks, and returns the first mistake. Returns undefined if there is none, if only the run can
+ * tell, or if the signal aborts.
+ */
 export async function watchFirstBlocks(
   { record, questions, facts, clients, mappedWallet, withinMs }: FirstBlocksParts,
   progress: StepListener,
@@ -86,7 +95,8 @@ export async function watchFirstBlocks(
 ): Promise<CheckRow | undefined> {
   const { targets } = questions
   const sender =
-    targets.find(({ name }) => facts.nodes.some(node => node.name === name && node.weight > 0)) ?? targets[0]!
+    targets.find(({ name }) => facts.nodes.some(node => node.name === name && node.weight > 0)) ??
+    required(targets[0], 'the first node')
   const wallet = mappedWallet(sender.name)
   const probe =
     wallet && new WalletTrial(wallet, reason => progress.line(`${sender.name} refuses a transaction: ${reason}`))
@@ -97,14 +107,14 @@ export async function watchFirstBlocks(
     if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`, clients)
     const { statuses, mistake: wrong } = await questions.ask()
     if (wrong) return wrong
-    const own = statuses.find(({ name }) => name === sender.name)
-    if (own && (own.head.height > 0 || !facts.emptyBlocks)) await probe?.step(own.recent)
+    const senderStatus = statuses.find(({ name }) => name === sender.name)
+    if (senderStatus && (senderStatus.head.height > 0 || !facts.emptyBlocks)) await probe?.step(senderStatus.recent)
     const elapsedMs = Date.now() - began
     const transaction = probe?.state
     const mistake = earlyMistake({ statuses, transaction, elapsedMs, withinMs }, facts, clients)
     if (mistake || elapsedMs >= withinMs) return mistake
     const lonely = statuses.find(({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0)
-    if (lonely && elapsedMs >= LONELY_MS && !isLonelinessShown) {
+    if (lonely && elapsedMs >= NO_PEERS_HINT_MS && !isLonelinessShown) {
       progress.line(`${lonely.name} has no peer yet; ${fittingFixes(facts, clients).agreement}`)
       isLonelinessShown = true
     }

@@ -1,12 +1,12 @@
-// How clients of other projects connect here, and which link faults this kernel supports (runtime/network/preflight.ts). It is tried in
-// new namespaces, so that the machine's network is not touched.
+// Checks how the clients of other projects can connect on this machine, and which link faults its kernel supports
+// (runtime/network/preflight.ts). The trial runs in new namespaces, so that it does not touch the machine's network.
 import { resolve } from 'node:path'
 import { type Obstacle, OPT_OUT, tryInNamespaces } from '../../local/network/support.ts'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../runtime/network/preflight.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
-/** The hidden command that prints what `preflight` found. */
-export const TRIAL = 'try-kernel'
+/** This hidden command prints the result of `tryKernel`. */
+export const TRY_KERNEL_COMMAND = 'try-kernel'
 
 const uses: Readonly<Record<string, string>> = {
   'timed-sets': 'faults',
@@ -26,21 +26,21 @@ export async function kernelRows(obstacle: Obstacle | undefined): Promise<CheckR
     ]
   const direct = ok('clients', `connect directly, in namespaces; ${OPT_OUT} in a testnet chooses relays`)
   try {
-    const found = await tryInNamespaces([process.execPath, resolve(process.argv[1] ?? ''), TRIAL])
+    const found = await tryInNamespaces([process.execPath, resolve(process.argv[1] ?? ''), TRY_KERNEL_COMMAND])
     return [direct, ...primitiveRows(JSON.parse(found) as Primitive[])]
   } catch (error) {
     return [direct, without('faults', (error as Error).message, 'run the check again')]
   }
 }
 
-/** Runs in the new namespaces. */
+/** Finds out which network features the kernel has. It must run inside the new namespaces. */
 export async function tryKernel(): Promise<Primitive[]> {
   const primitives = await tryPrimitives()
   const { isHubLinePossible } = await import('../../local/network/hub-line.ts')
   return (await isHubLinePossible()) ? withDelayLine(primitives) : primitives
 }
 
-/** Pure. */
+/** Returns a row for each network feature of the kernel. */
 export const primitiveRows = (primitives: readonly Primitive[]): CheckRow[] =>
   primitives.map(({ name, present, reason = '' }) => {
     const use = uses[name] ?? 'some faults'

@@ -1,4 +1,4 @@
-// All that `trellis check` finds out about this machine, as cluster.ts does for a cluster.
+// Runs all checks of this machine for `trellis check`, as cluster.ts does for a cluster.
 import { findObstacle } from '../../local/network/support.ts'
 import { kernelRows } from './kernel.ts'
 import { machineFacts, machineRows } from './machine.ts'

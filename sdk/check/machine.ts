@@ -9,40 +9,40 @@ import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 const GIB = 1024 ** 3
-/** A node's share of memory in docs/reference/benchmark-results.md, with room for sync and load. */
-const BYTES_A_NODE = 100_000_000
-/** The smallest useful testnet. */
+/** A node needs this much memory: the figure in docs/reference/benchmark-results.md, plus room for sync and load. */
+const BYTES_PER_NODE = 100_000_000
+/** The smallest useful testnet has this many nodes. */
 const MIN_NODES = 5
 const MIN_CORES = 2
-/** Upper bound for the logs of a small testnet. */
+/** The logs of a small testnet need at most this much disk space. */
 const MIN_DISK_BYTES = GIB
 const ADDRESSES = 250
 
 export interface MachineFacts {
-  /** `26.10.0` */
+  /** This is the version of Node.js, such as `26.10.0`. */
   readonly node: string
   readonly cores: number
-  /** What a new process may take, within the limits of a container. */
+  /** A new process may use this much memory, within the limits of a container. */
   readonly freeBytes: number
   readonly diskBytes: number
   readonly folder: string
-  /** Why the state folder cannot be written; undefined when it can. */
+  /** Says why the state folder cannot be written. It is undefined if it can. */
   readonly folderProblem: string | undefined
-  /** For how many nodes addresses and ports are free, or why they are not. */
+  /** This is the number of nodes for which addresses and ports are free, or the reason why they are not. */
   readonly addresses: number | string
-  /** Why there is no program of a node. */
+  /** Says why the node program cannot be found. It is undefined if it can. */
   readonly programProblem: string | undefined
 }
 
 export async function machineFacts(env: NodeJS.ProcessEnv): Promise<MachineFacts> {
   const folder = rootOfStateFolders(env)
-  const existing = nearest(folder)
+  const existing = nearestExisting(folder)
   const names = Array.from({ length: ADDRESSES }, (_, index) => `node-${index}`)
   return {
     node: process.versions.node,
     cores: availableParallelism(),
     freeBytes: process.availableMemory(),
-    diskBytes: diskOf(existing),
+    diskBytes: freeDiskBytes(existing),
     folder,
     folderProblem: problemOf(() => accessSync(existing, constants.W_OK)),
     addresses: await planAddresses(names, folder, usedHosts(folder, '')).then(
@@ -53,10 +53,10 @@ export async function machineFacts(env: NodeJS.ProcessEnv): Promise<MachineFacts
   }
 }
 
-/** Pure. */
+/** Turns the facts into the rows of `trellis check`. */
 export function machineRows(facts: MachineFacts): CheckRow[] {
   const { node, cores, freeBytes, diskBytes, folder, folderProblem, addresses, programProblem } = facts
-  const nodes = Math.floor(freeBytes / BYTES_A_NODE)
+  const nodes = Math.floor(freeBytes / BYTES_PER_NODE)
   const memory = `${gib(freeBytes)} GiB free, enough for about ${nodes} nodes`
   return [
     ok('node', `Trellis runs on Node ${node}`),
@@ -87,14 +87,14 @@ export function machineRows(facts: MachineFacts): CheckRow[] {
 
 const gib = (bytes: number): string => (bytes / GIB).toFixed(1)
 
-/** The folder, or its nearest parent that exists. */
-function nearest(folder: string): string {
+/** Returns the folder if it exists, and otherwise its nearest parent that does. */
+function nearestExisting(folder: string): string {
   let at = folder
   while (!existsSync(at) && dirname(at) !== at) at = dirname(at)
   return at
 }
 
-function diskOf(folder: string): number {
+function freeDiskBytes(folder: string): number {
   try {
     const { bavail, bsize } = statfsSync(folder)
     return bavail * bsize

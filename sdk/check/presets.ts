@@ -28,10 +28,10 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
   const built = clientNames.map(name => {
     const { program, module, oldest } = clients[name]
     const fetch = `${go}run \`trellis fetch ${name}\` (${module.takes})`
-    const own = findInPath(program, env)
-    const unfit = own && oldest && whyUnfit(own, oldest, env)
+    const inPath = findInPath(program, env)
+    const unfit = inPath && oldest && whyUnfit(inPath, oldest, env)
     if (unfit) return without(name, unfit, `install ${oldest.version} or later; or remove it from PATH, and ${fetch}`)
-    const path = own ?? builtProgram(program, module.version)
+    const path = inPath ?? builtProgram(program, module.version)
     return path ? found(name, path) : without(name, `${program} is not in PATH and not built`, fetch)
   })
   const others = presetFiles.map(name => {
@@ -42,7 +42,9 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
   return [...built, ...others]
 }
 
-/** Applies the rule for `client.version` to the version that a program prints. */
+/**
+ * Returns the reason if the program is too old, by the same rule as for `client.version`, or if it prints no version.
+ */
 function whyUnfit(path: string, oldest: NonNullable<GoPreset['oldest']>, env: NodeJS.ProcessEnv): string | undefined {
   const { status, stdout } = spawnSync(path, ['--version'], { env, encoding: 'utf8', timeout: VERSION_WITHIN_MS })
   if (status !== 0) return `\`${path} --version\` failed`
@@ -50,7 +52,7 @@ function whyUnfit(path: string, oldest: NonNullable<GoPreset['oldest']>, env: No
   return isOlder(version, oldest.version) ? `${path} is v${version}, and ${oldest.why}` : undefined
 }
 
-/** Applies the rule of a start to the preset's example. */
+/** Tells whether the preset's example needs direct connections, by the same rule that `up` applies. */
 function needsNamespaces(preset: string): boolean {
   const { testnet } = readTestnetFile(join(packageFolder(), `examples/clients/${preset}.yaml`), undefined)
   return whyNoRelays(testnet, expand(testnet)) !== undefined

@@ -1,4 +1,5 @@
-// The permissions that commands need in a cluster. Pure.
+// Lists the permissions that the commands need in a cluster.
+import { required } from '../../foundation/required.ts'
 import { RESULTS_ACCESS_OBJECT } from '../../operator/results/protocol.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
@@ -7,11 +8,11 @@ export interface Right {
   readonly group: string
   readonly resource: string
   readonly subresource?: string
-  /** The one object for which it is needed. */
+  /** If this is set, the permission is needed only for the object of this name. */
   readonly name?: string
-  /** Commands that need it. */
+  /** Names the commands that need the permission. */
   readonly needed: string
-  /** What happens without it; absent when the command then fails. */
+  /** Says what happens without the permission. It is absent if the command then fails. */
   readonly instead?: string
 }
 
@@ -29,7 +30,7 @@ const right = (verbs: string, group: string, path: string, needed: string, inste
     }
   })
 
-export const rights: readonly Right[] = [
+export const neededRights: readonly Right[] = [
   ...right('get list', GROUP, 'testnets', '`status`'),
   ...right('patch create delete', GROUP, 'testnets', '`up` and `down`'),
   ...right('get list', GROUP, 'chaosexperiments', '`chaos list` and `chaos run`'),
@@ -53,11 +54,11 @@ export const rights: readonly Right[] = [
 const nameOf = ({ group, resource, subresource }: Right): string =>
   `${resource}${subresource ? `/${subresource}` : ''}${group ? `.${group}` : ''}`
 
-/** One row per resource. `allowed` has the answers in the order of `asked`. */
+/** Returns one row for each resource. `allowed` has the API server's answers, in the order of `asked`. */
 export function rightRows(asked: readonly Right[], allowed: readonly boolean[], namespace: string): CheckRow[] {
   const groups = Map.groupBy(asked, right => `${nameOf(right)} ${right.needed}`)
   return [...groups.values()].map(group => {
-    const right = group[0]!
+    const right = required(group[0], 'the first right of a group')
     const verbs = group.map(({ verb }) => verb)
     const refused = group.filter(each => !allowed[asked.indexOf(each)]).map(({ verb }) => verb)
     const name = `may ${verbs.join(', ')} ${nameOf(right)}`

@@ -1,14 +1,17 @@
-// One result of `trellis check`. Pure.
+// Defines a row in the output of `trellis check`.
 
-/** `missing`: a requirement is not met. `without`: testnets work, but something cannot be done or measured. */
+/**
+ * `missing` means that a requirement is not met. `without` means that testnets work, but that something cannot be done
+ * or measured.
+ */
 export type CheckState = 'ok' | 'missing' | 'without'
 
 export interface CheckRow {
   readonly name: string
   readonly state: CheckState
-  /** What was found. */
+  /** Says what the check has found. */
   readonly found: string
-  /** What to do; empty when it is ok. */
+  /** Says what the user should do. It is empty if the state is `ok`. */
   readonly fix: string
 }
 
@@ -26,5 +29,5 @@ export const without = (name: string, found: string, fix: string): CheckRow => (
   fix,
 })
 
-/** Whether nothing that is needed is missing. */
+/** Tells whether all requirements are met. */
 export const isFit = (rows: readonly CheckRow[]): boolean => rows.every(({ state }) => state !== 'missing')

@@ -1,5 +1,5 @@
-// The lines of `trellis check FILE`. They restate the verdict of its run in the terms of the testnet's file: each names the field that
-// a user has to change. Pure.
+// Builds the rows of `trellis check FILE`. They restate the verdict of the trial run in terms of the testnet's file,
+// and each names the field that the user has to change.
 
 import { can } from '../../api/abilities.ts'
 import { isCrash, stopSignalOf } from '../../api/observing/node-exit.ts'
@@ -25,7 +25,7 @@ import { plural, span } from '../../foundation/text/format.ts'
 import type { ClientFixes } from './client-fixes.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
-/** A client that has just started may refuse transactions, or keep them, for so long. */
+/** A client that has just started may refuse transactions, or leave them pending, for this long. */
 const TRANSACTION_MS = 10_000
 
 const fixes = {
@@ -46,7 +46,7 @@ const fixes = {
 
 type FixFacts = Pick<TestnetFacts, 'finality'> & Partial<Pick<TestnetFacts, 'blocks' | 'lacks'>>
 
-/** Returns the fixes that name what only some testnets accept. */
+/** Returns the fixes whose wording depends on the testnet, because they name fields that not every testnet accepts. */
 export function fittingFixes({ finality, blocks = 'unknown', lacks = {} }: FixFacts, clients: ClientFixes) {
   const startsNodes = can({ lacks }, 'supervisor')
   const runsOwnCommand = startsNodes && clients.hasOwnCommand
@@ -59,25 +59,30 @@ export function fittingFixes({ finality, blocks = 'unknown', lacks = {} }: FixFa
   }
 }
 
-/** Returns the line for a node that cannot run or whose answers break the contract. The reason names the field. */
+/**
+ * Returns the row for a node that cannot run, or whose answers are not in the expected form. `reason` names the field.
+ */
 export const nodeMistake = (reason: string, clients: ClientFixes): CheckRow => missing('answers', reason, clients.node)
 
-/** Returns the line for the runner's refusal to begin with its faults. */
+/** Returns the row for a run that the runner has refused before its first fault. */
 export function refusalRow(problem: string, clients: ClientFixes): CheckRow {
   const [, found, fix] = /^(spec\.chain\.blockInterval .*): (write .*)$/.exec(problem) ?? []
   return found && fix ? missing('block interval', found, fix) : nodeMistake(problem, clients)
 }
 
-/** The first transaction, while the node refuses it, has it in no block, or gives a wrong answer about it. */
+/** Describes the first transaction while the node refuses it, has it in no block, or gives a wrong answer about it. */
 export interface FirstTransaction {
   readonly id: string | undefined
-  /** `isMistake`: the request or its answer does not fit the file. Other refusals may pass, as when funds must mature first. */
-  readonly refusal: { readonly text: string; readonly isMistake: boolean } | undefined
-  /** `field` is the part of `exec` that has given it. */
+  /**
+   * `isMistake` means that the request or its answer does not fit the file. Other refusals may be temporary, for
+   * example while funds mature.
+   */
+  readonly refusal: { readonly text: string | undefined; readonly isMistake: boolean } | undefined
+  /** `field` names the part of `exec` that gave the wrong answer. */
   readonly wrongAnswer?: { readonly field: string; readonly text: string } | undefined
-  /** The blocks since the node took it. */
+  /** This many blocks have appeared since the node accepted the transaction. */
   readonly blocks: number
-  /** The time since then, or since the first refusal. */
+  /** This much time has passed since the node accepted the transaction, or since its first refusal. */
   readonly forMs: number
 }
 
@@ -85,11 +90,11 @@ interface FirstAnswers {
   readonly statuses: readonly Pick<NodeStatus, 'name' | 'recent' | 'finalized' | 'problem'>[]
   readonly transaction: FirstTransaction | undefined
   readonly elapsedMs: number
-  /** The time limit for the first block. */
+  /** The first block must appear within this time. */
   readonly withinMs: number
 }
 
-/** Returns the line for a node that has replaced blocks before any fault, although each is final at once. */
+/** Returns the row for a node that has had a reorg before any fault, although the chain promises instant finality. */
 export function reorgMistake(
   statuses: readonly Pick<NodeStatus, 'name' | 'reorgs'>[],
   { finality }: Pick<TestnetFacts, 'finality'>,
@@ -100,7 +105,7 @@ export function reorgMistake(
   return missing('old blocks', found, `${fixes.order}, or correct \`promises.finality\``)
 }
 
-/** Returns a mistake that is certain before any run. */
+/** Returns a mistake in the file that the nodes' first answers already prove, if there is one. */
 export function earlyMistake(
   { statuses, transaction, elapsedMs, withinMs }: FirstAnswers,
   facts: FixFacts & Pick<TestnetFacts, 'emptyBlocks'>,
@@ -120,7 +125,7 @@ export function earlyMistake(
         wrongAnswer.text,
         `correct \`exec.${wrongAnswer.field}\` (docs/guides/workload.md)`,
       )
-    // Without a block, no funds mature.
+    // A chain that makes no empty blocks cannot let funds mature, so its refusal will not go away.
     if (id === undefined && (refusal?.isMistake || !emptyBlocks))
       return missing('transactions', `the node refuses them: ${refusal?.text}`, 'correct `exec.submit`')
     if (id !== undefined && blocks >= INCLUDING_BLOCKS)
@@ -139,42 +144,45 @@ const unmeasured = (name: string, why: string, fix: string): CheckRow => without
 const gapRow = (name: string, { reason, fix, status }: JudgedGap): CheckRow =>
   without(name, `not tested${status === 'accepted' ? ' (accepted)' : ''}: ${reason}`, fix)
 
-/** Returns a line for a gap in durability that another fault than those of the check would have. */
+/**
+ * Returns a row for a gap in durability that a later experiment would have, with other faults than those of the check.
+ */
 const laterGapRows = (name: string, { testnet }: RunRecord, gap: Gap | undefined): CheckRow[] =>
   gap ? [gapRow(name, judgeGap('durability', gap, testnet, [{ tests: restartPromises }]))] : []
 
 export const powerLossRows = (record: RunRecord): CheckRow[] =>
   laterGapRows('power loss', record, unseenWrites(historyOf(record))[0])
 
-/** Returns a line for each point that the run has reached. */
+/** Returns the rows of the check. Points that the run did not reach get no row. */
 export function testnetRows(record: RunRecord, verdict: Verdict, clients: ClientFixes): CheckRow[] {
-  const seen = historyOf(record)
-  const start = ok('answers', `${plural(seen.names.length, 'node')} report their head as the contract says`)
-  if (!record.steady) return [start, unsteadyRow(seen, clients)]
+  const history = historyOf(record)
+  const start = ok('answers', `${plural(history.names.length, 'node')} report their head as the contract says`)
+  if (!record.steady) return [start, unsteadyRow(history, clients)]
   const { gaps = [] } = verdict
   const shown = new Set<Finding['id']>()
-  /** Restates the gaps of a check, or else its finding. `fix` is for a finding that has not passed. */
+  /** Restates the gaps of one rule, or its finding if it has no gap. `fix` is shown if the finding has not passed. */
   const restate = (name: string, id: FindingId, fix: string): CheckRow[] => {
     shown.add(id)
     const finding = verdict.findings.find(each => each.id === id)
-    const own = gaps.filter(gap => gap.id === id)
-    if (!finding || own.length > 0) return own.map(gap => gapRow(name, gap))
+    const ruleGaps = gaps.filter(gap => gap.id === id)
+    if (!finding || ruleGaps.length > 0) return ruleGaps.map(gap => gapRow(name, gap))
     const { passed, value } = finding
-    return [passed ? ok(name, value) : passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]
+    if (passed) return [ok(name, value)]
+    return [passed === false ? missing(name, value, fix) : unmeasured(name, value, fix)]
   }
   const stop = stopRow(record, clients)
-  const loading = loadingRow(seen, clients)
+  const loading = loadingRow(history, clients)
   const hasLost = verdict.findings.some(({ id, passed }) => id === 'durability' && passed === false)
   const hasStopped = can(record.testnet, 'supervisor') && record.experiment.faults.length > 0
   const rows = [
     start,
     ...restate('old blocks', 'history', fixes.blocks),
-    agreementRow(seen),
+    agreementRow(history),
     ...intervalRow(record, verdict),
-    timesRow(seen),
+    timesRow(history),
     ...restate('producers', 'validators', 'correct `producer` of the blocks, or `promises.blocks`'),
-    ...(finalityRow(seen) ?? restate('finality', 'fork', hasLost ? fixes.afterLoss : fixes.fork)),
-    ...restate('transactions', 'transactions', transactionsFix(seen, hasLost, clients)),
+    ...(finalityRow(history) ?? restate('finality', 'fork', hasLost ? fixes.afterLoss : fixes.fork)),
+    ...restate('transactions', 'transactions', transactionsFix(history, hasLost, clients)),
     ...restate('lookups', 'lookups', clients.lookups),
     ...restate('reads', 'reads', clients.reads),
     ...restate('state', 'state', 'report as `stateRoot` the state after the head'),
@@ -182,12 +190,13 @@ export function testnetRows(record: RunRecord, verdict: Verdict, clients: Client
     ...restate('alarms', 'alarms', clients.alarms).filter(({ state }) => state === 'missing'),
     ...stop,
     ...loading,
-    ...(hasStopped || hasLost ? restate('crash', 'durability', crashFix(seen, clients)) : []),
-    ...storedRow(seen),
-    ...laterGapRows('crash of one', record, foreseeHiddenLoss(seen)),
+    ...(hasStopped || hasLost ? restate('crash', 'durability', crashFix(history, clients)) : []),
+    ...storedRow(history),
+    ...laterGapRows('crash of one', record, foreseeHiddenLoss(history)),
     ...gaps.flatMap(gap => (shown.has(gap.id) ? [] : gapRow(gap.id, gap))),
   ]
-  // A failed shutdown, a height of 0 and lost blocks explain what else goes wrong after a restart.
+  // A failed shutdown, a height of 0 or lost blocks would explain any other problem after a restart, so recovery gets
+  // no row.
   if (hasLost || [...stop, ...loading].some(({ state }) => state === 'missing')) return rows
   const others = verdict.findings.filter(({ id, passed }) => passed === false && !shown.has(id))
   if (verdict.result === 'inconclusive' && verdict.cause?.kind !== 'untested')
@@ -201,19 +210,24 @@ export function testnetRows(record: RunRecord, verdict: Verdict, clients: Client
   return [...rows, missing('recovery', found, 'look into it with `trellis up` and examples/chaos/restart-all.yaml')]
 }
 
-/** Once a block has listed one id, `exec.submit` is right. */
-function transactionsFix(seen: RunHistory, hasLost: boolean, clients: ClientFixes): string {
-  const { log } = workloadOf(seen)
+/** Chooses the fix for lost transactions. If any block has listed one of their ids, `exec.submit` is correct. */
+function transactionsFix(history: RunHistory, hasLost: boolean, clients: ClientFixes): string {
+  const { log } = workloadOf(history)
   const hasListed = log.sent.some(({ executions }) => executions.length > 0)
   if (!hasListed) return clients.submit
   return hasLost ? fixes.afterLoss : fixes.inclusion
 }
 
-/** Only nodes that Trellis has configured have a `{home}`, and a preset already uses it. */
+/**
+ * Chooses the fix for lost blocks. Only nodes that Trellis configures have a `{home}`, and a preset already uses it.
+ */
 const crashFix = ({ record }: RunHistory, { hasOwnCommand }: ClientFixes): string =>
   hasOwnCommand && can(record.testnet, 'members') ? fixes.crashOutsideHome : fixes.crash
 
-/** Returns the lines for a run without faults on all testnets. It is steady only once a transfer has crossed each bridge. */
+/**
+ * Returns the rows for a run without faults on all testnets. That run reaches its steady state only once a transfer has
+ * crossed each bridge.
+ */
 export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckRow[] {
   if (result === 'failed' || cause?.kind === 'no-steady-state') return [missing('bridges', reason, fixes.bridge)]
   if (cause?.kind === 'untested') return [unmeasured('bridges', reason, 'close or accept that gap first')]
@@ -241,15 +255,19 @@ function unsteadyRow({ record, rounds, events }: RunHistory, clients: ClientFixe
 function agreementRow({ before, names }: RunHistory): CheckRow {
   if (names.length < 2) return unmeasured('agreement', 'the testnet has only one node', 'add a second one')
   const found = 'all nodes follow one growing chain'
-  return before
+  const hasPeerCounts = before
     .at(-1)
     ?.digests.values()
     .every(({ peers }) => peers !== undefined)
+  return hasPeerCounts
     ? ok('agreement', `${found}, and their peers are known`)
     : without('agreement', `${found}, but their peers are not measured`, 'report `peers`')
 }
 
-/** The runner has refused a declared interval that the chain contradicts. */
+/**
+ * Reports the measured block interval. This row cannot fail, because the runner has already refused an interval that
+ * the chain contradicts.
+ */
 function intervalRow({ testnet }: RunRecord, { phases }: Verdict): CheckRow[] {
   const rate = phases.find(({ name }) => name === 'before')?.blockRate
   if (!rate) return []
@@ -260,20 +278,23 @@ function intervalRow({ testnet }: RunRecord, { phases }: Verdict): CheckRow[] {
   ]
 }
 
-function timesRow(seen: RunHistory): CheckRow {
-  const lagMs = blockTimeLagMs(seen.record)
+function timesRow(history: RunHistory): CheckRow {
+  const lagMs = blockTimeLagMs(history.record)
   if (lagMs !== undefined)
     return missing('block times', `each block is ${span(lagMs)} or more old when it appears`, fixes.times)
   const isDated =
-    seen.record.testnet.blockTimes !== 'other' &&
-    seen.record.historyBefore?.blocks.every(({ timestamp }) => !timestamp) !== true
+    history.record.testnet.blockTimes !== 'other' &&
+    history.record.historyBefore?.blocks.every(({ timestamp }) => !timestamp) !== true
   return ok(
     'block times',
     isDated ? 'blocks are new when they appear' : 'Trellis dates each block by when it first sees it',
   )
 }
 
-/** Returns undefined where blocks may be final, so that the judge has the answer. */
+/**
+ * Returns the row for a chain that promises no finality. For any other chain it returns undefined, and the verdict
+ * decides.
+ */
 function finalityRow({ rounds, record: { testnet } }: RunHistory): CheckRow[] | undefined {
   const height = highestFinalized(rounds)
   if (testnet.finality !== 'none') return undefined
@@ -290,8 +311,10 @@ function stopRow({ exits = [] }: RunRecord, clients: ClientFixes): CheckRow[] {
     const fix = failed.sent?.includes('SIGKILL') ? clients.slowStop : clients.uncleanStop
     return [missing('stop', `${failed.node} ${failed.reason}`, fix)]
   }
+  const [firstStop] = stops
+  if (!firstStop) return []
   const slowestMs = Math.max(...stops.map(({ tookMs = 0 }) => tookMs))
-  return stops.length > 0 ? [ok('stop', `a clean end within ${span(slowestMs)} of ${stopSignalOf(stops[0]!)}`)] : []
+  return [ok('stop', `a clean end within ${span(slowestMs)} of ${stopSignalOf(firstStop)}`)]
 }
 
 /** Returns a row if `exec.stored` has failed. The trial stops all nodes together, so its verdict may not show that. */
@@ -300,10 +323,13 @@ function storedRow({ events }: RunHistory): CheckRow[] {
   return problem ? [missing('stored', `\`exec.stored\` failed: ${problem}`, 'correct that command')] : []
 }
 
-/** All nodes were down together. So if the blocks are back, a node that began at height 0 had them all the time. */
-function loadingRow(seen: RunHistory, clients: ClientFixes): CheckRow[] {
-  const { testnet, samples, windows } = seen.record
-  if (mayForgetBlocks(testnet) || lostStretches(seen).length > 0) return []
+/**
+ * Finds a node that reports height 0 while it is still loading its chain. All nodes were down together. So if the
+ * blocks are back, a node that first reported height 0 had them on its disk all along.
+ */
+function loadingRow(history: RunHistory, clients: ClientFixes): CheckRow[] {
+  const { testnet, samples, windows } = history.record
+  if (mayForgetBlocks(testnet) || lostStretches(history).length > 0) return []
   const since = Math.min(...windows.map(({ plannedStart }) => plannedStart))
   // A chain without empty blocks may have had none before the stop.
   const firstWithBlock = new Map<string, number>()
@@ -315,7 +341,7 @@ function loadingRow(seen: RunHistory, clients: ClientFixes): CheckRow[] {
       : [],
   )
   if (starts.length === 0) return []
-  const hadFinal = testnet.finality !== 'none' && highestFinalized(seen.before) > 0
+  const hadFinal = testnet.finality !== 'none' && highestFinalized(history.before) > 0
   const empty = starts.find(({ head, finalized }) => head.height === 0 || (hadFinal && finalized.height === 0))
   if (!empty) return [ok('loading', 'the first answer after a start has the stored chain')]
   const what = empty.head.height === 0 ? 'height 0' : 'no final block'

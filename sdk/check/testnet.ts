@@ -1,4 +1,5 @@
-// Starts a testnet for a short trial, and finds out whether its adapter keeps the contract and its chain its promises.
+// Starts a testnet for a short trial. The trial shows whether Trellis reads the clients correctly, and whether the
+// chain keeps its promises.
 
 import type { Result } from '../../api/results/verdict.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
@@ -7,6 +8,7 @@ import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import { chainHistories } from '../../chaos/verdict/chains/upstream.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { judgeChain } from '../../chaos/verdict/judge.ts'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { LocalError } from '../../local/errors.ts'
 import { unsupportedHere } from '../../local/start/program.ts'
@@ -29,15 +31,18 @@ import { experimentWith, trialExperiment, trialPowerLoss } from './trial.ts'
 export interface TestnetCheck {
   readonly rows: readonly CheckRow[]
   readonly result: Result
-  /** False when a mistake has ended the check before its other points. */
+  /** This is false if a mistake has ended the check before it reached all its points. */
   readonly isComplete: boolean
-  /** What the client of a node that cannot run has printed. */
+  /** If a node cannot run, these are the lines that its client printed. */
   readonly log?: readonly string[]
 }
 
 export type CheckRequest = Pick<UpRequest, 'testnet' | 'file' | 'force'> & Pick<RunRequest, 'onProgress' | 'recordFile'>
 
-/** Checks the first testnet on this machine, and deletes it with its data. @throws InterruptedError, and as `driver.up` */
+/**
+ * Checks the first testnet on this machine, and then deletes it with its data.
+ * @throws InterruptedError, and the errors of `driver.up`
+ */
 export async function tryTestnet(
   driver: RunDriver,
   request: CheckRequest,
@@ -56,7 +61,10 @@ export async function tryTestnet(
   })
 }
 
-/** Starts all testnets as they are written, and sends transfers between them. @throws as `tryTestnet` */
+/**
+ * Starts all testnets as they are written, and sends transfers between them.
+ * @throws the same errors as `tryTestnet`
+ */
 export async function tryBridges(
   driver: RunDriver,
   request: CheckRequest,
@@ -73,7 +81,9 @@ export async function tryBridges(
   })
 }
 
-/** Starts the testnet for this trial, and turns a node that cannot run into a line of the check. */
+/**
+ * Starts the testnet, runs the trial on it and stops it. A node that cannot run gives a failed row, and not an error.
+ */
 async function onNewTestnet(
   driver: RunDriver,
   request: CheckRequest,
@@ -89,7 +99,7 @@ async function onNewTestnet(
     if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
     return checked
   } catch (error) {
-    if (error instanceof PreflightFailed) return stoppedAt(refusalRow(error.problems[0]!, clients))
+    if (error instanceof PreflightFailed) return stoppedAt(refusalRow(firstProblemOf(error), clients))
     if (!(error instanceof LocalError) || (error.code !== 'node-failed' && error.code !== 'not-ready')) throw error
     return { ...stoppedAt(nodeMistake(error.message, clients)), log: error.detail }
   } finally {
@@ -98,7 +108,10 @@ async function onNewTestnet(
   }
 }
 
-/** Cuts the power, and returns a line for a gap. Whether the client survives that is left to an experiment. */
+/**
+ * Simulates a power loss, and returns a row if Trellis cannot see the client's writes. Whether the client survives a
+ * power loss is left to an experiment.
+ */
 async function tryPowerLoss(
   driver: RunDriver,
   request: RunRequest,
@@ -118,12 +131,14 @@ async function tryPowerLoss(
       progress,
       stop,
     )
-    return powerLossRows(record!)
+    return powerLossRows(required(record, 'the record of the trial'))
   } catch (error) {
     if (!(error instanceof PreflightFailed)) throw error
-    return [without('power loss', error.problems[0]!, 'see what `trellis check` says about this machine')]
+    return [without('power loss', firstProblemOf(error), 'see what `trellis check` says about this machine')]
   }
 }
+
+const firstProblemOf = ({ problems }: PreflightFailed): string => required(problems[0], 'the reason for the refusal')
 
 const stoppedAt = (row: CheckRow): TestnetCheck => ({ rows: [row], result: 'failed', isComplete: false })
 
@@ -143,11 +158,12 @@ async function checkStarted(
   for (const warning of gapWarnings(facts)) progress.line(warning)
   await started.ready()
   const { withinMs } = experimentOn(experiment, testnet).steadyState
-  const questions = new NodeQuestions(started.local!.record(), facts, clients, progress)
-  const walletOf = walletsOf(expanded, localEndpoints(started.local!.folder, started.local!.record()))
+  const local = required(started.local, 'the local state of the testnet')
+  const questions = new NodeQuestions(local.record(), facts, clients, progress)
+  const walletOf = walletsOf(expanded, localEndpoints(local.folder, local.record()))
   const mapped = expanded.nodes.filter(({ client }) => client?.settings.exec?.submit && !expanded.load.whyNoSending)
   const mappedWallet = (node: string) => (mapped.some(({ name }) => name === node) ? walletOf(node) : undefined)
-  const parts = { record: started.local!.record, questions, facts, clients, mappedWallet, withinMs }
+  const parts = { record: local.record, questions, facts, clients, mappedWallet, withinMs }
   const mistake = await watchFirstBlocks(parts, progress, signal)
   if (mistake) return stoppedAt(mistake)
   if (signal.aborted) throw new InterruptedError('interrupted', 'run it again')
@@ -169,9 +185,12 @@ async function checkStarted(
   const late = await watching
   if (late) return stoppedAt(late)
   if (ran.status === 'rejected') throw ran.reason
-  const record = ran.value.record!
-  // The other chains have trials of their own.
-  const verdict = record.others ? judgeChain(chainHistories(record).get(record.testnet.name)!) : ran.value.verdict
+  const record = required(ran.value.record, 'the record of the trial')
+  // Only this chain is judged, because the others have trials of their own.
+  const { name } = record.testnet
+  const verdict = record.others
+    ? judgeChain(required(chainHistories(record).get(name), 'the history of', name))
+    : ran.value.verdict
   const rows = testnetRows(record, verdict, clients)
   return { rows, result: isFit(rows) ? verdict.result : 'failed', isComplete: record.steady }
 }

@@ -9,8 +9,8 @@ const uses = {
   'clock faults': 'the clock of a client can be skewed',
 }
 const ANSWER_WITHIN_MS = 30_000
-/** Sends the request `check` as a node does, and prints the answer. */
-const ASK = `const tracer = Number(process.env.TRELLIS_NATIVE_FD), answer = Buffer.alloc(1024)
+/** This script sends the tracer the request `check`, as a node does, and prints the answer. */
+const CHECK_SCRIPT = `const tracer = Number(process.env.TRELLIS_NATIVE_FD), answer = Buffer.alloc(1024)
 fs.writeSync(tracer, 'check\\n')
 fs.writeSync(1, answer.subarray(0, fs.readSync(tracer, answer)))`
 
@@ -19,12 +19,12 @@ export function whyNoTracing(env: NodeJS.ProcessEnv): string | undefined {
   const tracer = findNativeTracer(env)
   if ('problem' in tracer) return tracer.problem
   const options = { encoding: 'utf8', env: {}, timeout: ANSWER_WITHIN_MS } as const
-  const { stdout, stderr } = spawnSync(tracer.program, ['above', process.execPath, '--eval', ASK], options)
+  const { stdout, stderr } = spawnSync(tracer.program, ['above', process.execPath, '--eval', CHECK_SCRIPT], options)
   if (stdout === 'ok\n') return undefined
   return stdout.trim() || `the native tracer did not answer (${stderr.trim()}); run the check again`
 }
 
-/** Returns a row for each use of the tracer. Pure. */
+/** Returns a row for each use of the tracer. `problem` is the result of `whyNoTracing`. */
 export function tracerRows(problem: string | undefined): CheckRow[] {
   const [, reason = problem, fix = 'use another machine'] = /^(.*); (.*)$/s.exec(problem ?? '') ?? []
   return Object.entries(uses).map(([name, use]) =>

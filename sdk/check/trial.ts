@@ -1,4 +1,4 @@
-// What `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it. Pure.
+// Builds what `trellis check FILE` runs: the smallest form of a testnet, and the experiments on it.
 
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
@@ -19,12 +19,15 @@ import { experimentOn } from '../../testnet/experiments/heal-time.ts'
 import { whyUnfit } from '../../testnet/experiments/portable.ts'
 import { chainPromises } from '../../testnet/experiments/promises.ts'
 
-/** With four validators every quorum can spare one. */
-const SIZES = [2, 3, 4]
+/** The check tries these numbers of validators. With four, every quorum can spare one. */
+const VALIDATOR_COUNTS = [2, 3, 4]
 
 const isThereFromTheStart = ({ role, joins }: TestnetGroup): boolean => role !== 'twin' && role !== 'attacker' && !joins
 
-/** Returns the experiment of the check. It only watches attached nodes, and a chain that cannot spare a node without its blocks. */
+/**
+ * Returns the experiment of the check. It has no faults if the nodes are attached, or if a stopped node may lose its
+ * blocks and the chain cannot spare that node.
+ */
 export function trialExperiment(testnet: Testnet): ChaosExperiment {
   const mayStop =
     canAt(testnet, 'supervisor') && (!mayForgetBlocks(chainPromises(testnet)) || mustSurviveStops(testnet))
@@ -35,8 +38,8 @@ const mustSurviveStops = (testnet: Testnet): boolean =>
   !whyUnfit(experimentOn(stoppingExperiment(testnet), testnet), testnet)
 
 /**
- * Returns an experiment that restarts nodes and then kills them. It stops all of them together, so that no peer can hide what one
- * has lost. Where a node may lose everything, it stops only one validator.
+ * Returns an experiment that restarts nodes and then kills them. It stops all nodes together, so that no peer can hide
+ * what a node has lost. If a node is allowed to lose all its blocks, it stops only one validator.
  */
 function stoppingExperiment(testnet: Testnet): ChaosExperiment {
   const isForgetful = mayForgetBlocks(chainPromises(testnet))
@@ -50,7 +53,10 @@ function stoppingExperiment(testnet: Testnet): ChaosExperiment {
   return experimentWith(testnet, faults)
 }
 
-/** Returns a power loss that shows whether Trellis sees the client's writes; undefined where no run needs that. */
+/**
+ * Returns an experiment with a power loss, which shows whether Trellis sees the client's writes. Returns undefined if
+ * no run on this testnet needs that.
+ */
 export function trialPowerLoss(testnet: Testnet): ChaosExperiment | undefined {
   if (!canAt(testnet, 'powerLoss') || !runsClients(testnet.spec)) return undefined
   const groups = testnet.spec.groups.filter(isThereFromTheStart).map(({ name }) => name)
@@ -68,29 +74,31 @@ export function experimentWith(testnet: Testnet, faults: readonly object[]): Cha
 }
 
 /**
- * Returns a form for each Testnet of a file, in the order of their start. Its others are those that it needs, with all their nodes and
- * services. None has bridges, which get a trial of their own.
+ * Returns the form in which each Testnet of a file is checked, in the order of their start. The `others` of a form are
+ * the testnets that it needs, with all their nodes and services. The forms have no bridges, because those get a trial
+ * of their own.
  */
 export function checkedForms(file: Testnet, keepsAllNodes: boolean): Testnet[] {
   const all = testnetsIn(file).map(({ spec: { bridges: _, ...spec }, ...header }): Testnet => ({ ...header, spec }))
   const named = (names: readonly string[]): Testnet[] =>
     names.flatMap(name => all.filter(({ metadata }) => metadata.name === name))
-  return named(orderTestnets(all).order).map(own => {
-    const needed = new Set([keepsAllNodes ? own : smallestForm(own)])
+  return named(orderTestnets(all).order).map(checked => {
+    const needed = new Set([keepsAllNodes ? checked : smallestForm(checked)])
     for (const each of needed)
       for (const other of [...named(neededTestnets(each)), ...sharingProject({ ...each, others: all })])
-        if (other !== own) needed.add(other)
+        if (other !== checked) needed.add(other)
     return joinTestnets([...needed])
   })
 }
 
 /**
- * Returns the testnet with the fewest validators, from two on, that is valid and must survive the experiment. Each other group keeps a
- * node, because it may have an adapter of its own or be the sentries of another. Without such a form it returns the testnet itself.
+ * Shrinks the testnet to the fewest validators, at least two, with which it is valid and must survive the experiment.
+ * Every other group keeps one node, because it may have its own adapter or be the sentries of another group. If there
+ * is no such form, it returns the testnet unchanged.
  */
 export function smallestForm(testnet: Testnet): Testnet {
   if (!canAt(testnet, 'members')) return testnet
-  const forms = SIZES.flatMap(size => {
+  const forms = VALIDATOR_COUNTS.flatMap(size => {
     const checked = checkPlain(testnetKind, withValidators(testnet, size))
     return 'value' in checked ? checked.value : []
   })
@@ -106,7 +114,7 @@ function withValidators(testnet: Testnet, size: number): Testnet {
     if (isProducer(group)) spare -= count - 1
     return { ...group, count, overrides: group.overrides.filter(({ index }) => index < count) }
   })
-  // The check is one of the client, and the nodes that services use may be gone.
+  // Services are dropped, because the check is about the client, and the nodes that they use may be gone.
   const { services: _, ...spec } = testnet.spec
   return { ...testnet, spec: { ...spec, groups } }
 }

@@ -1,15 +1,20 @@
-// Tries the wallet that a file maps: sends one transaction, finds it in a block, looks it up and reads what it wrote.
+// Tests the wallet that a file describes in `client.exec`. It sends one transaction, finds it in a block, looks it up
+// and reads back what it wrote.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { hashKey, shortHash } from '../../api/values/hash.ts'
 import type { QueryResult } from '../../api/workload/operations.ts'
 import type { SentTransaction, Wallet, WalletQuery } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import type { FirstTransaction } from './testnet-rows.ts'
 
 export class WalletTrial {
   readonly #wallet: Wallet
-  readonly #onRefusal: (reason: string) => void
-  /** The blocks that were read, or were there before the transaction. A run has a time limit, and so this has a bound. */
+  readonly #onRefusal: (reason: string | undefined) => void
+  /**
+   * Holds the hashes of the blocks that were read, or that existed before the transaction. The check's time limit
+   * bounds its size.
+   */
   readonly #seen = new Set<string>()
   #since = 0
   #sent: SentTransaction | undefined
@@ -19,12 +24,12 @@ export class WalletTrial {
   #blocks = 0
   isDone = false
 
-  constructor(wallet: Wallet, onRefusal: (reason: string) => void) {
+  constructor(wallet: Wallet, onRefusal: (reason: string | undefined) => void) {
     this.#wallet = wallet
     this.#onRefusal = onRefusal
   }
 
-  /** Undefined before the first attempt, and once there is nothing to wait for. */
+  /** Describes the transaction. It is undefined before the first attempt, and once the trial is done. */
   get state(): FirstTransaction | undefined {
     if (this.isDone || this.#since === 0) return undefined
     const refusal = this.#refusal
@@ -33,7 +38,10 @@ export class WalletTrial {
     return { id: this.#sent?.id, refusal, wrongAnswer, blocks, forMs: Date.now() - this.#since }
   }
 
-  /** Takes the next step. `recent`: the newest blocks of the node. A step whose request fails is taken again. */
+  /**
+   * Takes the next step. `recent` has the newest blocks of the node. If a request fails, the next call repeats the
+   * step.
+   */
   async step(recent: readonly BlockRef[]): Promise<void> {
     if (this.isDone) return
     const isReverted = recent.some(({ height, hash }) => height === this.#block?.height && hash !== this.#block.hash)
@@ -42,10 +50,12 @@ export class WalletTrial {
       this.#wrongAnswer = undefined
     }
     const fresh = recent.filter(({ hash }) => !this.#seen.has(hash))
-    const sent = this.#sent
-    await (sent ? (this.#block ? this.#ask(sent, this.#block) : this.#find(sent, fresh)) : this.#send(fresh)).catch(
-      () => {},
-    )
+    await this.#nextStep(fresh).catch(() => {})
+  }
+
+  #nextStep(fresh: readonly BlockRef[]): Promise<void> {
+    if (!this.#sent) return this.#send(fresh)
+    return this.#block ? this.#ask(this.#sent, this.#block) : this.#find(this.#sent, fresh)
   }
 
   async #send(earlier: readonly BlockRef[]): Promise<void> {
@@ -57,20 +67,21 @@ export class WalletTrial {
       this.#sent = sent
       this.#since = Date.now()
     } else {
-      if (!this.#refusal) this.#onRefusal(sent.reason!)
-      this.#refusal = { text: sent.reason!, isMistake: sent.isMistake === true }
+      if (!this.#refusal) this.#onRefusal(sent.reason)
+      this.#refusal = { text: sent.reason, isMistake: sent.isMistake === true }
     }
   }
 
   async #find(sent: SentTransaction, fresh: readonly BlockRef[]): Promise<void> {
     let unread = 0
     for (const block of fresh) {
-      // A wallet rejects while no block has listed any transaction, as with a wrong path.
+      // The wallet rejects this call until some block has listed a transaction, which never happens if the file has a
+      // wrong path.
       const results = await this.#wallet.results(block).catch(() => void unread++)
       if (!results) continue
       this.#seen.add(block.hash)
       this.#blocks++
-      if (results.transactions.some(({ id }) => hashKey(id) === hashKey(sent.id!))) {
+      if (results.transactions.some(({ id }) => hashKey(id) === hashKey(idOf(sent)))) {
         this.#block = block
         this.#since = Date.now()
       }
@@ -81,12 +92,14 @@ export class WalletTrial {
   async #ask(sent: SentTransaction, block: BlockRef): Promise<void> {
     const { queries } = await this.#wallet.terms()
     const reads = (sent.changes ?? []).map(({ key }): WalletQuery => ({ kind: 'read', key }))
-    const all: WalletQuery[] = [{ kind: 'lookup', id: sent.id! }, ...reads]
+    const all: WalletQuery[] = [{ kind: 'lookup', id: idOf(sent) }, ...reads]
     const answers = await this.#wallet.query(all.filter(({ kind }) => queries.includes(kind)))
     this.#wrongAnswer = [sent, ...answers].map(answer => findMistake(answer, sent, block)).find(Boolean)
     this.isDone = !this.#wrongAnswer
   }
 }
+
+const idOf = ({ id }: SentTransaction): string => required(id, 'the id of the accepted transaction')
 
 /** Compares an answer with the transaction that was sent, and with the block that lists it. */
 function findMistake(
@@ -95,16 +108,19 @@ function findMistake(
   block: BlockRef,
 ): FirstTransaction['wrongAnswer'] {
   const field = answer.kind === 'send' ? 'submit' : answer.kind
-  const but = (what: string) => ({ field, text: `block ${block.height} lists ${shortHash(sent.id!)}, but ${what}` })
+  const but = (what: string) => ({ field, text: `block ${block.height} lists ${shortHash(idOf(sent))}, but ${what}` })
   if (answer.outcome !== 'ok') return { field, text: answer.reason ?? 'it gives no answer' }
   if (answer.kind === 'read') {
-    const [seen, written] = [answer.value, Object(sent.changes![0]).set].map(value => JSON.stringify(value))
+    const [seen, written] = [answer.value, Object(required(sent.changes, 'the changes of the transaction')[0]).set].map(
+      value => JSON.stringify(value),
+    )
     return seen === written ? undefined : but(`${answer.key} is read as ${seen}, not as the written ${written}`)
   }
   if (answer.kind === 'lookup' && answer.found !== 'block')
     return but(`its lookup says that it is ${answer.found === 'pool' ? 'pending' : 'absent'}`)
   if ('height' in answer && answer.height !== undefined && answer.height !== block.height)
     return but(`\`exec.${field}\` gives the height ${answer.height}`)
-  const isOtherBlock = answer.kind === 'lookup' && answer.block && hashKey(answer.block) !== hashKey(block.hash)
-  return isOtherBlock ? but(`its lookup gives the block ${shortHash(answer.block!)}`) : undefined
+  if (answer.kind === 'lookup' && answer.block && hashKey(answer.block) !== hashKey(block.hash))
+    return but(`its lookup gives the block ${shortHash(answer.block)}`)
+  return undefined
 }

@@ -1,4 +1,5 @@
-// How applications reach the nodes of a testnet in a cluster: from its pods by their names, or from this machine through tunnels.
+// Finds the endpoints of a testnet's nodes in a cluster. Other pods reach the nodes by their names, and this machine
+// reaches them through tunnels.
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { readNodeStatus } from '../../api/observing/read-node.ts'
 import { testnetDocument } from '../../api/testnet/testnet.ts'
@@ -19,7 +20,10 @@ import { FORWARD_HOST, forwardPort } from './port-forward.ts'
 
 const LIST_WITHIN_MS = 30_000
 
-/** With `forwardUntil`, the endpoints are ports of this machine until that signal aborts. */
+/**
+ * Returns the endpoints and accounts of the testnet. With `forwardUntil`, the endpoints are ports of this machine,
+ * which stay open until that signal aborts.
+ */
 export async function clusterAccess(
   cluster: Cluster,
   stored: StoredTestnet,

@@ -1,11 +1,13 @@
 // Explains errors of an API server in sentences with a fix.
 import { ApiError, ConnectionError, type StatusCause } from '../../operator/runtime/api-error.ts'
 
-/** Whether the API server may answer the next time: it is unreachable, overloaded or restarting. */
+/**
+ * Tells whether an error may be gone at the next try, because the API server is unreachable, overloaded or restarting.
+ */
 export const isServerAway = (error: unknown): error is Error =>
   error instanceof ConnectionError || (error instanceof ApiError && error.status >= 429)
 
-/** One line per problem; undefined for other errors. */
+/** Returns one line for each problem in an error of the API server, or undefined for any other error. */
 export function explainApiError(error: unknown): string[] | undefined {
   if (error instanceof ConnectionError)
     return [`the API server does not answer: ${error.message}; check the context, and whether the cluster runs`]
@@ -23,7 +25,7 @@ export function explainApiError(error: unknown): string[] | undefined {
   return [`the API server refused: ${message}${reason && ` (${reason})`}; change the request, or see its log`]
 }
 
-/** `spec.groups[0].count: Invalid value: 0: ...` */
+/** Formats a cause like `spec.groups[0].count: Invalid value: 0: ...`. */
 const causeLine = ({ field, message = '' }: StatusCause): string =>
   field && field !== '<nil>' && !message.startsWith(field) ? `${field}: ${message}` : message
 

@@ -17,13 +17,16 @@ import { conditionRows } from '../model/cluster-report.ts'
 import type { Cluster } from './connect.ts'
 import { applyStored, assertInstalled, findClusterTestnet } from './testnet-objects.ts'
 
-/** Images may have to be pulled first. */
+/** This wait is long, because the cluster may have to pull images first. */
 const CLUSTER_READY_MS = 300_000
 const POLL_EVERY_MS = 500
-/** After this long without a status the progress line asks whether an operator runs. */
+/** After this long without a status, the progress line asks whether an operator is running. */
 const QUIET_MS = 10_000
 
-/** A client that does not work for this long ends the wait. A rollout that repairs it has replaced its pod by then. */
+/**
+ * The wait ends when a client has not worked for this long. A rollout that repairs it would have replaced its pod by
+ * then.
+ */
 const NOT_WORKING_MS = 30_000
 /** Kubernetes restarts a container at once after its first crash, and waits 10 s after its second. */
 const SECOND_CRASH_MS = 5_000
@@ -31,7 +34,10 @@ const ATTACH_MS = 10_000
 
 export type ApplyResult = 'created' | 'changed' | 'unchanged'
 
-/** @throws UsageError, ApiError (409 when another manager owns a field), ConnectionError */
+/**
+ * Applies a Testnet to the cluster, and says whether that created or changed it.
+ * @throws UsageError, ApiError (409 if another manager owns a field), ConnectionError
+ */
 export async function applyTestnet(
   cluster: Cluster,
   { metadata, spec }: TestnetFile['written'],
@@ -41,7 +47,7 @@ export async function applyTestnet(
   const { compose, groups } = spec as Testnet['spec']
   if (compose || groups.some(({ nodes, containers, commands }) => nodes ?? containers ?? commands))
     throw new UsageError(ONLY_PODS.message, ONLY_PODS.fix)
-  // The operator would only say it in the status.
+  // Validate here, because the operator would report the problem only in the status.
   const [problem] = checkStored({ metadata, spec } as StoredTestnet).problems ?? []
   if (problem !== undefined) throw new UsageError(problem, 'nothing was applied')
   await assertNamespace(cluster, signal)
@@ -52,11 +58,11 @@ export async function applyTestnet(
       `${cluster.command(`down ${metadata.name}`)} waits until it is deleted`,
     )
   const testnet = await applyStored(cluster, testnets, { metadata, spec }, { force, dryRun }, signal)
-  const same = before?.metadata.generation === testnet.metadata.generation
-  return { testnet, applied: before === undefined ? 'created' : same ? 'unchanged' : 'changed' }
+  if (before === undefined) return { testnet, applied: 'created' }
+  return { testnet, applied: before.metadata.generation === testnet.metadata.generation ? 'unchanged' : 'changed' }
 }
 
-/** Returns how long a testnet may take to be ready, in milliseconds: longer when its file gives a client a `startTimeout`. */
+/** Returns how long a testnet may take to become ready. A client's `startTimeout` makes this longer. */
 export function clusterReadyMs(stored: StoredTestnet): number {
   const { valid } = checkStored(stored)
   const slow = valid
@@ -68,7 +74,10 @@ export function clusterReadyMs(stored: StoredTestnet): number {
   return CLUSTER_READY_MS + setupMs + readyTimeoutMs(valid)
 }
 
-/** Returns for how long the wait bears the present state of the pods. In a new testnet no rollout can be about to repair them. */
+/**
+ * Returns how long the pods may stay in their present state before the wait fails. A new testnet gets less time,
+ * because no rollout can be about to repair it.
+ */
 export function patienceMs({ metadata, status }: StoredTestnet): number {
   const has = (...reasons: string[]) => status?.conditions?.some(({ reason = '' }) => reasons.includes(reason))
   if (has('CrashLoop', 'OOMKilled')) return metadata.generation === 1 ? SECOND_CRASH_MS : NOT_WORKING_MS
@@ -78,7 +87,10 @@ export function patienceMs({ metadata, status }: StoredTestnet): number {
   return has('NotWorking') ? NOT_WORKING_MS : Number.POSITIVE_INFINITY
 }
 
-/** Resolves with the Testnet once it is ready, or suspended as it should be. @throws UsageError, InterruptedError */
+/**
+ * Waits until the Testnet is ready or, if its spec asks for that, suspended. Returns the stored Testnet.
+ * @throws UsageError, InterruptedError
+ */
 export async function waitReady(
   cluster: Cluster,
   applied: StoredTestnet,
@@ -103,9 +115,9 @@ export async function waitReady(
     onProgress(line)
     if (signal.aborted)
       throw new InterruptedError(`${name} is not ready yet: ${line}`, `it keeps running without this command; ${down}`)
-    const bearsMs = seen ? patienceMs(last) : Number.POSITIVE_INFINITY
-    if (!Number.isFinite(bearsMs)) workedAt = performance.now()
-    if (performance.now() - started > timeoutMs || performance.now() - workedAt > bearsMs)
+    const toleratedMs = seen ? patienceMs(last) : Number.POSITIVE_INFINITY
+    if (!Number.isFinite(toleratedMs)) workedAt = performance.now()
+    if (performance.now() - started > timeoutMs || performance.now() - workedAt > toleratedMs)
       throw new UsageError(
         `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`,
         `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${down}`,
@@ -132,7 +144,7 @@ function isDone({ spec, status }: StoredTestnet): boolean {
   return status?.conditions?.some(({ type, status: holds }) => type === 'Ready' && holds === 'True') === true
 }
 
-/** `5/8 nodes ready; Provisioned: 3 of 8 pods cannot pull their image` */
+/** Returns a line such as `5/8 nodes ready; Provisioned: 3 of 8 pods cannot pull their image`. */
 function waitingFor(status: TestnetStatus): string {
   const nodes = status.nodes ? `${status.nodes.ready}/${status.nodes.desired} nodes ready` : 'no nodes yet'
   const open = conditionRows(status).find(({ holds }) => !holds)

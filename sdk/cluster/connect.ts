@@ -1,4 +1,4 @@
-// Connects to a cluster. File, context and namespace are chosen by kubectl's rules.
+// Connects to a cluster. It chooses the kubeconfig, the context and the namespace by the same rules as kubectl.
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
@@ -13,11 +13,11 @@ const USER_AGENT = 'trellis-cli'
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 export interface ClusterChoice {
-  /** A context of the kubeconfig; its current one by default. */
+  /** This is a context of the kubeconfig. The default is the current context. */
   readonly context?: string | undefined
   /** The default is the namespace of the context, or `default`. */
   readonly namespace?: string | undefined
-  /** A file; by default KUBECONFIG, or ~/.kube/config. */
+  /** This is the path of the kubeconfig. The default is KUBECONFIG, or else ~/.kube/config. */
   readonly kubeconfig?: string | undefined
 }
 
@@ -25,20 +25,25 @@ export interface Cluster {
   readonly context: string
   readonly namespace: string
   readonly config: KubeConfig
-  /** The client for objects. */
+  /** This client reads and writes Kubernetes objects. */
   readonly api: Api
-  /** The client for everything else: logs, the operator's read API. */
+  /** This client sends all other requests, such as those for logs and for the operator's read API. */
   readonly transport: Transport
-  /** `in namespace default of context kind` */
+  /** This is a phrase for messages, such as `in namespace default of context kind`. */
   readonly place: string
-  /** A command with the options for this cluster, for messages: `status small` -> `` `trellis status small --context kind` ``. */
+  /**
+   * Formats a command for a message, in backticks and with this cluster's options: `trellis status small --context
+   * kind`.
+   */
   command(words: string): string
-  /** This cluster with the namespace that the document names, if any. @throws UsageError when `-n` names another */
+  /**
+   * Returns this cluster with the namespace that the document names, if any. @throws UsageError if `-n` names another
+   */
   withNamespaceOf(document: { readonly metadata: { readonly namespace?: string | undefined } }): Cluster
   close(): void
 }
 
-/** `program`: the name it was called by. @throws UsageError */
+/** Creates the clients for the chosen cluster. `program` is the name by which Trellis was called. @throws UsageError */
 export function connect(choice: ClusterChoice, program: string, env: NodeJS.ProcessEnv): Cluster {
   const { config, inPod } = load(choice, env)
   if (choice.context !== undefined) selectContext(config, choice.context)
@@ -63,7 +68,7 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
   } catch (error) {
     throw new UsageError((error as Error).message, 'fix the kubeconfig')
   }
-  const at = (namespace: string, flags: readonly string[]): Cluster => ({
+  const inNamespace = (namespace: string, flags: readonly string[]): Cluster => ({
     context,
     namespace,
     config,
@@ -72,20 +77,20 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
     place: `in namespace ${namespace} of context ${context}`,
     command: words => `\`${[program, words, ...flags].join(' ')}\``,
     withNamespaceOf: ({ metadata: { namespace: written = namespace } }) => {
-      if (written === namespace) return at(namespace, flags)
+      if (written === namespace) return inNamespace(namespace, flags)
       if (choice.namespace !== undefined)
         throw new UsageError(
           `the file has \`metadata.namespace: ${written}\`, and -n names ${namespace}`,
           'remove one of them',
         )
-      return at(written, flagsOf({ ...choice, namespace: written }, program))
+      return inNamespace(written, flagsOf({ ...choice, namespace: written }, program))
     },
     close: () => {
       api.close()
       transport.close()
     },
   })
-  return at(namespace, flagsOf(choice, program))
+  return inNamespace(namespace, flagsOf(choice, program))
 }
 
 function flagsOf({ context, namespace, kubeconfig }: ClusterChoice, program: string): string[] {
@@ -101,7 +106,7 @@ function load({ kubeconfig }: ClusterChoice, env: NodeJS.ProcessEnv): { config: 
   const config = new KubeConfig()
   const named = kubeconfig !== undefined ? [kubeconfig] : (env.KUBECONFIG?.split(delimiter).filter(Boolean) ?? [])
   const usual = join(env.HOME ?? homedir(), '.kube', 'config')
-  // As kubectl: a file that KUBECONFIG names may be missing, the one of --kubeconfig may not.
+  // As with kubectl, a file in KUBECONFIG may be missing, but the file of --kubeconfig must exist.
   const files = (named.length > 0 ? named : [usual]).filter(file => kubeconfig !== undefined || existsSync(file))
   if (files.length === 0 && existsSync(join(SERVICE_ACCOUNT, 'token'))) {
     config.loadFromCluster()

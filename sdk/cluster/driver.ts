@@ -1,4 +1,5 @@
-// Testnets in a cluster: their objects from the API server, their nodes from the operator.
+// The driver for testnets in a cluster. It reads their objects from the API server, and the state of their nodes from
+// the operator.
 
 import type { Ability } from '../../api/abilities.ts'
 import { selectsPods } from '../../api/cluster/pod-members.ts'
@@ -24,7 +25,7 @@ import { roomReader } from './experiments/room.ts'
 import { recordInCluster } from './experiments/run.ts'
 import { clusterLiveDriver } from './feeds/live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
-import { chosenPods, podLogs } from './pod-logs.ts'
+import { podLogs, podOfNode } from './pod-logs.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
@@ -127,7 +128,7 @@ export function clusterDriver(
       const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
       assertAbleThere(wipe ? 'manualWipe' : 'manualRestart', testnet)
-      const found = (await chosenPods(cluster, testnet, node, stop))[0]!
+      const found = await podOfNode(cluster, testnet, node, stop)
       const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)
         throw new UsageError(
@@ -148,7 +149,7 @@ function assertAbleThere(need: Ability, { metadata: { name }, spec }: StoredTest
   assertAble(need, { metadata: { name }, spec: spec as Testnet['spec'] }, 'cluster')
 }
 
-/** Adds the operator's latest view, as the stored status is updated less often. */
+/** Adds the operator's latest view to the Testnet, because the stored status is updated less often. */
 async function withOperatorView(
   operator: ReadApiClient,
   stored: StoredTestnet,

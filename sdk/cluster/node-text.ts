@@ -9,8 +9,9 @@ import { fetchText } from './text.ts'
 const LIMITS = { withinMs: 15_000, maxBytes: 32 * 1_024 * 1_024 }
 
 /**
- * Returns the node's answer through a tunnel, which no network policy closes. Where that cannot be opened, as for a caller who may not
- * forward ports, it returns that of the API server's pod proxy. @throws ConnectionError, or the signal's reason
+ * Sends a GET request to a node through a port-forward tunnel, which no network policy blocks. If the tunnel cannot be
+ * opened, for example for lack of permission, it uses the API server's pod proxy.
+ * @throws ConnectionError, or the signal's reason
  */
 export async function nodeText(
   cluster: Cluster,

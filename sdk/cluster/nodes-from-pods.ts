@@ -1,6 +1,6 @@
-// The nodes of a testnet without the operator's read API, which shows all namespaces and is therefore closed to most users.
-// They come from its pods, and from the nodes themselves if the user may forward ports, as the role `edit` allows. A tunnel
-// works under the testnet's network policy, which the API server's pod proxy does not.
+// Lists the nodes of a testnet without the operator's read API. That API shows all namespaces, so most users may not
+// use it. The data comes from the pods, and from the nodes themselves if the user may forward ports, as the role `edit`
+// allows. A tunnel works despite the testnet's network policy, whereas the API server's pod proxy does not.
 
 import pLimit from 'p-limit'
 import { type PodTrouble, SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
@@ -36,15 +36,15 @@ const anyConfig = operatorConfigSchema.parse({ namespace: 'none', nodes: { image
 
 export interface PodsView {
   readonly nodes: NodeView[]
-  /** Undefined when no node answered. */
+  /** This is undefined if no node has answered. */
   readonly heads: Branch[] | undefined
-  /** Where the data is from, to follow "this list comes from". */
+  /** Says where the data comes from, worded to follow "this list comes from". */
   readonly source: string
 }
 
 /**
- * Returns the nodes and their branches. `names`: pass the same one each time, so that branches keep their names.
- * @throws UsageError when this version does not understand the Testnet; ApiError, ConnectionError
+ * Returns the nodes and their branches. Pass the same `names` each time, so that branches keep their names.
+ * @throws UsageError if this version does not understand the Testnet; ApiError, ConnectionError
  */
 export async function nodesFromPods(
   cluster: Cluster,
@@ -62,12 +62,19 @@ export async function nodesFromPods(
   const planner = new Planner(anyConfig)
   const nodes = planner.nodeViews(world, Date.now())
   const running = nodes.filter(node => node.url !== '' && !isService(node))
-  const alone = (why: string): PodsView => ({ nodes, heads: undefined, source: `the pods alone: ${why}` })
-  if (!running[0]) return alone('none of them runs')
-  if (running.length > MAX_ASKED_NODES) return alone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)
+  const fromPodsAlone = (why: string): PodsView => ({
+    nodes,
+    heads: undefined,
+    source: `the pods alone: ${why}`,
+  })
+  if (!running[0]) return fromPodsAlone('none of them runs')
+  if (running.length > MAX_ASKED_NODES)
+    return fromPodsAlone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)
   const serving = new Map(world.pods.map(pod => [nodeServedBy(valid, pod), pod.metadata.name]))
   if (await isForwardForbidden(cluster, running[0].pod, signal))
-    return alone('heights, heads and peers need permission to `get` pods/portforward, which the role `edit` has')
+    return fromPodsAlone(
+      'heights, heads and peers need permission to `get` pods/portforward, which the role `edit` has',
+    )
   const troubles = new Map<string, PodTrouble>()
   const options = { testnet: valid.metadata.name, maxRecent: RECENT_BLOCKS, withinMs: ANSWER_WITHIN_MS }
   const answers = await pLimit(MAX_TUNNELS).map(running, async ({ name, pod, state }) => {
@@ -85,7 +92,7 @@ export async function nodesFromPods(
   })
   // A node without an answer is not called silent, because its tunnel may have failed.
   const latest = new Map(answers.filter(([, { status, isMistake }]) => status ?? isMistake))
-  if (latest.size + troubles.size === 0) return alone('no node answered through port-forward')
+  if (latest.size + troubles.size === 0) return fromPodsAlone('no node answered through port-forward')
   const statuses = answers.flatMap(([, { status }]) => status ?? [])
   const asked = { ...world, rounds: { latest, earlier: new Map(), troubles } }
   const share = latest.size < running.length ? `${latest.size} of ${running.length}` : 'the'
@@ -120,7 +127,10 @@ async function observeWorld(cluster: Cluster, testnet: ValidTestnet, signal: Abo
   }
 }
 
-/** The API server checks the permission before it refuses a request that opens no tunnel. */
+/**
+ * Tests the permission with a request that opens no tunnel. The API server checks the permission before it refuses such
+ * a request.
+ */
 async function isForwardForbidden(cluster: Cluster, pod: string, signal: AbortSignal): Promise<boolean> {
   const path = objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')
   return (await fetchText(cluster, { path, signal })).status === 403

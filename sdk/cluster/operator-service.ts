@@ -6,7 +6,7 @@ import { listAll } from './testnet-objects.ts'
 
 export const OPERATOR_LABEL = 'app.kubernetes.io/name=trellis-operator'
 const CHART_DEFAULT = { namespace: 'trellis-system', name: 'trellis-operator' }
-/** Services that are tried for a testnet. */
+/** At most this many Services are tried for a testnet. */
 const MAX_CANDIDATES = 8
 
 export interface OperatorService {
@@ -14,7 +14,10 @@ export interface OperatorService {
   readonly name: string
 }
 
-/** Services that may serve the testnet, the likeliest first; never empty. @throws UsageError for a wrong TRELLIS_OPERATOR */
+/**
+ * Returns the Services that may serve the testnet, the likeliest first. The list is never empty.
+ * @throws UsageError if TRELLIS_OPERATOR is malformed
+ */
 export async function operatorServices(
   cluster: Cluster,
   env: NodeJS.ProcessEnv,
@@ -36,8 +39,10 @@ export async function operatorServices(
 }
 
 function ordered(services: readonly Service[], namespace: string): OperatorService[] {
-  const rank = (service: OperatorService): number =>
-    service.namespace === namespace ? 0 : service.namespace === CHART_DEFAULT.namespace ? 1 : 2
+  const rank = (service: OperatorService): number => {
+    if (service.namespace === namespace) return 0
+    return service.namespace === CHART_DEFAULT.namespace ? 1 : 2
+  }
   const found = services
     // The Service for scraping has the same label, but not this port.
     .filter(({ spec }) => spec?.ports?.some(({ name }) => name === 'api'))

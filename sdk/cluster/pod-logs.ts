@@ -1,4 +1,4 @@
-// The logs of a testnet's nodes, from their pods.
+// Reads the logs of a testnet's nodes from their pods.
 
 import pLimit from 'p-limit'
 import { selectsPods } from '../../api/cluster/pod-members.ts'
@@ -9,6 +9,7 @@ import { runsClients } from '../../api/testnet/testnet.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { type StoredExperiment, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { ApiError, ConnectionError, isNotFound } from '../../operator/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
@@ -24,32 +25,41 @@ import { listNodePods, type TestnetPod } from './pods.ts'
 import { chooseClusterTestnet } from './testnet-objects.ts'
 import { fetchText, followLines } from './text.ts'
 
-/** Pods followed at a time: each keeps a connection. */
+/** Limits the pods that are followed at a time, because each needs its own connection. */
 const MAX_FOLLOWED_PODS = 100
 const MAX_AT_ONCE = 8
-/** How often to look for new pods and restarted containers. */
+/** While following, the command looks for new pods and restarted containers this often. */
 const POLL_EVERY_MS = 2_000
 const CONTAINER = 'node'
-/** Among the lines of a log, a kubelet may write an error of its own, which has no time. */
+/** Matches a line with a timestamp. A kubelet may put an error of its own into a log, and that has no timestamp. */
 const STAMPED = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+) /
-/** So many lines more than the requested ones are read first, because some are of the other source. */
+/** The first read takes this many lines more than requested, because some come from the source that was not chosen. */
 const SPARE_LINES = 200
-/** New lines wait at most so long for earlier ones of other pods. */
+/** New lines wait at most this long for earlier lines of other pods. */
 const MERGE_EVERY_MS = 250
 const RUN_LOGS_WITHIN_MS = 60_000
-/** The end of a run is known in whole seconds, and by the clock of another machine. */
+/**
+ * Lines up to this long after a run are kept, because its end is known only in whole seconds and by another machine's
+ * clock.
+ */
 const AFTER_RUN_MS = 5_000
 
-/** A runner keeps the logs of the first so many pods that go, each with so many lines and characters. */
+/**
+ * Limits the logs that a runner saves of pods that are deleted during a run: the number of pods, and the size of each
+ * log.
+ */
 const MAX_FORMER = { pods: 32, lines: 4_000, chars: 1_000_000 }
 
-/** A log as a kubelet serves it, with its time before each line, or the reason why there is none. */
+/** Holds a log as a kubelet serves it, with a timestamp before each line, or the reason why there is none. */
 interface ServedLog {
   readonly stamped: readonly string[]
   readonly problem?: string
 }
 
-/** Passes on the chosen lines. Returns notes about nodes without a log. @throws UsageError, ApiError, ConnectionError */
+/**
+ * Passes the requested lines to `onLines`. Returns notes about nodes without a log.
+ * @throws UsageError, ApiError, ConnectionError
+ */
 export async function podLogs(
   cluster: Cluster,
   testnet: StoredTestnet,
@@ -80,7 +90,7 @@ export async function podLogs(
   return []
 }
 
-/** Returns the last lines of a node as it wrote them, or a note. @throws as `podLogs` */
+/** Returns the last lines of a node as it wrote them, or a note if it has no log. It throws like `podLogs`. */
 export async function tailPod(
   cluster: Cluster,
   testnet: StoredTestnet,
@@ -88,15 +98,18 @@ export async function tailPod(
   lines: number,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const [chosen] = await chosenPods(cluster, testnet, node, signal)
-  const { stamped, problem } = await fetchLog(cluster, chosen!, lines, signal)
+  const pod = await podOfNode(cluster, testnet, node, signal)
+  const { stamped, problem } = await fetchLog(cluster, pod, lines, signal)
   return problem ? [`${node} has no log: ${problem}`] : asWritten(stamped.map(withoutStamp))
 }
 
-/** The log of a pod that has gone during a run. */
+/** Holds the log of a pod that was deleted during a run. */
 export type FormerLog = TestnetPod & ServedLog & { readonly testnet: string }
 
-/** Adds the last lines of a pod that is going to `saved`, until its container ends, and closes `cluster`. Never rejects. */
+/**
+ * Adds the last lines of a terminating pod to `saved`, until its container ends. It then closes `cluster`. It never
+ * rejects.
+ */
 export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'>, saved: FormerLog[]): Promise<void> {
   if (saved.length >= MAX_FORMER.pods) return cluster.close()
   const stamped: string[] = []
@@ -113,7 +126,7 @@ export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'
     if (!STAMPED.test(line)) return
     stamped.push(line)
     chars += line.length
-    while (chars > MAX_FORMER.chars) chars -= stamped.shift()!.length
+    while (chars > MAX_FORMER.chars) chars -= required(stamped.shift(), 'the oldest line').length
   }).catch(() => {})
   cluster.close()
 }
@@ -121,20 +134,20 @@ export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'
 /** Returns the lines that the pods still have, up to the end of the experiment. @throws UsageError, ApiError, ConnectionError */
 export async function podLogsOfRun(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   record?: RunRecord,
   stop?: AbortSignal,
   former: readonly FormerLog[] = [],
 ): Promise<LogLine[]> {
   const signal = AbortSignal.any([AbortSignal.timeout(RUN_LOGS_WITHIN_MS), ...(stop ? [stop] : [])])
-  const names = testnetsOfRun(over)
+  const names = testnetsOfRun(finished)
   const logs = names.map((name, index) => {
-    const own = {
+    const ofTestnet = {
       record: record && testnetsIn(record)[index],
       former: former.filter(({ testnet }) => testnet === name),
     }
-    const read = testnetLogsOfRun(cluster, over, name, own, signal)
-    // A testnet that was deleted must not cost the logs of the others.
+    const read = testnetLogsOfRun(cluster, finished, name, ofTestnet, signal)
+    // If one testnet was deleted, the logs of the others must still be read.
     return names.length > 1 ? read.catch(error => [noticeAt({ at: Date.now(), node: name }, error.message)]) : read
   })
   return joinLogs(names, await Promise.all(logs))
@@ -142,7 +155,7 @@ export async function podLogsOfRun(
 
 async function testnetLogsOfRun(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   name: string,
   { record, former }: { readonly record: RunRecord | undefined; readonly former: readonly FormerLog[] },
   signal: AbortSignal,
@@ -151,16 +164,18 @@ async function testnetLogsOfRun(
   const pods = await listNodePods(cluster, testnet, signal)
   const parse = parserOf(testnet)
   const limit = linesPerPod(pods)
-  const endAt = Date.parse(over.status?.endedAt ?? '') || Date.now()
+  const endAt = Date.parse(finished.status?.endedAt ?? '') || Date.now()
   const startAt = record?.phases[0]?.at ?? endAt
   const earlier = (await listExperiments(cluster, cluster.namespace, signal).catch(() => []))
     .filter(other => testnetsOfRun(other).includes(name))
     .map(({ status }) => [status?.startedAt, status?.endedAt].map(time => Date.parse(time ?? '')))
-    .filter(([, to]) => to! <= (Date.parse(over.status?.startedAt ?? '') || startAt) && to! < endAt)
+    .filter(
+      ([, to]) => to !== undefined && to <= (Date.parse(finished.status?.startedAt ?? '') || startAt) && to < endAt,
+    )
   // A node may have no new pod yet.
   const latest = new Map([...former, ...pods].map(each => [each.node, each]))
   const logs = await pLimit(MAX_AT_ONCE).map([...latest], async ([node, each]) => {
-    // One log that is too long or too slow must not cost the others.
+    // If one log is too long or too slow, the others must still be read.
     const { stamped, problem } = await fetchBoth(cluster, each, limit, signal).catch(
       (error: Error): ServedLog => ({ stamped: [], problem: error.message }),
     )
@@ -181,8 +196,19 @@ async function testnetLogsOfRun(
   return mergeLogs(logs, record)
 }
 
-/** Returns the pod of the node, or all pods. @throws UsageError when the node has none */
-export async function chosenPods(
+/** Returns the pod of one node. @throws UsageError if the node has none */
+export async function podOfNode(
+  cluster: Cluster,
+  testnet: StoredTestnet,
+  node: string,
+  signal: AbortSignal,
+): Promise<TestnetPod> {
+  const [pod] = await chosenPods(cluster, testnet, node, signal)
+  return required(pod, 'the pod of', node)
+}
+
+/** Returns the pod of the node, or all pods if no node is named. @throws UsageError if the node has none */
+async function chosenPods(
   cluster: Cluster,
   testnet: StoredTestnet,
   node: string | undefined,
@@ -206,7 +232,9 @@ export async function chosenPods(
 const logPath = ({ metadata: { namespace, name } }: Pod): string =>
   objectPath(resources.pods, { namespace, name }, 'log')
 
-/** Twice an equal share of the bound, because some logs are short. */
+/**
+ * Returns how many lines to read from each pod. It is twice an equal share of the total, because some logs are short.
+ */
 const linesPerPod = (pods: readonly TestnetPod[]): number => Math.ceil(MAX_MERGED_LINES / Math.max(1, pods.length / 2))
 
 const restartsOf = ({ pod: { status }, container = CONTAINER }: TestnetPod): number =>
@@ -215,7 +243,10 @@ const restartsOf = ({ pod: { status }, container = CONTAINER }: TestnetPod): num
 const stampOf = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
 const withoutStamp = (line: string): string => line.slice(line.indexOf(' ') + 1)
 
-/** Returns the function that reads served lines. The kubelet's time counts for those that have none of their own. */
+/**
+ * Returns a function that parses the lines from a kubelet. A line without a time of its own gets the kubelet's
+ * timestamp.
+ */
 function parserOf(testnet: StoredTestnet) {
   const { valid } = checkStored(testnet)
   const source = valid && runsClients(valid.spec) && !selectsPods(valid.spec) ? 'trellis' : 'client'
@@ -232,22 +263,26 @@ async function fetchLog(
 ): Promise<ServedLog> {
   const query = { container, timestamps: 'true', tailLines: String(lines), previous }
   const { status, text } = await fetchText(cluster, { path: logPath(pod), query, signal })
-  // 204: the log is empty.
+  // Status 204 means that the log is empty.
   if (status === 200 || status === 204) return { stamped: text.split('\n').filter(line => STAMPED.test(line)) }
   return { stamped: [], problem: (tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}` }
 }
 
-/** Fetches the logs of the previous container and of the present one. While a restart is delayed, the kubelet serves the same for both. */
+/**
+ * Fetches the logs of the previous container and the current one, without repeated lines. While a restart is delayed,
+ * the kubelet serves the same log for both.
+ */
 async function fetchBoth(cluster: Cluster, pod: TestnetPod, lines: number, signal: AbortSignal): Promise<ServedLog> {
   const present = await fetchLog(cluster, pod, lines, signal)
   if (restartsOf(pod) === 0) return present
   const { stamped } = await fetchLog(cluster, pod, lines, signal, 'true')
-  if (present.stamped.length === 0) return stamped.length > 0 ? { stamped } : present
-  const first = stampOf(present.stamped[0]!)
+  const [firstLine] = present.stamped
+  if (firstLine === undefined) return stamped.length > 0 ? { stamped } : present
+  const first = stampOf(firstLine)
   return { stamped: [...stamped.filter(line => stampOf(line) < first), ...present.stamped] }
 }
 
-/** Follows all pods, including new ones. `shown` has the stamp of the last line that has been shown of a pod, by its uid. */
+/** Follows all pods, including new ones. `shown` maps a pod's uid to the timestamp of its last line that was shown. */
 async function followAll(
   cluster: Cluster,
   testnet: StoredTestnet,
@@ -276,7 +311,9 @@ async function followAll(
   if (failure.signal.aborted) throw failure.signal.reason
 }
 
-/** Follows one pod through restarts of its container. The stamps of lines prevent repeats. */
+/**
+ * Follows one pod through restarts of its container. It uses the timestamps to skip lines that it has already shown.
+ */
 async function followOne(
   cluster: Cluster,
   { node, pod, container = CONTAINER }: TestnetPod,
@@ -295,14 +332,14 @@ async function followOne(
       })
     } catch (error) {
       if (signal.aborted || isNotFound(error)) return
-      // 400: its container is starting or restarting.
+      // Status 400 means that the container is starting or restarting.
       if (!(error instanceof ConnectionError) && !(error instanceof ApiError && error.status === 400)) throw error
     }
     await pause(POLL_EVERY_MS, signal)
   }
 }
 
-/** Ignores connection errors, as the caller retries; throws any other. */
+/** Returns a handler that ignores connection errors, because the caller retries, and rethrows any other error. */
 const ignoreDisconnect = (signal: AbortSignal) => (error: unknown) => {
   if (!signal.aborted && !(error instanceof ConnectionError)) throw error
   return undefined

@@ -1,5 +1,7 @@
-// The pods of a testnet, in the order of its groups.
+// Lists the pods of a testnet, in the order of its groups.
+
 import { selectsPods } from '../../api/cluster/pod-members.ts'
+import { required } from '../../foundation/required.ts'
 import { followPods, nodeContainerName } from '../../operator/attach/members.ts'
 import { sharedSelector } from '../../operator/attach/selection.ts'
 import { nodeOfPod, TESTNET_LABEL } from '../../operator/build/names.ts'
@@ -10,14 +12,14 @@ import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
 
 export interface TestnetPod {
-  /** The node's name in the testnet. */
+  /** This is the node's name in the testnet. */
   readonly node: string
   readonly pod: Pod
-  /** The node's container in a selected pod. */
+  /** In a pod that the Testnet only selects, this is the container that runs the node. */
   readonly container?: string | undefined
 }
 
-/** Returns the pods in which the nodes run, also those that a Testnet only selects. */
+/** Returns the pods in which the nodes run, including pods that the Testnet only selects. */
 export async function listNodePods(
   cluster: Cluster,
   testnet: StoredTestnet,
@@ -30,7 +32,13 @@ export async function listNodePods(
   return followPods(testnet.status?.members ?? [], groups, pods).flatMap(member => {
     const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
     const group = groups.find(({ name }) => name === member.group)
-    return pod && group ? { node: member.name, pod, container: nodeContainerName(group.pods!, pod) } : []
+    return pod && group
+      ? {
+          node: member.name,
+          pod,
+          container: nodeContainerName(required(group.pods, 'the pod selection of', group.name), pod),
+        }
+      : []
   })
 }
 

@@ -6,7 +6,9 @@ import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handle
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 
-/** The channel with the bytes of the connection; the next one carries errors. Each begins with the port's number. */
+/**
+ * This channel carries the bytes of the connection, and the next one carries errors. Each begins with the port number.
+ */
 const DATA_CHANNEL = 0
 const PORT_BYTES = 2
 export const FORWARD_HOST = '127.0.0.1'

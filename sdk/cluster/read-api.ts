@@ -12,7 +12,7 @@ import type { Cluster } from './connect.ts'
 import { type OperatorService, operatorServices } from './operator-service.ts'
 import { fetchText } from './text.ts'
 
-/** The operator does not answer. The message says why, to follow "the operator". */
+/** The operator does not answer. The message gives the reason, worded to follow "the operator". */
 export class OperatorSilent extends Error {
   override readonly name = 'OperatorSilent'
 }
@@ -22,7 +22,7 @@ const DEADLINE_MS = 10_000
 const SILENT_STREAM_MS = 40_000
 /** Streams have no deadline; this is the longest delay of a timer. */
 const STREAM_DEADLINE_MS = 2 ** 31 - 1
-/** Four times the first message of the largest testnet. */
+/** This limit is four times the size of the first message for the largest testnet. */
 const MAX_FRAME_CHARS = 16 * 1024 * 1024
 type Answer = { readonly kind: 'value'; readonly value: unknown } | { readonly kind: 'no'; readonly why: string }
 
@@ -39,22 +39,22 @@ export class ReadApiClient {
     this.#env = env
   }
 
-  /** @throws OperatorSilent */
+  /** Returns the testnet with its latest status. @throws OperatorSilent */
   async testnet(of: ObjectName, signal: AbortSignal): Promise<TestnetView> {
     return (await this.#ask(pathOf(of), signal)) as TestnetView
   }
 
-  /** @throws OperatorSilent */
+  /** Returns the nodes of the testnet. @throws OperatorSilent */
   async nodes(of: ObjectName, signal: AbortSignal): Promise<NodeView[]> {
     return (await this.#ask(`${pathOf(of)}/nodes`, signal)) as NodeView[]
   }
 
-  /** @throws OperatorSilent */
+  /** Returns the branches that the nodes follow. @throws OperatorSilent */
   async heads(of: ObjectName, signal: AbortSignal): Promise<Branch[]> {
     return (await this.#ask(`${pathOf(of)}/heads`, signal)) as Branch[]
   }
 
-  /** @throws OperatorSilent */
+  /** Returns the peers of one node. @throws OperatorSilent */
   async peers(of: ObjectName, node: string, signal: AbortSignal): Promise<PeerStatus[]> {
     return (await this.#ask(`${pathOf(of)}/nodes/${encodeURIComponent(node)}/peers`, signal)) as PeerStatus[]
   }
@@ -79,7 +79,7 @@ export class ReadApiClient {
     return await this.#first(signal, service => this.#askOne(service, path, signal))
   }
 
-  /** The first operator that answers: each may serve another namespace. */
+  /** Returns the answer of the first operator that gives one. A cluster may have several, for different namespaces. */
   async #first(signal: AbortSignal, ask: (service: OperatorService) => Promise<Answer>): Promise<unknown> {
     this.#services ??= operatorServices(this.#cluster, this.#env, signal)
     let why = ''
@@ -99,10 +99,10 @@ export class ReadApiClient {
       const { status, text } = await fetchText(this.#cluster, { path: proxied(service, path), signal: limit })
       const body = tryParseJson(text)
       if (status === 200 && typeof body === 'object' && body !== null) return { kind: 'value', value: body }
-      return refused(service, status, body)
+      return explainRefusal(service, status, body)
     } catch (error) {
       if (signal.aborted) throw error
-      return no(`cannot be reached: ${(error as Error).message}`)
+      return noAnswer(`cannot be reached: ${(error as Error).message}`)
     }
   }
 
@@ -130,7 +130,7 @@ export class ReadApiClient {
     }
     try {
       return await this.#cluster.transport.exchange(request, async answer => {
-        if (answer.status !== 200) return refused(service, answer.status, tryParseJson(await answerText(answer)))
+        if (answer.status !== 200) return explainRefusal(service, answer.status, tryParseJson(await answerText(answer)))
         const decoder = new StringDecoder('utf8')
         for await (const chunk of answer.chunks) {
           timer.refresh()
@@ -141,28 +141,32 @@ export class ReadApiClient {
       })
     } catch (error) {
       if (signal.aborted) throw error
-      return no(silent.signal.aborted ? 'sent nothing for too long' : `cannot be reached: ${(error as Error).message}`)
+      return noAnswer(
+        silent.signal.aborted ? 'sent nothing for too long' : `cannot be reached: ${(error as Error).message}`,
+      )
     } finally {
       clearTimeout(timer)
     }
   }
 }
 
-const no = (why: string): Answer => ({ kind: 'no', why })
+const noAnswer = (why: string): Answer => ({ kind: 'no', why })
 
 const proxied = ({ namespace, name }: OperatorService, path: string): string =>
   `/api/v1/namespaces/${namespace}/services/${name}:api/proxy${path}`
 
-/** Why there is no answer. */
-function refused({ namespace, name }: OperatorService, status: number, answer: unknown): Answer {
+/** Turns an error response into the reason why the operator gave no answer. */
+function explainRefusal({ namespace, name }: OperatorService, status: number, answer: unknown): Answer {
   const body = answer as { error?: unknown; message?: unknown } | undefined
   // The operator answers with `error`, the API server with a Status.
-  if (typeof body?.error === 'string') return no(`answers: ${body.error}`)
+  if (typeof body?.error === 'string') return noAnswer(`answers: ${body.error}`)
   if (status === 403)
-    return no(`cannot be reached: the API server requires permission to \`get\` services/proxy of ${namespace}/${name}`)
-  if (status === 404) return no(`has no Service ${namespace}/${name}: set TRELLIS_OPERATOR=NAMESPACE/NAME`)
+    return noAnswer(
+      `cannot be reached: the API server requires permission to \`get\` services/proxy of ${namespace}/${name}`,
+    )
+  if (status === 404) return noAnswer(`has no Service ${namespace}/${name}: set TRELLIS_OPERATOR=NAMESPACE/NAME`)
   const why = typeof body?.message === 'string' ? body.message : `code ${status}`
   if (status === 503 && why.includes('no endpoints'))
-    return no(`does not run: the Service ${namespace}/${name} has no ready pod`)
-  return no(`cannot be reached: ${why}`)
+    return noAnswer(`does not run: the Service ${namespace}/${name} has no ready pod`)
+  return noAnswer(`cannot be reached: ${why}`)
 }

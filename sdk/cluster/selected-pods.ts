@@ -39,7 +39,10 @@ export async function withSelectedPods(
   return { ...testnet, spec: withMembers(stored, members).spec }
 }
 
-/** Returns a planned testnet as a cluster takes it. Its `count` remains, so the operator waits for as many pods. */
+/**
+ * Returns a planned testnet without its selected pods, so that it can be applied to a cluster. Each `count` stays, so
+ * the operator waits for that many pods.
+ */
 export function withoutSelectedPods(testnet: Testnet): Testnet {
   if (!selectsPods(testnet.spec)) return testnet
   return { ...testnet, spec: { ...testnet.spec, groups: testnet.spec.groups.map(({ nodes: _, ...group }) => group) } }

@@ -14,7 +14,10 @@ import { deleteStored, findClusterTestnet } from './testnet-objects.ts'
 export const DOWN_TIMEOUT_MS = 120_000
 const POLL_EVERY_MS = 500
 
-/** @throws UsageError when pods remain after the timeout, InterruptedError, ApiError */
+/**
+ * Deletes the testnet, and waits until its pods are gone.
+ * @throws UsageError if pods remain after the timeout; InterruptedError, ApiError
+ */
 export async function takeDownTestnet(
   cluster: Cluster,
   testnet: StoredTestnet,
@@ -29,11 +32,9 @@ export async function takeDownTestnet(
   for (;;) {
     const left = await poll(cluster, testnet, signal)
     if (left && !left.object && left.pods.length === 0) return
-    const what = left?.pods.length
-      ? `pods of ${name} remain: ${listed(left.pods)}`
-      : left
-        ? `the Testnet ${name} remains`
-        : 'the API server does not answer'
+    let what = 'the API server does not answer'
+    if (left)
+      what = left.pods.length > 0 ? `pods of ${name} remain: ${listed(left.pods)}` : `the Testnet ${name} remains`
     onProgress(what)
     if (signal.aborted)
       throw new InterruptedError(
@@ -49,7 +50,7 @@ export async function takeDownTestnet(
   }
 }
 
-/** Undefined when the server was not reached. */
+/** Returns what remains of the testnet, or undefined if the API server was not reached. */
 async function poll(
   cluster: Cluster,
   testnet: StoredTestnet,

@@ -1,4 +1,4 @@
-// Finds, lists, applies and deletes the Testnets of a cluster, and its experiments as far as that works alike.
+// Finds, lists, applies and deletes the Testnets of a cluster. The generic functions also serve for experiments.
 
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
@@ -17,16 +17,16 @@ import { PROGRAM } from '../program-names.ts'
 import { shellLine } from '../shell-line.ts'
 import type { Cluster } from './connect.ts'
 
-/** The field manager of everything that this command applies. */
+/** Everything that this command applies has this field manager. */
 export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 const PAGE_SIZE = 500
-/** Objects of one kind that are listed; further ones are left out. */
+/** A list stops after this many objects. */
 const MAX_LISTED = 20_000
 
 export const installHint = ({ context }: Cluster, verb: 'install' | 'upgrade' = 'install'): string =>
   `${verb} the operator: \`${PROGRAM} ${shellLine('install', '--context', context)}\``
 
-/** All objects of a kind. @throws ApiError, ConnectionError */
+/** Lists all objects of a kind, page by page. @throws ApiError, ConnectionError */
 export async function listAll<T extends KubeObject>(
   { api }: Cluster,
   kind: ApiResource<T>,
@@ -43,7 +43,7 @@ export async function listAll<T extends KubeObject>(
   return items
 }
 
-/** @throws UsageError when the cluster does not know Testnets */
+/** Lists the Testnets of a namespace, or of all. @throws UsageError if the cluster does not know Testnets */
 export async function listClusterTestnets(
   cluster: Cluster,
   namespace: string | undefined,
@@ -57,7 +57,7 @@ export async function listClusterTestnets(
   }
 }
 
-/** The named Testnet, or the only one of the namespace. @throws UsageError */
+/** Returns the named Testnet, or else the only one in the namespace. @throws UsageError */
 export async function chooseClusterTestnet(
   cluster: Cluster,
   name: string | undefined,
@@ -89,7 +89,10 @@ export async function chooseClusterTestnet(
   return only
 }
 
-/** Returns a Testnet or an experiment; undefined when there is none of that name. @throws UsageError when the cluster does not know Testnets */
+/**
+ * Returns the named Testnet or experiment, or undefined if there is none.
+ * @throws UsageError if the cluster does not know Testnets
+ */
 export async function findStored<T extends KubeObject>(
   cluster: Cluster,
   kind: ApiResource<T>,

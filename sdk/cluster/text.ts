@@ -8,7 +8,7 @@ import type { Cluster } from './connect.ts'
 const WHOLE_DEADLINE_MS = 30_000
 /** Streams have no deadline; this is the longest delay of a timer. */
 const STREAM_DEADLINE_MS = 2 ** 31 - 1
-/** Longer lines are split. */
+/** A line that is longer than this is split. */
 const MAX_LINE_CHARS = 64 * 1024
 
 export interface TextRequest {
@@ -17,7 +17,7 @@ export interface TextRequest {
   readonly signal: AbortSignal
 }
 
-/** The status code and body of any answer. @throws ConnectionError */
+/** Returns the status code and the body of the answer, whatever its status. @throws ConnectionError */
 export async function fetchText(
   { transport }: Cluster,
   request: TextRequest,

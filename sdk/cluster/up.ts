@@ -1,6 +1,7 @@
 // Applies the Testnets of a file to a cluster. The operator starts them in their order.
 
 import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
+import { required } from '../../foundation/required.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -11,10 +12,16 @@ import { withoutSelectedPods, withSelectedPods } from './selected-pods.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
 import { findClusterTestnet, linkedInCluster } from './testnet-objects.ts'
 
-/** Annotation of each Testnet of a file with several: the names of all. Another team's Testnet may be linked with them too. */
+/**
+ * If a file has several Testnets, each gets this annotation with the names of all. Links alone would not identify them,
+ * because another team's Testnet may be linked to them too.
+ */
 const TOGETHER_ANNOTATION = 'trellis.dev/applied-with'
 
-/** `stop` ends the waits, and `closed` also what cleans up. @throws UsageError, ApiError, ConnectionError */
+/**
+ * Applies the Testnets. `stop` ends the waits, and `closed` also ends the cleanup.
+ * @throws UsageError, ApiError, ConnectionError
+ */
 export async function upInCluster(
   cluster: Cluster,
   { testnet, written, file, lifetime, timeoutMs, forceConflicts: force = false }: UpRequest,
@@ -33,7 +40,7 @@ export async function upInCluster(
         `use it with \`--on ${name}\`, or choose another namespace with -n`,
       )
     if (!each.testnet.spec.suspend) await withSelectedPods(cluster, each.testnet, stop, { mayGrow: true })
-    // So that none is applied if the server refuses one.
+    // A dry run comes first, so that no Testnet is applied if the server refuses one of them.
     if (testnet.others) await applyTestnet(cluster, each.written, { force, dryRun: true }, stop)
   }
   const names = documents.map(each => each.testnet.metadata.name)
@@ -47,10 +54,11 @@ export async function upInCluster(
       const together = testnet.others && {
         annotations: { ...metadata.annotations, [TOGETHER_ANNOTATION]: names.join() },
       }
-      // An abort must not leave a temporary testnet behind that nobody knows of.
+      // For a temporary testnet, `stop` must not interrupt this call. That could leave a testnet that nothing deletes.
       const signal = lifetime === 'detached' ? stop : closed
-      all.push(await applyTestnet(cluster, { metadata: { ...metadata, ...together }, spec }, { force }, signal))
-      progress.line(`${metadata.name} ${all.at(-1)!.applied} ${cluster.place}`)
+      const result = await applyTestnet(cluster, { metadata: { ...metadata, ...together }, spec }, { force }, signal)
+      all.push(result)
+      progress.line(`${metadata.name} ${result.applied} ${cluster.place}`)
     }
   } catch (error) {
     await deleteCreated()
@@ -67,7 +75,8 @@ export async function upInCluster(
           stop,
         ),
       )
-      const { spec, status } = ready[names.indexOf(testnet.metadata.name)]!
+      const { name } = testnet.metadata
+      const { spec, status } = required(ready[names.indexOf(name)], 'the applied testnet', name)
       return { isSuspended: (spec as { suspend?: unknown }).suspend === true, ...(status && { status }) }
     },
     stop: deleteCreated,

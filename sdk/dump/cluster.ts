@@ -1,7 +1,9 @@
-// What a dump has only in a cluster: objects, events, and the logs of the operator and of other containers than nodes.
+// Collects the parts of a dump that only a cluster has: objects, events, and the logs of the operator and of containers
+// that are not nodes.
 
 import { type Testnet, testnetDocument } from '../../api/testnet/testnet.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { TESTNET_LABEL } from '../../operator/build/names.ts'
 import { experiments, testnetsOfRun } from '../../operator/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
@@ -16,7 +18,7 @@ import { eventsAbout } from './events.ts'
 
 const MAX_LOG_LINES = 5_000
 
-/** The objects of a testnet. */
+/** A testnet consists of objects of these kinds. */
 const kinds: readonly ApiResource[] = [
   resources.secrets,
   resources.statefulSets,
@@ -61,7 +63,8 @@ export async function clusterDumpSource(
   files['events.yaml'] = async () =>
     eventsAbout(testnet, known, await listAll(cluster, resources.events, { namespace }, signal))
   files['operator/pods.yaml'] = async () => await operators
-  for (const pod of [...operatorPods, ...lists[kinds.indexOf(resources.pods)]!] as Pod[])
+  const pods = required(lists[kinds.indexOf(resources.pods)], 'the list of pods')
+  for (const pod of [...operatorPods, ...pods] as Pod[])
     for (const { name: container } of [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])])
       if (container !== 'node')
         files[`pods/${pod.metadata.name}/${container}.log`] = () => readLog(cluster, pod, container, signal)
@@ -76,7 +79,7 @@ async function readLog(cluster: Cluster, { metadata }: Pod, container: string, s
     query,
     signal,
   })
-  // 204: the log is empty.
+  // Status 204 means that the log is empty.
   if (status === 200 || status === 204) return text
   throw new Error((tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`)
 }

@@ -1,4 +1,5 @@
-// A dump is the folder of a run without an experiment: the testnet and its logs, and what the driver shows of it now.
+// Writes a dump. A dump is like the folder of a run without an experiment: it has the testnet, its logs and its current
+// status.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -14,7 +15,7 @@ import { keysOfTestnet, RunSecrets, secretSeedOf } from '../run-folder/secrets.t
 
 const MAX_PARALLEL_READS = 16
 const ANSWER_WITHIN_MS = 10_000
-/** The paths on the public port of a node, by the file for their answer. */
+/** Maps each file of a node's folder to the path on the node's public port that gives its content. */
 const answers = {
   'status.json': '/status',
   'metrics.txt': '/metrics',
@@ -41,10 +42,10 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
     'nodes.json': () => nodes?.value,
     ...source.files,
   }
-  // All are read before any is written, because one file may repeat the secrets of another.
+  // All files are read before any is written, because one file may repeat the secrets of another.
   const reads = Object.entries(readers).map(([path, read]) => ({ path, result: limit(read) }))
   await Promise.allSettled(reads.map(({ result }) => result))
-  // What is missing is listed in the order of the files, and not in that of the errors.
+  // Missing files are listed in the order of the files, and not in the order in which their reads failed.
   const files: { path: string; value: unknown }[] = []
   for (const { path, result } of reads) files.push({ path, value: await attempt(path, () => result) })
   const keys =
@@ -69,7 +70,7 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
   const notes = await attempt(runFiles.logs, () => driver.logs(request, lines => batches.push(lines), signal))
   writeLogs(folder, secrets.logs(batches.flat()))
   await limit.map(nodes?.value ?? [], node =>
-    // A node that does not answer one request gets no other.
+    // After one request has failed, the node gets no further ones.
     attempt(`nodes/${node.name}: the node's answers`, async () => {
       for (const [file, path] of Object.entries(answers)) {
         const inTime = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_WITHIN_MS)])
@@ -82,7 +83,10 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
   return [...missing, ...(notes ?? []), ...(nodes?.notes ?? [])].map(line => secrets.text(line))
 }
 
-/** Returns YAML or JSON without the fields that repeat an object. A dump is not run again, so short seeds go too. */
+/**
+ * Serializes a value as YAML or JSON, without the fields that only repeat an object. It redacts even short seeds,
+ * because a dump is never run again.
+ */
 function encode(path: string, value: unknown): string {
   const replacer = (field: string, inner: unknown): unknown => {
     if (field === 'managedFields' || field === 'kubectl.kubernetes.io/last-applied-configuration') return undefined

@@ -1,10 +1,13 @@
-// Finds the events of a testnet among those of its namespace. Pure.
+// Finds the events of a testnet among those of its namespace.
 import { experiments } from '../../operator/chaos/stored-experiment.ts'
 import type { Event } from '../../operator/runtime/resource.ts'
 import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 
-/** `runs`, `objects`: names of its experiments, and of all other objects that it has. */
+/**
+ * Returns the events that concern the testnet. `runs` has the names of its experiments, and `objects` those of all its
+ * other objects.
+ */
 export function eventsAbout(
   { metadata, spec }: StoredTestnet,
   { runs, objects }: { readonly runs: ReadonlySet<string>; readonly objects: ReadonlySet<string> },
@@ -15,7 +18,7 @@ export function eventsAbout(
   return events.filter(({ regarding: { kind, name = '' } = {} }) => {
     if (kind === testnets.kind) return name === metadata.name
     if (kind === experiments.kind) return runs.has(name)
-    // Also those of pods that are gone.
+    // Matching the StatefulSet's name also finds the events of pods that are gone.
     return objects.has(name) || sets.has(name.replace(/-\d+$/, ''))
   })
 }

@@ -1,6 +1,8 @@
-// What a dump has only on this machine. It works without a supervisor and with dead nodes.
+// Collects the parts of a dump that only this machine has. It works without a supervisor, and with dead nodes.
+
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { NodeStream } from '../../chaos/target/node-stream.ts'
+import { required } from '../../foundation/required.ts'
 import { OutputTail } from '../../foundation/text/output-tail.ts'
 import { readSetupAccounts } from '../../local/start/setup.ts'
 import { tailLog } from '../../local/state/log-file.ts'
@@ -28,8 +30,8 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     'record.json': () => record && { ...record, testnet: undefined },
     'control.json': () => readJson(controlFile(folder)),
     'experiment.json': () => readJson(experimentFile(folder)),
-    // From this file the dump learns to redact their keys in the logs.
-    'accounts.json': () => record && readSetupAccounts(folder, record.nodes[0]!.name),
+    // The dump learns from this file which keys to redact in the logs.
+    'accounts.json': () => record && readSetupAccounts(folder, required(record.nodes[0], 'the first node').name),
     'secrets.json': () => readJson(projectSecretsFile(folder)),
     'last-run.json': () => localExperiments(new ListedRuns(folder), name)[0],
     'supervisor.log': () => tailLog(supervisorLog(folder), MAX_LOG_LINES).join('\n'),

@@ -1,4 +1,5 @@
-// Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
+// Checks a candidate of the search, which is a testnet with an experiment, as `trellis plan` would. It also gives a
+// randomly drawn candidate the time limits that its faults need.
 
 import type { Lacks } from '../../api/abilities.ts'
 import { checkAmong } from '../../api/check/several-testnets.ts'
@@ -28,6 +29,7 @@ import { stagesOf } from '../../chaos/model/stages.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { findGapObstacles } from '../../chaos/verdict/foresight.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { expand, placements } from '../../testnet/expand.ts'
 import { chosenWorld, lacksOf, type WorldName } from '../../testnet/experiments/abilities.ts'
 import { type ExperimentPart, experimentParts } from '../../testnet/experiments/experiment-parts.ts'
@@ -38,19 +40,19 @@ import { machineLacks, surroundingsOf } from '../experiment-plan.ts'
 import type { CommonSettings } from './settings.ts'
 
 const MAX_KNOWN_TESTNETS = 16
-/** The default of `steadyState.within`. */
+/** This is the default of `steadyState.within`. */
 const USUAL_STEADY_MS = 60_000
-/** Block intervals in which any chain has healed, however slow it is. */
+/** Any chain has healed after this many block intervals, however slow it is. */
 const HEAL_BLOCKS = 30
 
-/** One testnet of a candidate. It has the faults of the others as `elsewhere`. */
+/** Describes one testnet of a candidate. The faults on the other testnets are marked as `elsewhere`. */
 interface PlannedChain extends Pick<CheckedCandidate, 'testnet' | 'faults'> {
   readonly storage: StoragePromises
   readonly warnings: readonly Warning[]
 }
 
 export interface PlannedCandidate extends CheckedCandidate {
-  /** The documents, with their defaults. */
+  /** These are the documents with their defaults. */
   readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
   readonly chains: readonly PlannedChain[]
   readonly storage: StoragePromises
@@ -67,14 +69,14 @@ interface ExpandedCandidate extends ExpandedChain {
   readonly others: readonly ExpandedChain[]
 }
 
-/** Deriving the keys takes most of the time of a check. */
-const known = new RecentMap<string, ExpandedCandidate | string>(MAX_KNOWN_TESTNETS)
+/** Expanded testnets are cached, because deriving their keys takes most of the time of a check. */
+const expandedCache = new RecentMap<string, ExpandedCandidate | string>(MAX_KNOWN_TESTNETS)
 
-const violationText = ([first]: readonly RuleViolation[]): string => first!.message
+const violationText = ([first]: readonly RuleViolation[]): string => required(first, 'the first violation').message
 
-function described(testnet: Testnet): ExpandedCandidate {
+function expandCandidate(testnet: Testnet): ExpandedCandidate {
   const expanded = expand(testnet)
-  const others = testnet.others?.map(described) ?? []
+  const others = testnet.others?.map(expandCandidate) ?? []
   return {
     testnet,
     others,
@@ -86,11 +88,11 @@ function described(testnet: Testnet): ExpandedCandidate {
 /** Returns the testnet with its defaults and its nodes, or why it is not valid. */
 export function expandWritten(written: WrittenTestnet): ExpandedCandidate | string {
   const key = JSON.stringify(written)
-  const before = known.get(key)
+  const before = expandedCache.get(key)
   if (before) return before
   const checked = checkWritten(written)
-  const expanded = 'value' in checked ? described(checked.value) : violationText(checked.violations)
-  known.set(key, expanded)
+  const expanded = 'value' in checked ? expandCandidate(checked.value) : violationText(checked.violations)
+  expandedCache.set(key, expanded)
   return expanded
 }
 
@@ -100,13 +102,16 @@ export function checkWritten(written: WrittenTestnet): Varied<Testnet> {
   const valid = checked.flatMap(each => ('value' in each ? each.value : []))
   const violations = [
     ...checked.flatMap(each => ('value' in each ? [] : each.violations)),
-    // A smaller testnet may lack a node that another one uses.
+    // A testnet that the search has made smaller may lack a node that another testnet uses.
     ...valid.flatMap(each => checkAmong(each, valid)),
   ]
   return violations.length > 0 ? { violations } : { value: joinTestnets(valid) }
 }
 
-/** A search does not ask a cluster for its net agents, so it counts on them only if the Testnet demands them. */
+/**
+ * Returns the abilities that the testnet lacks. A search does not ask a cluster about its net agents, so it relies on
+ * them only if the Testnet demands them.
+ */
 function lacksInSearch(testnet: Testnet, world: WorldName): Lacks {
   const lacks = lacksOf(testnet, world)
   if (world === 'cluster' && !testnet.spec.chaos?.kernel)
@@ -171,25 +176,29 @@ export const whyNotPromised = ({ chains }: PlannedCandidate): string | undefined
     )
     .find(Boolean)
 
-/** Returns why a healthy network might not pass the candidate; undefined when it has to. */
+/** Returns why a healthy network might not pass the candidate, or undefined if it must pass. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
   whyNotPromised(planned) ?? planned.warnings[0]?.text
 
 const longestStageMs = (faults: readonly CompiledFault[]): number =>
   Math.max(0, ...stagesOf(faults).map(stage => endOf(stage) - Math.min(...stage.map(({ fault }) => fault.atMs))))
 
-/** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
-export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
+/**
+ * Returns the candidate with time limits within which a healthy network recovers from its faults. The user's own
+ * limits, in `userSpec`, take precedence.
+ */
+export function withPromisedLimits(planned: PlannedCandidate, userSpec: Partial<WrittenExperiment['spec']>): Candidate {
   const { candidate, documents, faults, testnet: facts } = planned
   const stages = stagesOf(faults)
-  // The run raises the limit for these, when it has measured them.
+  // Faults of open length are left out here, because the run raises the limit once it has measured them.
   const fixed = faults.filter(({ fault }) => !hasOpenLength(fault))
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
     const { spec } = documents.experiment
     const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }
     return experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal.withinMs
   }
-  // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
+  // Assume that a node was silent for the whole stage. It may not have reached its peers between the faults, and then
+  // its backoff has grown all that time.
   const silence = { name: 'all', duration: tenthsText(longestStageMs(fixed)), pause: { stagger: '0s' } }
   const extraMs = Math.max(
     0,
@@ -207,16 +216,17 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
     HEAL_BLOCKS * longestIntervalMs(facts, USUAL_STEADY_MS),
   )
   const steadyMs = usualSteadyMs(facts)
-  const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
+  const roundUpToFiveSeconds = (ms: number, mostMs: number): string =>
+    tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
   const heal = {
-    within: inFives(healMs + extraMs, 7_200_000),
-    ...(fixed.length < faults.length && given.heal?.within === undefined && { mayGrow: true }),
-    ...given.heal,
+    within: roundUpToFiveSeconds(healMs + extraMs, 7_200_000),
+    ...(fixed.length < faults.length && userSpec.heal?.within === undefined && { mayGrow: true }),
+    ...userSpec.heal,
     // Such a chain does not say for how long a validator may be away.
     ...(facts.validators === 'changing' &&
-      !downtimeRuleOf(facts) && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),
+      !downtimeRuleOf(facts) && { validators: { leave: 'allowed' as const, ...userSpec.heal?.validators } }),
   }
-  const steadyState = { within: inFives(steadyMs, 3_600_000), ...given.steadyState }
+  const steadyState = { within: roundUpToFiveSeconds(steadyMs, 3_600_000), ...userSpec.steadyState }
   const spec = { ...candidate.experiment.spec, ...(steadyMs > USUAL_STEADY_MS && { steadyState }), heal }
   return { ...candidate, experiment: { ...candidate.experiment, spec } }
 }

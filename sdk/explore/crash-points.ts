@@ -1,4 +1,6 @@
-// `trellis explore --crash-points`: one run learns the crash points of the clients, and the others crash a node at each.
+// Plans the runs of `trellis explore --crash-points`. The first run learns the crash points of the clients, which are
+// their writes, syncs and renames. The later runs crash a node at each point.
+
 import { inStages, type WrittenFault } from '../../chaos/explore/candidate.ts'
 import {
   crashAt,
@@ -10,9 +12,10 @@ import {
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
+import { required } from '../../foundation/required.ts'
 import { UsageError } from '../errors.ts'
 
-/** A failure costs the other points of its run another try. */
+/** A run tries only this many points, because after a failure its other points must be tried again. */
 const POINTS_IN_RUN = 12
 const MAX_LEARNING_RUNS = 3
 
@@ -32,7 +35,7 @@ export const crashedGroupsOf = ({ nodes }: TestnetFacts) =>
 
 export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runWith, finds }: CrashTerms): SearchPlan {
   const groups = crashedGroupsOf(testnet)
-  const nodeOf = (group: string): string => groups.get(group)![0]!.name
+  const nodeOf = (group: string): string => required(groups.get(group)?.[0], 'the first node of group', group).name
   const waiting = (number?: number) => waitingPoints(state.crashPoints ?? [], state.unfinished, number)
   const unknown = (): string[] => groupsWithoutPoints([...groups.keys()], state.crashPoints)
   const isLearning = (number: number): boolean => number < MAX_LEARNING_RUNS && unknown().length > 0
@@ -42,16 +45,17 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
     const suspect = waiting(number).find(({ isSuspect }) => isSuspect)
     const points = suspect ? [suspect] : waiting(number).slice(0, POINTS_IN_RUN)
     const stages = points.map(point => crashAt(point, nodeOf(point.group), mayLosePower, testnet))
-    // A node may start once from what a crash has left, and not a second time.
+    // A final kill follows, because a node may start once from the data that a crash has left, and fail the second
+    // time.
     const names = [...new Set(points.map(({ group }) => nodeOf(group)))]
     return points.length > 0 ? [...stages, [{ name: 'kill-1', duration: '0.5s', select: { names }, kill: {} }]] : []
   }
 
   return {
     finds,
-    // A point that has failed is as small as a find can be, so the others need not wait for its repetitions.
+    // A failed point is already the smallest possible find, so the other points need not wait for its repetitions.
     furtherShare: 0,
-    /** There is one more run for as long as there is something for it to do. */
+    /** The plan has one more run as long as there is work left. */
     get runs() {
       const hasWork = isLearning(state.next) ? state.unfinished.length === 0 : waiting().length > 0
       return state.next + Number(hasWork)

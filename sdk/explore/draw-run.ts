@@ -1,4 +1,5 @@
-// Turns a theme into one experiment: draws its stages, checks each, and keeps as many as the time allows.
+// Turns a theme, which is a recipe for the stages of a run, into one experiment. It draws each stage at random, checks
+// it, and keeps as many stages as the time allows.
 
 import { MAX_FAULTS } from '../../api/cluster/status.ts'
 import type { ThemeName } from '../../api/results/search.ts'
@@ -16,36 +17,42 @@ import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { MAX_RUN_FAULTS } from '../../chaos/model/values.ts'
 import { Chance } from '../../foundation/math/chance.ts'
 
-/** Draws of one stage, and of one kind of fault, before it is given up. */
+/** A stage, or a kind of fault, is given up after this many draws. */
 export const MAX_DRAW_ATTEMPTS = 30
-/** Nearly every stage adds so many blocks to the chain. */
+/** Nearly every stage adds this many blocks to the chain. */
 const STAGE_BLOCKS = 4
-/** The start and the end of a run usually take so many block intervals, and this time more. */
+/** The start and the end of a run together usually take this many block intervals, plus the fixed time below. */
 const START_AND_END_BLOCKS = 15
 const START_AND_END_MS = 15_000
-/** A run is planned for this share of the time that is left. With more, a busy machine would cost it its closing stages. */
+/**
+ * A run is planned for this share of the remaining time. With a larger share, a busy machine would make it miss its
+ * closing stages.
+ */
 const PLANNED_SHARE = 0.85
-/** A run stands for its theme if it has room for its closing stages, and for this share of the others. */
+/** A run counts for its theme if it has room for the closing stages, and for this share of the others. */
 const WHOLE_SHARE = 2 / 3
 
 export interface RunDrawTerms {
   readonly space: SearchSpace
-  /** All chance of the run derives from it. */
+  /** All random choices of the run derive from this key. */
   readonly key: string
-  /** The time that is left of the search. */
+  /** The search has this much time left. */
   readonly leftMs: number
   /** Returns the experiment with these faults on the run's testnet, or why it must not run. */
   check(faults: WrittenFault[]): CheckedCandidate | string
 }
 
-/** `theme` is absent if the run lacks too many stages to stand for it. */
+/** `theme` is absent if the run lacks too many stages to count for its theme. */
 type DrawnRun = CheckedCandidate & { readonly theme?: ThemeName }
 
-/** Returns the run of the theme, with as many stages as an experiment holds and the time has room for; undefined if none can be drawn. */
+/**
+ * Draws a run of the theme, with as many stages as fit into an experiment and into the remaining time. Returns
+ * undefined if no run can be drawn.
+ */
 export const drawRun = (theme: Theme, terms: RunDrawTerms): DrawnRun | undefined =>
   theme.isStory ? drawInTurn(theme, terms) : drawApart(theme, terms)
 
-/** Returns the first faults that the stage draws and `accept` makes something of. */
+/** Draws the faults of a stage until `accept` returns a value for them, and returns that value. */
 function drawStage<Accepted>(
   draw: StageDraw,
   position: number,
@@ -61,7 +68,10 @@ function drawStage<Accepted>(
   return undefined
 }
 
-/** Whether an experiment and the time that is left have room for these stages. `written`: the number of their faults in the file. */
+/**
+ * Tells whether these stages fit into one experiment and into the remaining time. `written` is the number of their
+ * faults in the file.
+ */
 function hasRoom(
   stages: readonly (readonly CompiledFault[])[],
   written: number,
@@ -85,15 +95,15 @@ const writtenFaults = ({ candidate }: CheckedCandidate): WrittenFault[] => candi
 /** Draws each stage as if it were the only one. */
 function drawApart({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
   const all = [...stages, ...closing].map((draw, position) => ({ draw, position }))
-  const fits = (some: readonly CheckedCandidate[]): boolean =>
+  const fits = (stagesToFit: readonly CheckedCandidate[]): boolean =>
     hasRoom(
-      some.map(({ faults }) => faults),
-      some.flatMap(writtenFaults).length,
+      stagesToFit.map(({ faults }) => faults),
+      stagesToFit.flatMap(writtenFaults).length,
       terms,
     )
   const kept = new Map<number, CheckedCandidate>()
   let isWhole = true
-  // The first stage and the closing ones are what the run is about.
+  // The first stage and the closing stages matter most, so they get their room first.
   for (const { draw, position } of new Set([...all.slice(0, 1), ...all.slice(stages.length), ...all])) {
     const mayLast = closing.length > 0 && position === all.length - 1
     const stage = drawStage(draw, position, terms, faults => {
@@ -126,13 +136,13 @@ function checkTogether(stages: readonly WrittenFault[][], { check }: RunDrawTerm
   return checked
 }
 
-/** Draws each stage for the validators and the releases that the stages before have left. */
+/** Draws the stages in order, each for the validators and releases that the earlier stages leave behind. */
 function drawInTurn({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
   const kept: WrittenFault[][] = []
   let run: CheckedCandidate | undefined
   let isWhole = true
   for (const [position, draw] of [...stages, ...closing].entries()) {
-    // The closing stages only look at what the others have done.
+    // The closing stages only examine what the other stages have done, so they are useless alone.
     if (position >= stages.length && !run) return undefined
     const space = { ...terms.space, testnet: testnetAfter(terms.space.testnet, run?.faults ?? []) }
     const longer = drawStage(draw, position, { ...terms, space }, faults => {

@@ -1,3 +1,6 @@
+// Decides what each run of a search tries: its theme, the variant of the testnet, and the kinds of fault. A theme is a
+// recipe for the stages of a run (chaos/explore/). Every choice derives from the search's seed.
+
 import type { SearchKind } from '../../api/results/search.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
@@ -28,8 +31,10 @@ import { lifeKinds } from '../../chaos/faults/life-events.ts'
 import { searchKinds } from '../../chaos/faults/table.ts'
 import { withCoverage } from '../../chaos/faults/testnet-for.ts'
 import { disturbsForGood } from '../../chaos/model/network/link-rules.ts'
+import type { TestnetFacts } from '../../chaos/model/testnet-facts.ts'
 import { gapWarnings } from '../../chaos/verdict/gaps.ts'
 import { Chance } from '../../foundation/math/chance.ts'
+import { required } from '../../foundation/required.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { canAt, chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
@@ -43,38 +48,47 @@ import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 import { type DrawnTestnet, testnetsFor } from './testnets.ts'
 
-const USUAL_FINDS = 10
-/** Draws of the testnet of one run. */
+const DEFAULT_FINDS = 10
+/** The testnet of one run is drawn at most this many times. */
 const SETTING_ATTEMPTS = 6
-/** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
-const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
+/**
+ * These are the timers of the built-in node: the timeout of a dial, the backoff after a prune, the idle time of a sync,
+ * and the longest backoff of a dial.
+ */
+const BUILT_IN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
 /** Many clients drop a silent peer after about this time. */
 const USUAL_TIMER_MS = 30_000
-/** A real fault around a timer may take this share of the time limit. */
+/** Outside the simulator, a fault that lasts as long as a timer may take at most this share of the search's time. */
 const LONGEST_FAULT_SHARE = 0.1
-/** One of so many simulated runs has the whole testnet, and the others a reduced one. */
+/** One in this many simulated runs uses the whole testnet, and the others use a reduced one. */
 const WHOLE_EVERY = 5
-/** So many drawn testnets show what the variations add to the life of the chain. */
+/** This many drawn testnets show which events in the life of the chain the variations make possible. */
 const LIFE_SAMPLES = 8
-/** A bug that 6 in 100 different faults show stays hidden in fewer than 1 in 20 searches with so many. */
+/**
+ * A search should try this many different faults. A bug that 6 in 100 faults trigger then stays hidden in fewer than 1
+ * in 20 searches.
+ */
 const LEAST_FAULTS = 50
 
 interface DueTheme {
   readonly theme: Theme
-  /** All chance of the run derives from it. */
+  /** All random choices of the run derive from this key. */
   readonly key: string
-  /** Its place among the ordinary runs. */
+  /** This is the run's position among the ordinary runs. */
   readonly number?: number
-  /** The run of the corpus whose testnet it takes. */
+  /** If this is set, the run reuses the testnet of this earlier run from the corpus. */
   readonly source?: CorpusRun | undefined
 }
 
 export type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
-/** `limitMs`: the time limit of the search. @throws InputError or UsageError when it cannot draw what the settings ask for */
+/**
+ * Prepares the drawing of runs for one testnet. `limitMs` is the time limit of the search.
+ * @throws InputError or UsageError if it cannot draw what the settings ask for
+ */
 export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
   const { testnet, written, folder } = searched
-  const { faults: wanted, timers = [], runs = Number.POSITIVE_INFINITY, finds = USUAL_FINDS } = settings
+  const { faults: wanted, timers = [], runs = Number.POSITIVE_INFINITY, finds = DEFAULT_FINDS } = settings
   const limits = readLimits(settings.limits, searched, settings)
   const settingsOf = testnetsFor(searched, settings)
   // The user's limits, and the scripts of a real client, may hold only for the testnet as it is written.
@@ -87,6 +101,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     const expanded = expandWritten(variant)
     if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...expanded.storage }
   }
+  const writtenFacts = (): TestnetFacts => required(spaceOf(written), 'the expanded testnet').testnet
   const smallest = spaceOf(settingsOf(new Chance(''), { isAsWritten: true, hasOneValidator: true }).variant)
   const mayHaveOneValidator = smallest?.testnet.nodes.filter(({ weight }) => weight > 0).length === 1
   const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
@@ -153,7 +168,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       wanted ? 'leave it out of --faults, or change the testnet' : 'change the testnet or the limits',
     )
 
-  // A search passes without the kinds that cannot be drawn, so a gap that nobody has accepted must not rule one out.
+  // A gap that the user has not accepted must stop the search. Otherwise it would rule out a kind of fault, and the
+  // search would pass without that kind.
   const gaps = wanted ? [] : testnetsIn(testnet).flatMap(each => gapWarnings(plannedFacts(each, chosenWorld(settings))))
   if (gaps.length > 0)
     throw new UsageError(
@@ -178,9 +194,12 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         return typeof checked === 'string' ? checked : { ...checked, values: {} }
       }
       const mayLosePower = kindsLeft().includes('powerLoss')
-      return crashPointPlan(state, { testnet: spaceOf(written)!.testnet, mayLosePower, runWith, finds })
+      return crashPointPlan(state, { testnet: writtenFacts(), mayLosePower, runWith, finds })
     }
-    /** A frequent bug ends most runs before another shows. So every second run lacks one kind of fault from the last stage of each find. */
+    /**
+     * Returns the kinds of fault for a run. A frequent bug ends most runs before another bug can show. So every second
+     * run avoids one kind of fault from the last stage of each find.
+     */
     const kindsOfRun = (number: number): SearchKind[] => {
       const chance = new Chance(`${seed}/${number}/avoided`)
       const finds = number % 2 === 1 ? state.finds : []
@@ -192,7 +211,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       interleaved('functions', state.firstFunctionRun ?? Number.POSITIVE_INFINITY, usualPlaceOf)(run)
     const themeAt = (run: number): DueTheme => {
       const [source] = mostPromisingFirst(state.corpus?.filter(hasFunctions) ?? [])
-      // The runs that have begun keep their places, and so does one that begins again.
+      // Runs that have begun keep their places, even if they begin again. So only the newest run may become the first
+      // one about functions.
       const isNewest = run >= state.next - 1
       if (source && isNewest && strikesAmong(kindsLeft()).length > 0) state.firstFunctionRun ??= run
       const place = placeOf(run)
@@ -226,7 +246,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       })
       return { theme: theme.name === 'mixed' ? inUse(theme) : theme, key: `${number}`, number }
     }
-    let empty = 0
+    let emptyDraws = 0
     const draw: SearchPlan['draw'] = run => {
       if (kindsLeft().length === 0)
         throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
@@ -251,10 +271,10 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       // Not every combination of the settings is a valid testnet, or can have the faults that are due.
       for (const attempt of Array(SETTING_ATTEMPTS).keys()) {
         const { variant, values, levels, isReduced } = testnetAt(attempt)
-        const own = isDeterministic
+        const seededVariant = isDeterministic
           ? withSeed(candidateOf(variant, []), `${seed}-${number === undefined ? key : number + 1}`).testnet
           : variant
-        const terms = termsOn(own)
+        const terms = termsOn(seededVariant)
         const checked =
           terms &&
           drawRun(theme, {
@@ -264,16 +284,16 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
             leftMs: leftMs(),
           })
         if (!checked) continue
-        empty = 0
+        emptyDraws = 0
         if (number !== undefined) reservePoints(crashPoints, checked, number)
         notePairs(state.metPairs, levels, due)
         for (const name of checked.faults.flatMap(({ fault }) => fault.when?.name ?? []))
           state.drawnFunctions[name] = (state.drawnFunctions[name] ?? 0) + 1
         return { ...checked, values, isReduced }
       }
-      if (++empty < MAX_DRAW_ATTEMPTS) return undefined
+      if (++emptyDraws < MAX_DRAW_ATTEMPTS) return undefined
       throw new UsageError(
-        `none of ${empty} experiments in a row could be drawn`,
+        `none of ${emptyDraws} experiments in a row could be drawn`,
         'vary fewer settings, or allow more faults',
       )
     }
@@ -292,9 +312,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     },
     check,
     goals: settings.crashPoints
-      ? { states: [], kinds: [], leastFaults: 0, crashedGroups: [...crashedGroupsOf(spaceOf(written)!.testnet).keys()] }
+      ? { states: [], kinds: [], leastFaults: 0, crashedGroups: [...crashedGroupsOf(writtenFacts()).keys()] }
       : {
-          states: possibleStates(spaceOf(written)!.testnet),
+          states: possibleStates(writtenFacts()),
           kinds,
           leastFaults: LEAST_FAULTS,
           themes: [
@@ -309,7 +329,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       for (const [, name, why] of reason.matchAll(/\bfault ([a-z-]+)-\d+: (.*)/g))
         for (const kind of kinds.filter(each => nameOfKind(each) === name)) {
           if (wanted) throw new UsageError(`the nodes refuse the fault \`${kind}\`: ${why}`, 'leave it out of --faults')
-          state.notDrawn[kind] = why!
+          state.notDrawn[kind] = required(why, 'the reason for the refusal')
         }
     },
   }
@@ -322,6 +342,6 @@ const attempts = () => Array(MAX_DRAW_ATTEMPTS).keys()
 
 function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet
-  if (!runsClients(spec)) return OWN_TIMERS_MS
+  if (!runsClients(spec)) return BUILT_IN_TIMERS_MS
   return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? [USUAL_TIMER_MS]))]
 }

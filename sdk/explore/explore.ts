@@ -10,7 +10,10 @@ import { runSearch } from './run-search.ts'
 import { exploreSettingsSchema, readResolvedSearch } from './settings.ts'
 import { drawingForSeveral } from './several.ts'
 
-/** Returns the report, also when the signal aborts. @throws InputError or UsageError when the search cannot begin */
+/**
+ * Runs a search and returns its report, even if the signal aborts.
+ * @throws InputError or UsageError if the search cannot begin
+ */
 export async function explore(
   input: HostInput,
   options: SearchSettings,

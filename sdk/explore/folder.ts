@@ -1,4 +1,5 @@
-// The folder of a search: its state, from which it can be resumed, and a folder for each failure.
+// Manages the folder of a search. It holds the state from which the search can resume, and a subfolder for each
+// failure.
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -6,7 +7,7 @@ import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
-import { findSummary } from '../../chaos/report/search-text.ts'
+import { findSummary } from '../../chaos/report/terminal/search-text.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
@@ -20,16 +21,16 @@ import type { CommonSettings } from './settings.ts'
 const SEARCH_STATE_FILE = 'search.json'
 const STATE_VERSION = 6
 
-/** The names that a search gives to files and folders. */
+/** Matches the names that a search gives to its files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/
 
-/** What must be the same when a search is resumed, by the words for it in an error. */
+/** Holds the values that must not change when a search is resumed. The keys are the words for them in an error. */
 export type SearchSubject = Readonly<Record<string, unknown>>
 
 interface StoredSearch {
   readonly version: number
   readonly subject: SearchSubject
-  /** The checksum of `state`. */
+  /** This is the checksum of `state`. */
   readonly checksum: string
   readonly state: SearchState
 }
@@ -41,15 +42,17 @@ const failuresIn = ({ finds, toConfirm, unconfirmed }: SearchState): string[] =>
 export class SearchFolder {
   readonly #path: string
   readonly #subject: SearchSubject
-  /** The stored state has no secrets. A search that resumes takes them from its files. */
+  /** Hides the secrets in the stored state. A search that resumes restores them from its input files. */
   readonly #secrets: ReturnType<typeof numberedSecrets>
   readonly #settings: CommonSettings
   readonly #origins: Origins
-  /** The failures that have a folder. */
+  /** These are the names of the failures that have a folder. */
   #names: readonly string[] = []
-  /** The runs whose folders still lack their logs, by the name of the folder. */
+  /** Holds the runs whose folders still lack their logs, by the name of the folder. */
   readonly #withoutLogs = new Map<string, TrialRun>()
-  /** The data of all trials that have failed. Only those that a folder names outlast the search. */
+  /**
+   * These are the files with the node data of all failed trials. Only those that a folder refers to outlast the search.
+   */
   readonly #dataFiles = new Set<string>()
   readonly #dataOfFolders = new Map<string, string>()
   #writing: Promise<void> = Promise.resolve()
@@ -67,22 +70,28 @@ export class SearchFolder {
     this.#origins = origins
   }
 
-  /** Returns the state to continue from. @throws UsageError when a search would overwrite files, which it leaves as they are */
+  /**
+   * Returns the state to continue from, or that of a new search.
+   * @throws UsageError if the search would overwrite files, or differs from the one that it resumes
+   */
   open(seed: string): SearchState {
-    const anew = 'name another folder with --out'
+    const otherFolderFix = 'name another folder with --out'
     const stored = readStored(join(this.#path, SEARCH_STATE_FILE))
     if (!stored) {
       const other = readdirSync(this.#path).find(name => OWN_NAME.test(name))
       if (other === undefined) return newSearch(seed)
       throw new UsageError(
         `${join(this.#path, other)} is damaged, or no search of this version of Trellis wrote it`,
-        anew,
+        otherFolderFix,
       )
     }
     const { state, subject } = this.#secrets.restore(stored)
     if (!this.#settings.resume) {
       if (failuresIn(state).length === 0) return newSearch(seed)
-      throw new UsageError(`${this.#path} has the failures of an earlier search`, `--resume continues it, or ${anew}`)
+      throw new UsageError(
+        `${this.#path} has the failures of an earlier search`,
+        `--resume continues it, or ${otherFolderFix}`,
+      )
     }
     const before: SearchSubject = { ...subject, '--seed': state.seed }
     const changes = Object.entries({ ...this.#subject, '--seed': this.#settings.seed ?? state.seed }).flatMap(
@@ -96,13 +105,13 @@ export class SearchFolder {
     if (changes.length > 0)
       throw new UsageError(
         `the search in ${this.#path} differs in ${changes.join(', ')}`,
-        `resume it as it was, or ${anew}`,
+        `resume it as it was, or ${otherFolderFix}`,
       )
     this.#names = failuresIn(state)
     return state
   }
 
-  /** Writes the state in one step, and removes the folders of failures that it no longer has. */
+  /** Writes the state atomically, and removes the folders of failures that the state no longer has. */
   save(state: SearchState): void {
     const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
     for (const find of state.finds)
@@ -116,23 +125,23 @@ export class SearchFolder {
     this.#names = names
   }
 
-  /** Writes what the drawn runs have run of the clients' code, in place of what an earlier search has. */
+  /** Writes the code coverage of the drawn runs, and replaces that of an earlier search. */
   saveCoverage({ coverage }: SearchState): void {
     this.#remove(runFiles.coverage)
     writeCoverage(this.#path, coverage)
   }
 
-  /** Takes over the data that a trial has saved. */
+  /** Takes charge of the node data that a trial has saved, so that `close` deletes it if no folder refers to it. */
   adoptData({ dataFile }: TrialRun): void {
     if (dataFile) this.#dataFiles.add(dataFile)
   }
 
   /** Writes the folder of a run that failed. Its logs follow in the background, so that the search does not wait for them. */
-  saveRun(name: string, given: TrialRun): void {
+  saveRun(name: string, failedRun: TrialRun): void {
     this.#releaseData(name)
-    const dataFile = given.dataFile && keepFailureData(given.dataFile) ? given.dataFile : undefined
+    const dataFile = failedRun.dataFile && keepFailureData(failedRun.dataFile) ? failedRun.dataFile : undefined
     if (dataFile) this.#dataOfFolders.set(name, dataFile)
-    const run = { ...given, dataFile }
+    const run = { ...failedRun, dataFile }
     const { testnet, experiment } = run.candidate
     // In a cluster the command of a find starts the testnet by itself, where the experiment cannot choose its defaults.
     const candidate = { testnet: this.#settings.cluster ? testnetFor(testnet, [experiment]) : testnet, experiment }
@@ -145,18 +154,21 @@ export class SearchFolder {
     writeRecording(here, documents, run)
     writeEvidence(here, run)
     this.#withoutLogs.set(name, run)
-    // A smaller form may have taken its place meanwhile, or it may have turned out to be an earlier find.
+    // Meanwhile a smaller form may have replaced this run, or the run may have turned out to repeat an earlier find.
     const isCurrent = (): boolean => this.#withoutLogs.get(name) === run && existsSync(here)
     this.#writing = this.#writing.then(async () => {
       const logs = isCurrent() ? await run.readLogs?.() : undefined
       if (logs?.length && isCurrent()) writeEvidence(here, { ...run, logs })
       if (this.#withoutLogs.get(name) === run) this.#withoutLogs.delete(name)
     })
-    // `close` throws it.
+    // `close` throws any error of these writes.
     this.#writing.catch(() => {})
   }
 
-  /** Deletes the data that no folder names, and resolves when all folders have their logs. @throws the system's error */
+  /**
+   * Deletes the node data that no folder refers to, and waits until all folders have their logs. @throws the system's
+   * error
+   */
   async close(): Promise<void> {
     this.#dataFiles.forEach(dropSpareFailureData)
     await this.#writing
@@ -171,7 +183,8 @@ export class SearchFolder {
     const testnet = join(folder, runFiles.testnet)
     const experiment = join(folder, runFiles.experiment)
     const { cluster, simulated, from } = this.#settings
-    const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
+    const fromFlags = from ? ['--from', resolve(from)] : []
+    const start = simulated ? ['--simulated'] : fromFlags
     if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
@@ -189,7 +202,10 @@ export class SearchFolder {
     this.#remove(name)
   }
 
-  /** Notes that the folder names its data no more. Another folder may be of the same run. */
+  /**
+   * Notes that the folder no longer refers to its node data. The data stays if another folder of the same run refers to
+   * it.
+   */
   #releaseData(name: string): void {
     const file = this.#dataOfFolders.get(name)
     this.#dataOfFolders.delete(name)

@@ -1,4 +1,5 @@
-// Finds out what a search can draw of the life of a chain: its boundaries, and the changes of its validators, releases and date.
+// Finds out which events in the life of a chain a search can draw: the boundaries of its calendar, and changes of its
+// validators, releases and date.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { kindsOf } from '../../chaos/explore/candidate.ts'
@@ -13,11 +14,11 @@ import { drawRun, type RunDrawTerms } from './draw-run.ts'
 export interface DrawableLife {
   /** Whether a run can wait for a boundary of the calendar. */
   readonly hasNearBoundary: boolean
-  /** The kinds of events that cannot be drawn, each with the reason. */
+  /** Holds the kinds of event that cannot be drawn, each with the reason. */
   readonly refusals: ReadonlyMap<SearchKind, string>
 }
 
-/** Returns what at least one of the testnets allows. The first of them gives the reasons. */
+/** Returns what at least one of the testnets allows. The reasons for refusals come from the first testnet. */
 export function findDrawableLife(testnets: readonly Pick<RunDrawTerms, 'space' | 'check'>[]): DrawableLife {
   const refusals = new Map<SearchKind, string>()
   const [first] = testnets

@@ -1,4 +1,5 @@
-// The limits and checks that the user sets for every run of a search.
+// Reads the limits and checks that the user sets for every run of a search.
+
 import { dirname } from 'node:path'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parsing/parse.ts'
@@ -8,6 +9,7 @@ import { checkAbilities } from '../../chaos/experiment/obstacles.ts'
 import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { limitsFor } from '../../chaos/model/limits.ts'
+import { required } from '../../foundation/required.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { experimentOn } from '../../testnet/experiments/heal-time.ts'
@@ -19,14 +21,14 @@ import { withPrograms } from '../local/programs.ts'
 import { testnetKindIn } from '../presets.ts'
 import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
-/** An experiment that need not name its testnet or have faults. */
+/** The limits are written as an experiment that need not name a testnet or have faults. */
 const limitsKind: Kind<unknown> = {
-  hint: experimentKind.hint!,
+  hint: required(experimentKind.hint, 'the hint for experiments'),
   kind: experimentKind.kind,
   schema: experimentSchema.extend({ spec: experimentSpecSchema.partial({ testnet: true, faults: true }) }),
 }
 
-/** Reads them from the file of an experiment, or from the fields of its spec. @throws InputError, UsageError */
+/** Reads the limits from the file of an experiment, or from the fields of its spec. @throws InputError, UsageError */
 export function readLimits(
   input: HostInput | undefined,
   { testnet, folder }: SearchedTestnet,

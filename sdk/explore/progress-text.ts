@@ -1,4 +1,4 @@
-// The line of progress of a search. Pure.
+// Formats the progress line of a search.
 
 import { faultsTried, survivedText } from '../../api/results/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
@@ -6,7 +6,7 @@ import { distinctFinds, type SearchState } from '../../chaos/explore/state.ts'
 import { crashPointsOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import { age, plural } from '../../foundation/text/format.ts'
 
-/** `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults` */
+/** Returns a line such as `12 runs done, 80 faults, 1 find, 7m left | shrinking 1-end: 2 faults`. */
 export function progressText(
   state: SearchState,
   { crashedGroups }: Pick<SearchGoals, 'crashedGroups'>,

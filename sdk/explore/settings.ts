@@ -1,4 +1,4 @@
-// The options of `explore` and `shrink`, and their files.
+// Checks the options of `explore` and `shrink`, and reads their Testnet.
 
 import { dirname } from 'node:path'
 import { z } from 'zod'
@@ -48,13 +48,13 @@ export type CommonSettings = z.infer<typeof shrinkSettingsSchema>
 
 export interface SearchedTestnet {
   readonly testnet: Testnet
-  /** It lacks `spec.variations`, so that the files of a find do too. */
+  /** This is the testnet as written, without `spec.variations`, so that the files of a find have none. */
   readonly written: WrittenTestnet
-  /** Those of each testnet, by its name. */
+  /** Holds the variations of each testnet, by its name. */
   readonly variations: ReadonlyMap<string, Variations>
-  /** Paths in it are relative to this folder. */
+  /** Paths in the testnet are relative to this folder. */
   readonly folder: string
-  /** Whether its file also has an experiment. */
+  /** Whether the testnet's file also has an experiment. */
   readonly hasExperiment: boolean
 }
 
@@ -81,9 +81,9 @@ export function readSearch<Settings extends CommonSettings>(
     const { variations: offered = {}, ...spec } = whole as WrittenTestnet['spec']
     const isInFile = (name: string): boolean =>
       valueAt(ofTestnets[index]?.unresolved, ['spec', 'variations', name]) !== undefined
-    // Several testnets get no variations from their presets (ADR 137).
-    const own = Object.entries(offered).filter(([name]) => !testnet.others || isInFile(name))
-    if (own.length > 0) variations.set(metadata.name, Object.fromEntries(own) as Variations)
+    // Several testnets get no variations from their presets (ADR 26).
+    const kept = Object.entries(offered).filter(([name]) => !testnet.others || isInFile(name))
+    if (kept.length > 0) variations.set(metadata.name, Object.fromEntries(kept) as Variations)
     return { apiVersion, kind, metadata, spec }
   })
   return {
@@ -97,10 +97,10 @@ export function readSearch<Settings extends CommonSettings>(
   }
 }
 
-/** Does the same, and resolves the services of a Compose file into nodes. */
+/** Works like `readSearch`, and also resolves the services of a Compose file into nodes. */
 export async function readResolvedSearch<Settings extends CommonSettings>(
-  ...given: Parameters<typeof readSearch<Settings>>
+  ...args: Parameters<typeof readSearch<Settings>>
 ) {
-  const { file, ...read } = readSearch(...given)
+  const { file, ...read } = readSearch(...args)
   return read.settings.cluster ? read : await resolveWritten(read, file)
 }

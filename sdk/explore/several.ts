@@ -1,38 +1,42 @@
-// A search of the Testnets of one file. Every run has all of them. The runs take turns in what their faults hit: the links and
-// relayers of each testnet, and then the nodes of each, as in a search of that one alone.
+// Draws the runs of a search on a file with several Testnets. Every run has all of them. The runs take turns in what
+// their faults hit: first the links and relayers of each testnet, and then the nodes of each, as in a search of that
+// testnet alone.
 
 import { joinTestnets, neededTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { drawBetween } from '../../chaos/explore/between.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import { Chance } from '../../foundation/math/chance.ts'
+import { required } from '../../foundation/required.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { assertAlone } from '../documents.ts'
 import { type Drawing, drawingFor } from './drawing.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 
-/** Does what `drawingFor` does, for several testnets. It draws no crash points. */
+/** Works like `drawingFor`, for several testnets. It draws no crash points. */
 export function drawingForSeveral(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
   const flags = { '--limits': settings.limits, '--crash-points': settings.crashPoints }
   for (const [flag, value] of Object.entries(flags)) if (value) assertAlone(searched.testnet, `a search with ${flag}`)
-  const members = testnetsIn(searched.written).map((own, index, all) => ({
+  const members = testnetsIn(searched.written).map((member, index, all) => ({
     ...searched,
-    testnet: joinTestnets(testnetsIn(searched.testnet), own.metadata.name),
-    written: { ...own, others: all.toSpliced(index, 1) },
+    testnet: joinTestnets(testnetsIn(searched.testnet), member.metadata.name),
+    written: { ...member, others: all.toSpliced(index, 1) },
   }))
   const drawings = members.map(member => drawingFor(member, settings, limitMs))
-  const users = members.filter(({ testnet }) => neededTestnets(testnet).length > 0)
-  const { check, goals, ...first } = drawings[0]!
-  const kinds = [...goals.kinds, ...(users.length > 0 && !settings.faults ? ['link'] : [])]
+  const dependents = members.filter(({ testnet }) => neededTestnets(testnet).length > 0)
+  const { check, goals, ...first } = required(drawings[0], 'the drawing of the first testnet')
+  const kinds = [...goals.kinds, ...(dependents.length > 0 && !settings.faults ? ['link'] : [])]
   const planOf: Drawing['planOf'] = (state, leftMs) => {
     // Each plan sees the state of the whole search, but has its own kinds that cannot be drawn.
     const views: (typeof state)[] = members.map(() =>
       Object.assign(Object.create(state), { notDrawn: Object.create(state.notDrawn), crashPoints: [] }),
     )
-    const plans = drawings.map((drawing, index) => drawing.planOf(views[index]!, leftMs))
-    for (const [kind, why] of Object.entries(views[0]!.notDrawn))
+    const plans = drawings.map((drawing, index) =>
+      drawing.planOf(required(views[index], 'the state of testnet', index), leftMs),
+    )
+    for (const [kind, why] of Object.entries(required(views[0], 'the state of the first testnet').notDrawn))
       if (views.every(({ notDrawn }) => kind in notDrawn)) state.notDrawn[kind] = why
-    const between = users.map(({ testnet, written }): SearchPlan['draw'] => turn => {
+    const between = dependents.map(({ testnet, written }): SearchPlan['draw'] => turn => {
       const {
         apiVersion,
         metadata: { name },
@@ -49,10 +53,11 @@ export function drawingForSeveral(searched: SearchedTestnet, settings: ExploreSe
     })
     const draws = [...between, ...plans.map(({ draw }) => draw)]
     return {
-      ...plans[0]!,
+      ...required(plans[0], 'the plan of the first testnet'),
       draw(number) {
-        const drawn = draws[number % draws.length]!(Math.floor(number / draws.length))
-        // A theme counts towards a pass when the last testnet has had it too.
+        const drawInTurn = required(draws[number % draws.length], 'the drawing of run', number)
+        const drawn = drawInTurn(Math.floor(number / draws.length))
+        // A theme counts towards a pass only once the last testnet has had it too.
         if (!drawn || (number + 1) % draws.length === 0) return drawn
         const { theme: _, ...withoutTheme } = drawn
         return withoutTheme

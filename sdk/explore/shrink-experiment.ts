@@ -1,4 +1,4 @@
-// Shrinks an experiment that a person has found to fail: a search that draws only that one.
+// Shrinks an experiment that the user knows to fail. This is a search that draws only that experiment.
 
 import { dirname } from 'node:path'
 import type { SearchReport } from '../../api/results/search.ts'
@@ -19,10 +19,13 @@ import { planCandidate, whyNotPromised } from './check.ts'
 import { runSearch } from './run-search.ts'
 import { readResolvedSearch, shrinkSettingsSchema } from './settings.ts'
 
-/** Real runs after which an experiment that has not failed is given up. */
+/** Outside the simulator, an experiment is given up if it has not failed in this many runs. */
 const REAL_RUNS = 3
 
-/** Returns the report, also when the signal aborts. @throws InputError or UsageError when the experiment cannot run */
+/**
+ * Shrinks the experiment and returns the report, even if the signal aborts.
+ * @throws InputError or UsageError if the experiment cannot run
+ */
 export async function shrinkExperiment(
   input: HostInput,
   on: HostInput,
@@ -35,7 +38,7 @@ export async function shrinkExperiment(
   if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
   const { file, experiment } = readSingleRun(input, testnet.metadata.name)
   const { parsed } = experiment
-  // For their errors, which name the place in the file.
+  // The experiment is planned only for the errors of planning, which name the place in the file.
   if (cluster)
     planRuns(parsed, { testnet: testnetFor(testnet, [parsed.value]), world: 'cluster', running: {} }, Date.now())
   else
@@ -44,18 +47,18 @@ export async function shrinkExperiment(
   // As in `chaos run --seed`, another seed also changes which nodes the faults choose.
   const reseeded = seed !== seedOf(testnet) && { seed: seedOfTargets(plain, seed) }
   const chosen = joinTestnets(testnetsIn(written), plain.spec.testnet)
-  const given = {
+  const asWritten = {
     testnet: chosen,
     experiment: { ...plain, spec: { ...plain.spec, testnet: chosen.metadata.name, ...reseeded } },
   }
-  const original = planCandidate(simulated ? withSeed(given, seed) : given, settings)
+  const original = planCandidate(simulated ? withSeed(asWritten, seed) : asWritten, settings)
   if (typeof original === 'string') throw new UsageError(`${plain.metadata.name} cannot run: ${original}`, 'correct it')
   const isInFaultModel = whyNotPromised(original) === undefined
   // A smaller form must not fail merely because it asks more of the chain than the original did.
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
-    const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)!.text : undefined
+    const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)?.text : undefined
     return warning ?? (isInFaultModel ? whyNotPromised(planned) : undefined) ?? planned
   }
   const report = await runSearch(
@@ -73,13 +76,14 @@ export async function shrinkExperiment(
     progress,
     signal,
   )
-  const reasons = {
-    passed: 'it does not fail, so there is nothing to shrink',
-    failed: report.finds[0]?.isRare
-      ? 'it failed once and not again, so it is not shrunk'
-      : report.finds[0]?.isShrunk
-        ? 'it fails, and no smaller form of the result does'
-        : 'it fails, and may shrink further',
-  }
-  return report.result === 'inconclusive' ? report : { ...report, reason: reasons[report.result] }
+  if (report.result === 'inconclusive') return report
+  const reason =
+    report.result === 'passed' ? 'it does not fail, so there is nothing to shrink' : shrinkingText(report.finds[0])
+  return { ...report, reason }
+}
+
+/** Says how far a failing experiment was shrunk. */
+function shrinkingText(find: SearchReport['finds'][number] | undefined): string {
+  if (find?.isRare) return 'it failed once and not again, so it is not shrunk'
+  return find?.isShrunk ? 'it fails, and no smaller form of the result does' : 'it fails, and may shrink further'
 }

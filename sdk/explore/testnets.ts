@@ -1,4 +1,5 @@
-// The testnets of a search: the variations of the file and of its preset, and the smaller copy of simulated runs.
+// Draws the testnets of a search. They come from the variations of the file and of its preset, and simulated runs may
+// get a smaller copy.
 
 import { testnetKind } from '../../api/check/testnet.ts'
 import { blockKeepers } from '../../api/client/state-sync.ts'
@@ -18,16 +19,17 @@ import type { Levels } from '../../chaos/explore/combinations.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import { drawTestnet, resized, withAlternative, withSnapshotNode } from '../../chaos/explore/variations.ts'
 import { Chance } from '../../foundation/math/chance.ts'
+import { required } from '../../foundation/required.ts'
 import { presetVariations } from '../../testnet/experiments/preset-variations.ts'
 import { UsageError } from '../errors.ts'
 import { checkWritten } from './check.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 
-/** A value may be valid only with certain others, so it is refused after so many draws. */
+/** A value may be valid only together with certain others, so it is refused only after this many draws. */
 const ATTEMPTS = 30
 
 interface TestnetTerms {
-  /** Makes the testnet small instead of drawing its size, in the fields that are not varied. */
+  /** Makes the testnet small instead of drawing its size. The varied fields keep their drawn values. */
   readonly reduce?: boolean
   /** Draws only the varied fields. */
   readonly isAsWritten?: boolean | undefined
@@ -55,10 +57,11 @@ export function testnetsFor(
   { asWritten, limits, from }: ExploreSettings,
 ): (chance: Chance, terms?: TestnetTerms) => DrawnTestnet {
   const { written } = searched
-  const own = searched.variations.get(written.metadata.name) ?? {}
+  const ownVariations = searched.variations.get(written.metadata.name) ?? {}
   // A saved chain has its validators, and the user's limits may hold only for the testnet as it is written.
-  const variations = asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched, own)
-  const fields = variedFields(own)
+  const variations =
+    asWritten || limits !== undefined || from !== undefined ? {} : variationsOf(searched, ownVariations)
+  const fields = variedFields(ownVariations)
   const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
   for (const [index, values] of fields.entries())
     for (const assignment of values)
@@ -68,20 +71,21 @@ export function testnetsFor(
   const reduction = Object.entries(reducedValues(written))
     .filter(([name]) => !fields.flat().some(({ field }) => field === name))
     .map(([field, value]): Assignment => ({ field, value, path: [] }))
-  const ownKeepers = blockKeepers(searched.testnet.spec)
-  /** Unless the file has none, some node must keep the blocks that one which falls behind needs. */
-  const hasKeepers = (spec: Testnet['spec']): boolean => ownKeepers?.length === 0 || blockKeepers(spec)?.length !== 0
-  const keepsAllBlocks = (spec: Testnet['spec']): boolean => (ownKeepers ? hasKeepers(spec) : !blockKeepers(spec))
+  const writtenKeepers = blockKeepers(searched.testnet.spec)
+  /** Some node must keep the blocks that a lagging node needs, unless no node in the file does either. */
+  const hasKeepers = (spec: Testnet['spec']): boolean =>
+    writtenKeepers?.length === 0 || blockKeepers(spec)?.length !== 0
+  const keepsAllBlocks = (spec: Testnet['spec']): boolean => (writtenKeepers ? hasKeepers(spec) : !blockKeepers(spec))
   return (chance, { reduce = false, isAsWritten, needsAllFaults, hasOneValidator, hasSnapshotNode } = {}) => {
     const isReduced = reduce && !hasOneValidator && reduction.length > 0
     const chosen = drawAll(chance)
     const assignments = [...chosen, ...(isReduced ? reduction : [])]
     const varied = withValues(testnetKind, written, assignments)
     const hasSize = assignments.some(({ field }) => field.endsWith('.count'))
-    const given = 'value' in varied ? varied.value : written
-    const sole = hasOneValidator && variations.size && !hasSize ? resized(given.spec, 1) : undefined
-    const joined = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(given.spec) : undefined
-    const late = joined && isValid({ ...given, spec: joined.spec }, hasKeepers) ? joined : undefined
+    const base = 'value' in varied ? varied.value : written
+    const sole = hasOneValidator && variations.size && !hasSize ? resized(base.spec, 1) : undefined
+    const joined = hasSnapshotNode && variations.lateNode && variations.sync ? withSnapshotNode(base.spec) : undefined
+    const late = joined && isValid({ ...base, spec: joined.spec }, hasKeepers) ? joined : undefined
     const open = {
       ...variations,
       ...((hasSize || sole) && { size: false }),
@@ -89,7 +93,7 @@ export function testnetsFor(
       ...(late && { sync: false }),
     }
     const { testnet, values, levels } = drawTestnet(
-      { ...given, spec: (sole ?? late ?? given).spec },
+      { ...base, spec: (sole ?? late ?? base).spec },
       isAsWritten ? {} : open,
       chance,
       drawn => isValid(drawn, needsAllFaults ? keepsAllBlocks : hasKeepers),
@@ -113,9 +117,9 @@ function isValid(testnet: WrittenTestnet, accepts: (spec: Testnet['spec']) => bo
   return 'value' in checked && accepts(checked.value.spec)
 }
 
-function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Variations): Variations {
+function variationsOf({ testnet: { spec }, written }: SearchedTestnet, ownVariations: Variations): Variations {
   const ofPreset = presetVariations(spec)
-  const variations = withPresetVariations(own, ofPreset, written.spec)
+  const variations = withPresetVariations(ownVariations, ofPreset, written.spec)
   for (const [name, entry] of Object.entries(variations)) {
     const place = `spec.variations.${name}`
     if (entry === false && !isBuiltInVariation(name))
@@ -127,7 +131,7 @@ function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Vari
         ) ?? 'remove it',
         'invalid-input',
       )
-    if (!Object.hasOwn(own, name) || !hasAlternatives(entry)) continue
+    if (!Object.hasOwn(ownVariations, name) || !hasAlternatives(entry)) continue
     for (const [key, alternative] of Object.entries(entry.oneOf))
       assertSometimesValid(`${place}.oneOf.${key}`, (chance, isFirst) => {
         const others = drawTestnet(written, isFirst ? {} : { ...variations, [name]: false }, chance, isValid).testnet
@@ -135,10 +139,16 @@ function variationsOf({ testnet: { spec }, written }: SearchedTestnet, own: Vari
       })
   }
   // A preset does not know what another testnet needs of this one, such as old blocks or an index.
-  return written.others ? Object.fromEntries(Object.entries(variations).filter(([name]) => name in own)) : variations
+  return written.others
+    ? Object.fromEntries(Object.entries(variations).filter(([name]) => name in ownVariations))
+    : variations
 }
 
-/** `draw` returns a testnet with the value: first with that alone, and then with others. @throws UsageError */
+/**
+ * Checks that a varied value gives a valid testnet in at least one draw. `draw` returns a testnet with the value: first
+ * with that value alone, and then with others.
+ * @throws UsageError
+ */
 function assertSometimesValid(
   what: string,
   draw: (chance: Chance, isFirst: boolean) => ReturnType<typeof withValues<WrittenTestnet>>,
@@ -149,7 +159,7 @@ function assertSometimesValid(
     return 'violations' in checked ? checked.violations[0] : undefined
   }
   if (!Array(ATTEMPTS).keys().every(violationAt)) return
-  const { path, message, fix } = violationAt(0)!
+  const { path, message, fix } = required(violationAt(0), 'the violation of the first draw')
   throw new UsageError(
     `${what}: ${path[1] !== 'variations' ? `${formatPath(path)}: ` : ''}${message}`,
     fix,

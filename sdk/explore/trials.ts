@@ -1,4 +1,5 @@
-// Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
+// Runs a trial, which is one candidate of a search on a testnet of its own. It runs in the simulator, or through the
+// library on this machine or in a cluster.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
@@ -28,21 +29,27 @@ type UntimedRun = Omit<TrialRun, 'tookMs'>
 export type TrialState = ReturnType<HostCalls['trialState']>
 
 type TrialTerms = Pick<RunRequest, 'endsBy'> & {
-  /** Whether the run notes which code of the clients runs. The runs that confirm and shrink a failure start sooner without. */
+  /**
+   * Whether the run measures the clients' code coverage. The runs that confirm and shrink a failure start faster
+   * without it.
+   */
   readonly hasCoverage?: boolean
-  /** Called regularly during a real run. */
+  /** This is called regularly during a real run. */
   readonly onState?: (state: TrialState) => void
 }
 
 export interface Trials {
-  /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
+  /**
+   * Runs one trial. A run that cannot begin or is lost is inconclusive. It rejects with the signal's reason, or if no
+   * run can work.
+   */
   run(planned: PlannedCandidate, signal: AbortSignal, terms: TrialTerms): Promise<UntimedRun>
   close(): void
 }
 
 export function simulatedTrials(): Trials {
   const driver = simulatedDriver(process.env)
-  // It throws now if no run can work.
+  // This call throws now if the simulator is not available, so that the search does not begin.
   simulatorScript()
   return {
     async run({ candidate, documents }, signal) {
@@ -72,7 +79,7 @@ function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fi
   }
 }
 
-/** Returns what stands for a run that the search no longer needed. */
+/** Returns a placeholder for a run that the search no longer needed. */
 export const cancelledRun = (candidate: Candidate): TrialRun => ({
   ...lostRun(candidate, new Error('it was cancelled'), 'userspace'),
   tookMs: 0,
@@ -82,8 +89,8 @@ const withBackstop = (testnet: WrittenTestnet): WrittenTestnet =>
   joinTestnets(testnetsIn(testnet).map(each => ({ ...each, spec: { ttl: BACKSTOP_TTL, ...each.spec } })))
 
 /**
- * Returns whether all other trials would be refused with this error too. Once a trial has come further, the cause lies in the values
- * of this one or in chance, and must not cost the rest of the search.
+ * Tells whether all other trials would be refused with this error too. Once any trial has got further, the cause lies
+ * in this trial's values or in chance, and must not end the search.
  */
 export function endsSearch(
   { code, message }: Pick<TrellisError, 'code' | 'message'>,
@@ -93,7 +100,9 @@ export function endsSearch(
   return !hasStarted && ['invalid-input', 'refused'].includes(code)
 }
 
-/** Each run has its own host process, which removes the testnet even when this process is killed. */
+/**
+ * Runs trials on real nodes. Each has its own host process, which removes the testnet even if this process is killed.
+ */
 export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
   const reached = { hasStarted: false, hasBeenSteady: false }
   return {

@@ -1,5 +1,7 @@
-// A workload that is a function in the user's process. To the runner it is a program like any other.
+// Adapts a workload function in the user's process, so that the runner can treat it like any workload program.
+
 import type { CommandEnd, CommandRequest, WorkloadProgram } from '../../chaos/target/target.ts'
+import { required } from '../../foundation/required.ts'
 import type { WorkloadNews, WorkloadState } from '../library/protocol.ts'
 
 export class FunctionWorkload implements WorkloadProgram {
@@ -15,11 +17,12 @@ export class FunctionWorkload implements WorkloadProgram {
     return this.#ended.promise
   }
 
-  /** Takes what the function has reported, and returns what it is to do now. */
+  /** Takes what the function has reported, and returns the state that tells it whether to wait, run or end. */
   exchange({ lines, problem }: WorkloadNews): WorkloadState {
     if (!this.#request) return 'waiting'
     if (this.#request.signal.aborted) return 'over'
-    this.#request.onOutput!(lines)
+    const onOutput = required(this.#request.onOutput, "the reader of the workload's output")
+    onOutput(lines)
     if (problem !== undefined) this.#ended.resolve({ output: '', problem })
     return 'running'
   }

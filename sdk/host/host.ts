@@ -1,4 +1,5 @@
-// The calls of the library, carried out with a driver.
+// Carries out the calls of the library with a driver. This code runs in the host process, which the library starts
+// beside the user's tests.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,11 +13,12 @@ import { milliseconds } from '../../api/values/units.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { recordTexts } from '../../chaos/journal/record-pieces.ts'
 import { countBegunFaults, type RunProgress } from '../../chaos/progress/progress.ts'
+import { verdictJunit } from '../../chaos/report/formats/junit.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { verdictJunit } from '../../chaos/report/junit.ts'
-import { verdictText } from '../../chaos/report/text.ts'
+import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { continuing } from '../../local/saved/manifest.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
@@ -40,7 +42,7 @@ import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
-/** The runs whose checks may go on at the same time. */
+/** The host remembers this many ended runs, because the user's checks on them may still be running. */
 const MAX_ENDED_RUNS = 16
 
 const silent: StepListener = { update: () => {}, line: () => {} }
@@ -51,19 +53,21 @@ type Handlers = {
 }
 
 export class LibraryHost implements Handlers {
-  /** Set by `start` or `attach`, one of which the library calls first. A simulated testnet has only a `#runner`. */
+  /**
+   * `start` or `attach` sets these, and the library calls one of them first. A simulated testnet has only a `#runner`.
+   */
   #testnet!: Testnet
   #driver!: Driver
   #runner: RunDriver | undefined
-  /** The name in the user's file. */
+  /** This is the testnet's name in the user's file. */
   #writtenName = ''
   #settings: HostSettings = {}
-  /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
+  /** `stop` takes this testnet down. It is undefined if the testnet was only attached, or is kept. */
   #owned: StartedTestnet | undefined
   #ownRoot: string | undefined
   #trialState = { faults: 0, isHealed: false }
   readonly #scripts = new Map<number, ScriptedRun>()
-  /** The latest runs by their folder, because the user's checks may still change their verdicts. */
+  /** Holds the latest runs by their folder, because the user's checks may still change their verdicts. */
   readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
   readonly #workloads = new Map<number | undefined, FunctionWorkload>()
   readonly #running = new Set<AbortController>()
@@ -83,20 +87,21 @@ export class LibraryHost implements Handlers {
       await this.#runner.up({ ...original, file, lifetime: 'temporary' }, silent, signal)
       return { name: this.#writtenName, chainId: '', parameters: {}, accounts: [], nodes: [] }
     }
-    // Several testnets know each other by their names, so a state root of their own keeps them apart from other tests.
+    // Several testnets refer to each other by name, so they cannot get a random one. A private state root keeps them
+    // apart from other tests.
     const { others } = original.testnet
     if (others && (keep ?? 'never') === 'never') this.#ownRoot = mkdtempSync(join(tmpdir(), 'trellis-own-'))
     const name = options.name ?? (others ? undefined : withRandomSuffix(this.#writtenName))
     const from = await openSavedIfNamed(options.from)
     const seed = seedOf(from && !others ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
     const seeded = withSeedOfFile(readTestnetFile(file, name, documents), seed)
-    const own = cluster ? seeded : await resolveWritten(seeded, file)
-    this.#testnet = own.testnet
-    this.#runner = this.#driver = await openDriver(options, own.written, this.#ownRoot)
-    await assertFreeNames(this.#driver, own.testnet, () => 'take it down, use `attach`, or leave out `name`')
+    const resolved = cluster ? seeded : await resolveWritten(seeded, file)
+    this.#testnet = resolved.testnet
+    this.#runner = this.#driver = await openDriver(options, resolved.written, this.#ownRoot)
+    await assertFreeNames(this.#driver, resolved.testnet, () => 'take it down, use `attach`, or leave out `name`')
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
-    const started = await this.#driver.up({ ...own, file, from, timeoutMs, lifetime }, silent, signal)
+    const started = await this.#driver.up({ ...resolved, file, from, timeoutMs, lifetime }, silent, signal)
     if (keep !== 'always') this.#owned = started
     try {
       await started.ready()
@@ -176,8 +181,8 @@ export class LibraryHost implements Handlers {
   async inject({ script, settings, fault, workload }: Request<'inject'>, signal: AbortSignal) {
     const start = (request: SingleRun, stop: AbortSignal) => this.#run(request, stop, workload)
     const executor = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: start }
-    if (!this.#scripts.has(script)) this.#scripts.set(script, new ScriptedRun(executor, settings))
-    return await this.#scripts.get(script)!.inject(fault, signal)
+    const scripted = this.#scripts.getOrInsertComputed(script, () => new ScriptedRun(executor, settings))
+    return await scripted.inject(fault, signal)
   }
 
   async lift({ script, fault }: Request<'lift'>, signal: AbortSignal): Promise<void> {
@@ -246,7 +251,7 @@ export class LibraryHost implements Handlers {
     }
   }
 
-  /** Ends the experiments, which then return their verdicts. False when none runs. */
+  /** Aborts the experiments, which then return their verdicts. Returns false if none is running. */
   abortExperiments(): boolean {
     for (const each of this.#running) each.abort(new Error('by `trellis chaos abort` or a signal'))
     return this.#running.size > 0
@@ -270,23 +275,22 @@ export class LibraryHost implements Handlers {
         'invalid-input',
       )
     if (ownWorkload) this.#workloads.set(workload, ownWorkload)
-    const own = new AbortController()
-    const either = AbortSignal.any([signal, own.signal])
+    const aborted = new AbortController()
+    const either = AbortSignal.any([signal, aborted.signal])
     const { simulated } = this.#settings
     const seed = typeof simulated === 'object' ? simulated.seed : undefined
-    this.#running.add(own)
+    this.#running.add(aborted)
     try {
-      const [planned] = await this.#runner!.plan(
-        { document: parsed, file, on: simulated ? this.#testnet : this.#name },
-        either,
-      )
-      const result = await run(this.#runner!, { ...planned!, ...more, written, seed, ownWorkload }, silent, either)
+      const runner = required(this.#runner, 'the driver of the testnet')
+      const runs = await runner.plan({ document: parsed, file, on: simulated ? this.#testnet : this.#name }, either)
+      const planned = required(runs[0], 'the planned run')
+      const result = await run(runner, { ...planned, ...more, written, seed, ownWorkload }, silent, either)
       if (result.folder) this.#ended.set(result.folder, result)
-      // Without a record the user's checks cannot run, so only a failure stands.
+      // Without a record the user's checks cannot run, so only a failed verdict is valid.
       if (result.record || (result.verdict.result === 'failed' && !more.script)) return result
       throw new UsageError(result.verdict.reason, `there is no record: ${result.whyNoRecord}`)
     } finally {
-      this.#running.delete(own)
+      this.#running.delete(aborted)
       this.#workloads.delete(workload)
     }
   }

@@ -1,4 +1,4 @@
-// Reads what the user gives to the library, by the same rules as the files of the command.
+// Reads what the user passes to the library, by the same rules as the files of the command.
 
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -24,7 +24,7 @@ export const hostSettingsSchema = z.strictObject({
   from: text,
 })
 
-/** Checks the arguments of a call, because programs in JavaScript have no types. @throws InputError */
+/** Checks the arguments of a call, because JavaScript callers have no type checker. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {
   const checked = checkPlain({ kind: call, schema, hint: ([option]) => removedOptions.get(String(option)) }, value)
   if ('value' in checked) return checked.value
@@ -34,7 +34,7 @@ export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unk
 }
 
 interface ReadInput {
-  /** The file to which paths are relative. For an object it is a name in the working directory. */
+  /** Paths are relative to this file. For an object, it is a made-up name in the working directory. */
   readonly file: string
   readonly documents: readonly ParsedDocument<Resource>[]
 }
@@ -43,7 +43,7 @@ interface ReadInput {
 export function readHostInput(input: HostInput, kind: Resource['kind']): ReadInput {
   if (typeof input === 'string') return { file: input, documents: readDocuments(input) }
   const file = join(process.cwd(), `(${kind} object)`)
-  // An object has no lines, but its presets have.
+  // An object has no line numbers, but the preset files that it uses do.
   const unplaced = ({ line, column, ...problem }: Problem): Problem =>
     problem.file === kind || line === undefined || column === undefined ? problem : { ...problem, line, column }
   try {
@@ -60,7 +60,7 @@ export function readHostInput(input: HostInput, kind: Resource['kind']): ReadInp
   }
 }
 
-/** Parses an experiment that is a single run. An object gets the name of the testnet, and may lack its own. */
+/** Parses an experiment that must be a single run. An object may leave out its own name and that of the testnet. */
 export function readSingleRun(input: HostInput, testnet: string): { file: string; experiment: ExperimentFile } {
   const complete = ({ spec, ...rest }: { spec?: object }) => ({
     metadata: { name: 'experiment' },

@@ -1,4 +1,4 @@
-// The process behind the library (ADR 37). It answers calls until its parent is gone, and then stops its testnet.
+// The process behind the library (ADR 2). It answers calls until its parent is gone, and then stops its testnet.
 import { join } from 'node:path'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 
@@ -7,7 +7,7 @@ if (args[0] === 'supervise') {
   const { runSupervisor } = await import('../local/supervisor-process.ts')
   process.exitCode = await runSupervisor(args)
 } else {
-  // As bin/trellis has it, for the nodes.
+  // bin/trellis sets the same cache, so that the nodes start faster.
   process.env.NODE_COMPILE_CACHE ??= join(cacheFolder(), 'compiled')
   const { serveParent } = await import('./serve.ts')
   serveParent()

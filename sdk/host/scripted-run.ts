@@ -1,4 +1,5 @@
-// One scripted experiment: checks each fault like one of a file, passes it to the runner, and at the end writes down what happened.
+// Runs a scripted experiment, whose faults the user's code injects one by one. It checks each fault like one in a file
+// and passes it to the runner. At the end it writes the faults down as an experiment that repeats the run.
 
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/cluster/status.ts'
@@ -10,6 +11,7 @@ import { typesIn, writtenTraits } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { limitListSchema, limitsFor } from '../../chaos/model/limits.ts'
 import { asDuration } from '../../chaos/runner/phases/script.ts'
+import { required } from '../../foundation/required.ts'
 import { experimentParts } from '../../testnet/experiments/experiment-parts.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { targetsOf } from '../cluster/experiments/progress.ts'
@@ -23,7 +25,10 @@ import type { RunResult } from '../run.ts'
 import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
 
-/** The other settings are checked with the experiment, which lacks the limits on faults that are still to come. */
+/**
+ * The other settings are checked as part of the experiment. That leaves out the limits on faults that are still to
+ * come, so the limits are checked here.
+ */
 const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limitListSchema })
 
 /** A fault as the user wrote it, with a name. */
@@ -36,7 +41,7 @@ interface ScriptExecutor {
   readonly testnet: Testnet
   /** Whether programs that faults name are files of this machine. */
   readonly isLocal: boolean
-  /** Resolves only with a result that has a record. */
+  /** Runs the experiment. It resolves only with a result that has a record. */
   run(request: SingleRun, signal: AbortSignal): Promise<RunResult>
 }
 
@@ -45,7 +50,7 @@ export class ScriptedRun {
   readonly #settings: ScriptSettings
   readonly #written: WrittenFault[] = []
   readonly #cancelled = new AbortController()
-  /** Set by the first fault. */
+  /** The first fault starts the run and sets this. */
   #started: { readonly script: Script; readonly result: Promise<RunResult> } | undefined
 
   constructor(executor: ScriptExecutor, settings: ScriptSettings) {
@@ -53,7 +58,7 @@ export class ScriptedRun {
     this.#settings = settings
   }
 
-  /** Resolves when the fault is in force. A fault that breaks a rule is refused, and the run goes on. */
+  /** Injects a fault, and waits until it is in force. A fault that breaks a rule is refused, and the run goes on. */
   async inject(fault: Partial<FaultSpec>, signal: AbortSignal): Promise<ReturnType<HostCalls['inject']>> {
     const { testnet, isLocal } = this.#executor
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
@@ -63,20 +68,21 @@ export class ScriptedRun {
     const { file, experiment } = this.#experimentWith([
       ...this.#written.map((each, index) => ({
         ...each,
-        ...modelTime(index, this.#started!.script.isOver(each.name)),
+        ...modelTime(index, this.#run.script.isOver(each.name)),
       })),
       { ...modelTime(this.#written.length, false), ...written },
     ])
     const runs = planRuns(experiment.parsed, { testnet, world: isLocal ? 'local' : 'cluster' }, Date.now())
-    const checked = runs[0]!.experiment
+    const checked = required(runs[0], 'the planned run').experiment
     const obstacle = runs[0]?.plan.warnings.find(({ fatal, fault }) => fatal && fault === name)
     if (obstacle) throw new UsageError(obstacleText(obstacle), 'correct the fault')
     const { spec } = isLocal ? withPrograms(checked, testnet, file, process.env) : checked
-    const step = { ...spec.faults.at(-1)!, at: undefined, duration: written.duration }
+    const step = { ...required(spec.faults.at(-1), 'the injected fault'), at: undefined, duration: written.duration }
     if (this.#started) this.#started.script.add(step, spec.limits)
     else {
       const script = new Script(step, spec.limits)
-      // The run is planned as if its first fault lasted for the whole script. A pause stands in for a step.
+      // The run is planned as if its first fault lasted for the whole script. If that is a step, which runs a command,
+      // a pause takes its place.
       const plan = this.#experimentWith([
         writtenTraits(written).commands === 'beside-nodes'
           ? { name, duration: within, pause: { stagger: '0s' } }
@@ -88,35 +94,44 @@ export class ScriptedRun {
     }
     this.#written.push(written)
     const ended = await this.#reached(name, 'in force', signal)
-    if (ended)
+    if (ended) {
+      const { steady } = recordOf(ended)
       throw new UsageError(
         `${name} was not injected, because the run has ended: ${ended.verdict.reason}`,
-        ended.record!.steady
-          ? 'correct that and run it again'
-          : 'read the logs of the nodes, or raise `steadyState.within`',
-        ended.record!.steady ? 'interrupted' : 'not-ready',
+        steady ? 'correct that and run it again' : 'read the logs of the nodes, or raise `steadyState.within`',
+        steady ? 'interrupted' : 'not-ready',
       )
-    const hit = experimentParts(checked, testnet).find(({ ownFaults }) => ownFaults.some(own => own.name === name))!
+    }
+    const parts = experimentParts(checked, testnet)
+    const hit = required(
+      parts.find(({ ownFaults }) => ownFaults.some(own => own.name === name)),
+      'the testnet of fault',
+      name,
+    )
     const { nodes } = plannedFacts(hit.testnet)
     const choices = [{ name, picked: this.#started.script.picked.get(name) }]
-    return { name, ...targetsOf(hit.experiment, spec.seed ?? checked.metadata.name, nodes, choices).get(name)! }
+    const targets = targetsOf(hit.experiment, spec.seed ?? checked.metadata.name, nodes, choices)
+    return { name, ...required(targets.get(name), 'the targets of fault', name) }
   }
 
-  /** Resolves when the fault is gone, which it also is when the run has ended. */
+  /** Lifts a fault, and waits until it is gone or the run has ended. */
   async lift(name: string, signal: AbortSignal): Promise<void> {
     this.#started?.script.lift(name)
     await this.#reached(name, 'over', signal)
   }
 
-  /** Returns the run and the experiment that repeats it; undefined when there was no fault. */
+  /**
+   * Ends the script. Returns the run's result and the experiment that repeats it, or undefined if there was no fault.
+   */
   async finish(signal: AbortSignal): Promise<{ result: RunResult; experiment: ExperimentFile } | undefined> {
     if (!this.#started) return undefined
     this.#started.script.complete()
     signal.addEventListener('abort', () => this.#cancelled.abort(signal.reason))
     const result = await this.#started.result
-    // A limit on a fault that never came was not judged, so it is refused before the run could pass without it.
+    // A limit on a fault that was never injected was not judged. So a passed run is checked with all limits, which
+    // refuses such a limit.
     const isWhole = result.verdict.result === 'passed'
-    const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, result.record!), isWhole)
+    const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, recordOf(result)), isWhole)
     return { result, experiment }
   }
 
@@ -126,13 +141,21 @@ export class ScriptedRun {
     await this.#started?.result.catch(() => {})
   }
 
-  /** Returns the run's result when it ends before the fault reaches the stage. */
+  /** Returns the run that the first fault has started. */
+  get #run() {
+    return required(this.#started, 'the run of the script')
+  }
+
+  /** Waits until the fault reaches the stage. If the run ends first, it returns the run's result. */
   async #reached(name: string, stage: 'in force' | 'over', signal: AbortSignal): Promise<RunResult | undefined> {
-    const { script, result } = this.#started!
+    const { script, result } = this.#run
     return await Promise.race([result, script.reached(name, stage, signal).then(() => undefined)])
   }
 
-  /** Unless `isWhole`, leaves out the limits on faults that are still to come. */
+  /**
+   * Returns the experiment with these faults. Unless `isWhole` is set, it leaves out the limits on faults that are
+   * still to come.
+   */
   #experimentWith(faults: readonly WrittenFault[], isWhole = false): ReturnType<typeof readSingleRun> {
     const { name = 'script', within: _within, ...spec } = this.#settings
     if (spec.limits && !isWhole) spec.limits = limitsFor(spec.limits, faults)
@@ -143,7 +166,10 @@ export class ScriptedRun {
     return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#executor.testnet.metadata.name)
   }
 
-  /** Returns `partition`, then `partition-2`, and so on. A name has no capitals, so `powerLoss` gives `power-loss`. */
+  /**
+   * Returns an unused name for a fault: `partition`, then `partition-2`, and so on. A name has no capitals, so
+   * `powerLoss` gives `power-loss`.
+   */
   #freeName(fault: Partial<FaultSpec>): string {
     const kind = nameOfKind(typesIn(fault)[0]?.kind ?? 'fault')
     for (let number = 1; ; number++) {
@@ -153,9 +179,11 @@ export class ScriptedRun {
   }
 }
 
+const recordOf = ({ record }: RunResult): RunRecord => required(record, 'the record of the script')
+
 /**
- * Returns times with which a script's faults are checked for clashes: those that are over follow each other, and each of the
- * others lies within those before it.
+ * Returns made-up times with which a script's faults are checked for conflicts. Faults that are over follow each other,
+ * and each active fault lies within the active ones before it.
  */
 const modelTime = (index: number, isOver: boolean): Pick<FaultSpec, 'at' | 'duration'> =>
   isOver
@@ -175,22 +203,31 @@ function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: W
     refuse('has `duration`, but ends with its command', 'set `run.timeout`')
   if (traits.ends === 'never' || traits.advancesTime)
     refuse('stays in force after the run, but a script lifts all its faults', 'run it as an experiment of its own')
-  // These undo themselves, so the time until they are lifted would hide a slow recovery.
+  // These faults undo themselves, so waiting until the script lifts them would hide a slow recovery.
   if (traits.ends === 'by-itself' && duration === undefined)
     refuse('is over as soon as the node is back, and cannot be held', 'add a `duration`, after which the heal begins')
   if (traits.staggerMs && duration === undefined)
     refuse('has `stagger`, and cannot be lifted early', 'add a `duration`')
 }
 
-/** Gives each fault that the runner began its time after the first one, and its duration. */
+/** Gives each fault that the runner began its recorded duration, and its start relative to the first fault. */
 function withRecordedTimes(written: readonly WrittenFault[], { experiment }: RunRecord): WrittenFault[] {
-  const firstMs = experiment.faults[0]!.atMs
+  const firstMs = required(experiment.faults[0], 'the first fault').atMs
   return experiment.faults.map(({ name, atMs, durationMs }) => {
-    const { name: _name, duration: _duration, ...action } = written.find(each => each.name === name)!
+    const {
+      name: _name,
+      duration: _duration,
+      ...action
+    } = required(
+      written.find(each => each.name === name),
+      'the written fault',
+      name,
+    )
     return {
       name,
       ...(atMs > firstMs && { at: asDuration(atMs - firstMs) }),
-      duration: asDuration(durationMs!),
+      // A fault without a recorded duration is written with the duration 0.
+      duration: asDuration(durationMs ?? 0),
       ...action,
     }
   })

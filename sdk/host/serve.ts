@@ -33,7 +33,7 @@ export function serveParent(): void {
   }
   void connectRpc(recordChannel(process), served).closed.then(exit)
   process.stderr.on('error', () => {})
-  // `trellis chaos abort` sends it to the process that runs the experiment.
+  // `trellis chaos abort` sends SIGTERM to the process that runs the experiment.
   process.on('SIGTERM', () => host.abortExperiments() || exit())
 }
 

@@ -13,7 +13,7 @@ const POLL_MS = 250
 const MAX_SHOWN_NODES = 16
 
 const height = z.int().min(0).optional()
-/** Strict, because a misspelled goal would be reached immediately. */
+/** The schema is strict, because a misspelled goal would otherwise be reached immediately. */
 const untilSchema = z.strictObject({
   goal: z.strictObject({ height, finalized: height, nodes: z.array(z.string()).min(1).optional() }),
   within: withinSchema.default('60s'),

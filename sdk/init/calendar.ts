@@ -1,4 +1,4 @@
-// Chooses which of the periods and forks that `init` has found go into the file. Pure.
+// Chooses which of the periods and forks that `init` has found go into the file.
 import { calendarSchema, MAX_CALENDAR_ENTRIES } from '../../api/testnet/calendar.ts'
 import type { FoundSetting } from '../../clients/observer/study/calendar-study.ts'
 
@@ -6,7 +6,7 @@ const PREFIX = 'calendar.'
 
 export const isOfCalendar = (path: string): boolean => path.startsWith(PREFIX)
 
-/** Leaves out what no calendar can hold, such as a period of 0 or a fork that never comes. */
+/** Leaves out the entries that a calendar cannot hold, such as a period of 0 or a fork that never comes. */
 export function validSettings(found: readonly FoundSetting[]): FoundSetting[] {
   const entries = found.filter(({ path, value }) => {
     const entry = isOfCalendar(path) && calendarSchema.safeParse({ [path.slice(PREFIX.length)]: value }).data

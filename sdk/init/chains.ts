@@ -1,4 +1,5 @@
-// Decides from what the ports have answered which members are nodes, and of which chain. Pure.
+// Decides from the answers of their ports which members are nodes, and of which chain. A member is a service,
+// container, pod or URL that `init` examines.
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'
 import { compareNaturally } from '../../testnet/selected.ts'
 import type { ProbedPort } from './probe.ts'
@@ -9,7 +10,7 @@ const BESIDE_CHAIN = /prometheus|grafana|exporter|explorer|faucet|jaeger|postgre
 
 export interface ProbedMember extends SourceMember {
   readonly ports: readonly ProbedPort[]
-  /** Present if it listens on no port because it has ended. */
+  /** This is present if the member listens on no port because it has ended. */
   readonly ending?: MemberEnding | undefined
 }
 
@@ -17,7 +18,7 @@ export interface ProbedMember extends SourceMember {
 export type FoundNode = ProbedMember & ProbedPort
 
 export interface FoundChain {
-  /** Absent for an API that Trellis does not know. */
+  /** This is undefined for an API that Trellis does not know. */
   readonly api: ApiProbe | undefined
   readonly nodes: readonly [FoundNode, ...FoundNode[]]
 }
@@ -25,7 +26,7 @@ export interface FoundChain {
 const isNamed = (pattern: RegExp, { service, image }: SourceMember): boolean =>
   pattern.test(`${service} ${image.split('/').at(-1)}`)
 
-/** From the format that most suggests the API of a chain, to the one that least does. */
+/** The formats are ordered from the most likely to the least likely to be the API of a chain. */
 const FORMATS: readonly ProbedPort['format'][] = ['JSON-RPC', 'JSON', undefined, 'web page', 'metrics', 'profiler']
 
 const likeliestFirst = (ports: readonly ProbedPort[]): ProbedPort[] =>
@@ -36,8 +37,8 @@ const firstOfEach = (all: readonly FoundNode[]): FoundNode[] =>
   all.filter((each, index) => all.findIndex(({ name }) => name === each.name) === index)
 
 /**
- * Returns the chains of one API, the largest first. Without a known API it returns one chain, of the members that run
- * the commonest program.
+ * Returns the chains of one API, the largest first. If no known API answers, it returns one chain, made of the members
+ * that run the most common program.
  */
 export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
   const members = probed.toSorted((a, b) => compareNaturally(a.name, b.name))
@@ -52,7 +53,7 @@ export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
     unknown,
     silent.filter(mayBeNode),
     silent,
-  ].find(some => some.length > 0)
+  ].find(candidates => candidates.length > 0)
   const chains = Map.groupBy(firstOfEach(best ?? []), it => (it.node ? it.node.network : programOf(it)))
   return [...chains.values()]
     .sort((a, b) => b.length - a.length)
@@ -63,7 +64,7 @@ export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
 }
 
 function withoutProxies(chain: readonly FoundNode[]): FoundNode[] {
-  // Unlike a proxy, a node also listens for its peers.
+  // Rates how likely a member is a proxy. A node also listens for its peers, so it has a port that answers no API.
   const suspicion = (it: FoundNode): number =>
     2 * Number(isNamed(PROXY, it)) + Number(it.ports.every(({ node }) => node))
   const sorted = chain.toSorted((a, b) => suspicion(a) - suspicion(b))

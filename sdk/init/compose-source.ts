@@ -1,4 +1,4 @@
-// Starts a private copy of a Compose project, at which `init` looks.
+// Starts a private copy of a Compose project, for `init` to examine.
 import { basename, dirname, relative, resolve } from 'node:path'
 import type { ComposeFiles } from '../../local/containers/compose/command.ts'
 import { recipeOf } from '../../local/containers/compose/model.ts'
@@ -8,22 +8,25 @@ import { projectFiles } from './project-files.ts'
 import { findProjectSecrets } from './project-secrets.ts'
 import type { NodeSource } from './source.ts'
 
-/** `given` has the paths as the user wrote them, and `folder` is that of the Testnet's file. @throws LocalError */
+/**
+ * Starts the copy. `composeFiles` has the paths as the user wrote them, and `folder` is where the Testnet's file will
+ * be. @throws LocalError
+ */
 export async function composeSource(
-  given: ComposeFiles,
+  composeFiles: ComposeFiles,
   folder: string,
   terms: Parameters<typeof tryProject>[1],
 ): Promise<NodeSource> {
   const placed = (place: (path: string) => string): ComposeFiles => ({
-    ...given,
-    files: given.files.map(place),
-    envFiles: given.envFiles?.map(place),
+    ...composeFiles,
+    files: composeFiles.files.map(place),
+    envFiles: composeFiles.envFiles?.map(place),
   })
   const project = await tryProject(
     placed(path => resolve(path)),
     terms,
   )
-  const home = dirname(resolve(given.files[0] ?? '.'))
+  const home = dirname(resolve(composeFiles.files[0] ?? '.'))
   try {
     const members = await Promise.all(project.containers.map(container => containerMember(project, container)))
     return {

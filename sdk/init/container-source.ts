@@ -1,4 +1,4 @@
-// The containers that `init` looks at, which it reaches through an agent in their engine.
+// Gives `init` access to running containers, through an agent in their container engine.
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import { EngineAgent } from '../../local/containers/agent.ts'
@@ -37,7 +37,7 @@ export async function containerMember(
     return (server.address() as AddressInfo).port
   }
   async function probe() {
-    // The owner of a shared network has the same ports.
+    // A container that shares another's network is not probed, because the owner of that network has the same ports.
     const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
     return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
   }
@@ -52,7 +52,10 @@ export async function containerMember(
   return { service, name, image, mounts, probe, readEnding, usedFiles: () => findUsedFiles(engine, id, labels) }
 }
 
-/** Returns the running containers with these names, or with these labels, each separated by commas. @throws LocalError, UsageError */
+/**
+ * Returns the running containers that `wanted` selects. It lists names or labels, separated by commas.
+ * @throws LocalError, UsageError
+ */
 export async function containerSource(
   wanted: string,
   env: NodeJS.ProcessEnv,

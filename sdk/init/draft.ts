@@ -1,4 +1,5 @@
-// Decides what the Testnet of a chain says: from the flags, else from the findings, else from a question with a guess.
+// Decides what the Testnet of a chain says. Each value comes from a flag, or else from the findings, or else from a
+// question with a guess.
 import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import type { ConsensusKind, Payer } from '../../clients/observer/study/api-study.ts'
@@ -11,12 +12,15 @@ import type { NodeSelection } from './source.ts'
 
 const NAMED_VALIDATOR = /valid|miner|sealer|signer|producer/i
 const NAMED_OTHER = /rpc|full|observer|watcher|sentry|seed|boot|archive|follower|replica/i
-/** A rotation shows only in so many blocks. */
+/** It takes at least this many blocks to see that validators take turns. */
 const LEAST_TURNS = 3
-/** The quorum for a chain on which exactly two thirds are enough. A block needs more votes than the quorum, so it is a little lower. That holds for up to 150 validators. */
+/**
+ * This is the quorum for a chain on which exactly two thirds of the votes are enough. A block needs more votes than the
+ * quorum, so the value is a little lower. It is correct for up to 150 validators.
+ */
 const BELOW_TWO_THIRDS = '66/100'
 
-/** A value of the file. Its note begins with `found:` or `guessed:`, and is absent for an answer of the user. */
+/** A value for the file. Its note begins with `found:` or `guessed:`, and is absent if the user gave the value. */
 export interface Noted<Value = unknown> {
   readonly value: Value
   readonly note?: string | undefined
@@ -24,9 +28,9 @@ export interface Noted<Value = unknown> {
 
 export interface ChainDraft extends Omit<ChainFindings, 'payer'> {
   readonly name: string
-  /** By their paths below `spec.chain`. */
+  /** Holds the settings by their paths below `spec.chain`. */
   readonly settings: ReadonlyMap<string, Noted>
-  /** The names of the nodes that make blocks. */
+  /** These are the names of the nodes that make blocks. */
   readonly validators: Noted<readonly string[]>
   /** Whether a run can tell which node has made a block. */
   readonly namesProducers: boolean
@@ -38,14 +42,16 @@ export interface ChainDraft extends Omit<ChainFindings, 'payer'> {
 interface DraftTerms {
   readonly name: string
   readonly selection: NodeSelection
-  readonly given: InitAnswers
+  readonly answers: InitAnswers
   readonly ask: Asker
 }
 
 const found = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `found: ${why}` })
 const guessed = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `guessed: ${why}` })
 
-/** @throws UsageError when a flag does not fit the chain */
+/**
+ * Drafts the Testnet of one chain, and asks what is still unknown. @throws UsageError if a flag does not fit the chain
+ */
 export async function draftChain(findings: ChainFindings, terms: DraftTerms): Promise<ChainDraft> {
   const { api, nodes, blocks } = findings
   const consensus = await settleConsensus(findings, terms)
@@ -62,15 +68,15 @@ export async function draftChain(findings: ChainFindings, terms: DraftTerms): Pr
   const usual = { ...promisesOfProtocol[api?.standard ?? 'exec'], ...describeApi(api?.standard).weakens?.(false) }
   const promised = <Field extends 'finality' | 'blocks'>(field: Field) =>
     settings.get(`promises.${field}`)?.value ?? usual[field]
-  // A few blocks say little about the mean of a lottery, and each run measures it.
+  // A few blocks say little about the mean interval of a lottery, and each run measures it anyway.
   if (blocks?.interval && promised('blocks') !== 'lottery' && !settings.has('blockInterval'))
     settings.set('blockInterval', notedInterval(blocks.interval))
   const isUndeclared = !api?.preset && (!api || usual.survivesCrash === 'unknown')
-  if (isUndeclared || terms.given.survivesCrash)
+  if (isUndeclared || terms.answers.survivesCrash)
     settings.set('promises.survivesCrash', await settleCrashPromise(promised('finality') !== 'none', terms))
 
   const { payer, hasEmptyAccount } = await settlePayer(findings, terms)
-  // Such a chain makes blocks only on request where they are a lottery.
+  // A lottery chain that does not grow is not waiting for transactions: it makes blocks only on request.
   const isIdle = api?.waitsForTransactions || (blocks?.isGrowing === false && promised('blocks') !== 'lottery')
   if (payer && isIdle) settings.set('promises.emptyBlocks', guessed(false, 'it makes blocks only for transactions'))
   return { ...findings, name: terms.name, settings, validators, namesProducers, payer, hasEmptyAccount }
@@ -81,15 +87,16 @@ const notedInterval = ({ ms, isEven }: BlockInterval): Noted =>
     ? found(secondsText(ms), 'the times of the newest blocks show it')
     : guessed(secondsText(ms), 'the mean of blocks that came at uneven times')
 
-/** Returns undefined where the API or the preset has its own promises. */
+/** Decides the kind of consensus. Returns undefined if the API or the preset has its own promises. */
 async function settleConsensus(
   { api, signs, nodes }: ChainFindings,
-  { name, selection, given, ask }: DraftTerms,
+  { name, selection, answers, ask }: DraftTerms,
 ): Promise<Noted<ConsensusKind> | undefined> {
-  if (given.consensus) return { value: given.consensus }
+  if (answers.consensus) return { value: answers.consensus }
   if (signs?.isCertain) return found(signs.kind, signs.evidence)
   if (api && (api.preset || promisesOfProtocol[api.standard ?? 'exec'].finality !== 'reported')) return undefined
-  // A wrong guess of finality fails a run and is corrected. A wrong guess of none would pass it without testing for forks.
+  // The guess is strict. A wrong guess of finality fails a run and gets corrected, but a wrong guess of no finality
+  // would pass without testing for forks.
   const guess =
     nodes.length === 1 && selection.kind === 'compose'
       ? guessed<ConsensusKind>('bft', 'a single node has no rival for its blocks')
@@ -109,7 +116,8 @@ function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindi
     entries.push(['finality.quorum', found(BELOW_TWO_THIRDS, why)])
   }
   if (blocks !== 'turns') return blocks ? entries.concat([['promises.blocks', { value: blocks, note }]]) : entries
-  // A run could never pass with turns that it cannot see, and IBFT can also be set to keep its proposer.
+  // Turns are promised only if the blocks show them. A run could never pass with turns that it cannot see, and IBFT can
+  // be set to keep its proposer.
   const producers = signs?.isCertain && namesProducers ? signs.producers : []
   const changes = producers.filter((producer, index) => index > 0 && producer !== producers[index - 1]).length
   if (producers.length >= LEAST_TURNS && 2 * changes >= producers.length)
@@ -117,27 +125,27 @@ function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindi
   return entries
 }
 
-async function settleValidators({ nodes, signs }: ChainFindings, { name, given, ask }: DraftTerms) {
+async function settleValidators({ nodes, signs }: ChainFindings, { name, answers, ask }: DraftTerms) {
   const all = nodes.map(node => node.name)
   const namesIn = (answer: string): string[] => answer.split(/[\s,]+/).filter(Boolean)
   function problemWith(answer: string): string | undefined {
     const names = namesIn(answer)
     return names.length > 0 && names.every(each => all.includes(each)) ? undefined : `name some of ${all.join(', ')}`
   }
-  if (given.validators !== undefined) {
-    const fix = problemWith(given.validators)
-    if (fix) throw new UsageError(`--validators ${given.validators} has a name that is no node of ${name}`, fix)
-    return { value: namesIn(given.validators) }
+  if (answers.validators !== undefined) {
+    const fix = problemWith(answers.validators)
+    if (fix) throw new UsageError(`--validators ${answers.validators} has a name that is no node of ${name}`, fix)
+    return { value: namesIn(answers.validators) }
   }
   const known = nodes.filter(({ weight }) => weight)
   const open = nodes.filter(({ weight }) => weight === undefined)
-  const namesOf = (some: readonly StudiedNode[]): string[] => some.map(node => node.name)
+  const namesOf = (candidates: readonly StudiedNode[]): string[] => candidates.map(node => node.name)
   const hasAll = signs?.validators?.every(each => known.some(({ validator }) => validator === each))
   if (open.length === 0 || hasAll) return found(namesOf(known), 'the chain says which nodes are its validators')
   if (nodes.length === 1) return guessed(all, 'it is the only node')
   const named = open.filter(node => NAMED_VALIDATOR.test(node.name))
   const unnamed = open.filter(node => !NAMED_OTHER.test(node.name))
-  const likely = [named, unnamed, known.length > 0 ? known : open].find(some => some.length > 0) ?? []
+  const likely = [named, unnamed, known.length > 0 ? known : open].find(candidates => candidates.length > 0) ?? []
   const guess = namesOf(nodes.filter(node => known.includes(node) || likely.includes(node)))
   const text = `Which nodes of ${name} make blocks? It has ${all.join(', ')}.`
   const answer = await ask({ text, guess: guess.join(','), problemWith })
@@ -147,15 +155,16 @@ async function settleValidators({ nodes, signs }: ChainFindings, { name, given, 
 }
 
 function canNameProducers({ nodes, signs }: ChainFindings, validators: readonly string[]): boolean {
-  const own = nodes.filter(({ name }) => validators.includes(name))
-  if (!own.every(({ validator }) => validator)) return false
-  // Without a list, a run cannot tell a stranger's block from one whose producer it has missed.
-  const known = signs?.validators ?? own.map(({ validator }) => validator)
+  const validatorNodes = nodes.filter(({ name }) => validators.includes(name))
+  if (!validatorNodes.every(({ validator }) => validator)) return false
+  // Without a list of validators, a run cannot tell a block of an unknown producer from one whose producer it has
+  // missed.
+  const known = signs?.validators ?? validatorNodes.map(({ validator }) => validator)
   return signs?.producers.every(producer => producer && known.includes(producer)) ?? true
 }
 
-async function settleCrashPromise(hasFinality: boolean, { name, given, ask }: DraftTerms): Promise<Noted> {
-  if (given.survivesCrash === 'finalized' && !hasFinality)
+async function settleCrashPromise(hasFinality: boolean, { name, answers, ask }: DraftTerms): Promise<Noted> {
+  if (answers.survivesCrash === 'finalized' && !hasFinality)
     throw new UsageError(
       `--survives-crash finalized would protect no block, because ${name} has no finality`,
       'write `blocks` or `nothing`',
@@ -164,27 +173,29 @@ async function settleCrashPromise(hasFinality: boolean, { name, given, ask }: Dr
   const choices = hasFinality ? crashPromises : { blocks: 'every block that the nodes had agreed on remains', nothing }
   const guess = hasFinality ? 'finalized' : 'blocks'
   const text = `What does ${name} promise after its nodes were killed, or lost power?`
-  const answer = given.survivesCrash ?? (await ask({ text, choices, guess }))
+  const answer = answers.survivesCrash ?? (await ask({ text, choices, guess }))
   const meaning = hasFinality ? finalized : choices.blocks
   return answer ? { value: answer } : guessed(guess, `${meaning}; write \`nothing\` if the chain does not promise that`)
 }
 
 async function settlePayer(
   { api, payer: seen, payerWith }: ChainFindings,
-  { name, selection, given, ask }: DraftTerms,
+  { name, selection, answers, ask }: DraftTerms,
 ) {
   const isCopy = selection.kind === 'compose'
   const { payers, paysFromAccounts } = describeApi(api?.standard)
   // The wallet of a Bitcoin node pays, and a preset brings its own transactions.
-  const usual: Payer | undefined =
-    payers && !paysFromAccounts ? { kind: 'node' } : api?.preset ? { kind: 'free' } : seen
+  let usual: Payer | undefined = api?.preset ? { kind: 'free' } : seen
+  if (payers && !paysFromAccounts) usual = { kind: 'node' }
   // Trellis sends nothing to nodes that already run unless it has accounts.
   const payer = isCopy || usual?.kind === 'accounts' ? usual : undefined
   const text = `Which account of ${name} may pay for transactions? Give its private key or mnemonic, which goes into the file.`
-  if (given.accountKey !== undefined && !payerWith)
+  if (answers.accountKey !== undefined && !payerWith)
     throw new UsageError(`Trellis cannot sign the transactions of ${name} with a key`, 'leave out --account-key')
-  const secret = given.accountKey ?? (payerWith && !payer ? await ask({ text, guess: '' }) : undefined)
+  const secret = answers.accountKey ?? (payerWith && !payer ? await ask({ text, guess: '' }) : undefined)
   if (!secret) return { payer, hasEmptyAccount: false }
-  const own = await payerWith?.(secret)
-  return own?.kind === 'accounts' ? { payer: own, hasEmptyAccount: false } : { payer: undefined, hasEmptyAccount: true }
+  const keyPayer = await payerWith?.(secret)
+  return keyPayer?.kind === 'accounts'
+    ? { payer: keyPayer, hasEmptyAccount: false }
+    : { payer: undefined, hasEmptyAccount: true }
 }

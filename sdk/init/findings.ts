@@ -1,57 +1,63 @@
-// What `init` has seen of a chain without any fault, and the block interval that follows from it. Pure.
+// Describes what `init` has seen of a chain without any fault, and derives the block interval from it.
 import type { ConsensusSigns, Payer } from '../../clients/observer/study/api-study.ts'
 import type { FoundSetting } from '../../clients/observer/study/calendar-study.ts'
 import type { FoundChain, FoundNode } from './chains.ts'
 import type { OwnData } from './own-files.ts'
 
-/** With fewer gaps between blocks, one slow round would spoil the mean. */
+/** The interval needs at least this many gaps between blocks, or one slow round would spoil the mean. */
 const LEAST_GAPS = 4
-/** A gap that is so many times the median is a pause, such as the wait for the other nodes at the start. */
+/** A gap that is this many times the median counts as a pause, such as the wait for the other nodes at the start. */
 const PAUSE_FACTOR = 3
 /** Gaps that differ by at most this share count as equal. */
 const EVEN_SCATTER = 0.25
 /** Most timestamps have whole seconds. */
 const CLOCK_STEP_MS = 1_000
-/** Over this time, whole seconds and the slow first blocks change the mean by far less than a run tolerates. */
+/**
+ * The gaps must cover at least this time. Rounding to seconds and slow first blocks then change the mean far less than
+ * a run tolerates.
+ */
 const LEAST_TOTAL_MS = 10_000
 
 export interface StudiedNode extends FoundNode {
-  /** 0 for a node that is no validator; absent if that is not known. */
+  /** This is 0 for a node that is no validator, and absent if that is not known. */
   readonly weight?: number | undefined
-  /** The name by which blocks and the validator set know it. */
+  /** Blocks and the validator set refer to the node by this name. */
   readonly validator?: string | undefined
-  /** Present where only this file shows that name. */
+  /** This is present if only the key file shows the node's validator name. */
   readonly keyFile?: string | undefined
-  /** Absent where Trellis cannot wipe it, or could not look into its container. */
+  /** This is absent if Trellis cannot wipe the node, or could not look into its container. */
   readonly data?: OwnData | undefined
 }
 
 export interface ChainFindings extends Pick<FoundChain, 'api'> {
   readonly nodes: readonly [StudiedNode, ...StudiedNode[]]
-  /** Absent unless its blocks could be read. */
+  /** This is absent unless the chain's blocks could be read. */
   readonly blocks?: {
     readonly isGrowing: boolean
     readonly interval: BlockInterval | undefined
     readonly hasStateRoot: boolean
   }
   readonly signs?: ConsensusSigns | undefined
-  /** The entries of its calendar, and the promises that belong to them. */
+  /** These are the entries of the chain's calendar, and the promises that belong to them. */
   readonly periods?: readonly FoundSetting[] | undefined
   readonly payer?: Payer | undefined
-  /** Returns the payer that a key or a mnemonic gives. Absent where the API takes no accounts. */
+  /** Returns the payer for a key or a mnemonic. It is absent if the API does not use accounts. */
   readonly payerWith?: ((secret: string) => Promise<Payer | undefined>) | undefined
-  /** Why the chain could not be read, although its API answers. */
+  /** Says why the chain could not be read, although its API answers. */
   readonly problem?: string
 }
 
 export interface BlockInterval {
-  /** The mean time between blocks, with two digits. */
+  /** This is the mean time between blocks, rounded to two significant digits. */
   readonly ms: number
-  /** Whether it is that of the newest blocks, which came at equal times. Otherwise a busy start may have made it too long. */
+  /**
+   * Whether the mean is that of the newest blocks, which came at even intervals. Otherwise a busy start may have made
+   * it too long.
+   */
   readonly isEven: boolean
 }
 
-/** Returns the interval of blocks with these times in milliseconds; undefined if they are too few. */
+/** Returns the block interval for these block times in milliseconds, or undefined if they are too few. */
 export function blockIntervalIn(times: readonly number[]): BlockInterval | undefined {
   const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time))
   const evenFrom = gaps.findIndex((_, index) => areEven(gaps.slice(index)))

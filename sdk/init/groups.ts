@@ -1,45 +1,48 @@
-// Puts the nodes of a chain into the fewest groups that can say all that differs between them. Pure.
+// Puts the nodes of a chain into the fewest groups that can express all differences between them.
 import { nodeNameFor } from '../../testnet/selected.ts'
 import type { ChainDraft } from './draft.ts'
 import type { StudiedNode } from './findings.ts'
 import type { NodeSelection } from './source.ts'
 
-/** The limit of `weight`. */
+/** A group's `weight` can be at most this. */
 const MAX_WEIGHT = 1_000_000
-/** Stands in for a label that the user has yet to give to a pod. */
+/** This is a placeholder for a label that the user has yet to add to a pod. */
 const UNSET_LABEL = 'node'
 
 export interface DraftGroup {
   readonly name: string
   readonly role: 'validator' | 'full'
-  /** Absent where all validators weigh the same. */
+  /** This is undefined if all validators have the same weight. */
   readonly weight: number | undefined
   readonly nodes: readonly [StudiedNode, ...StudiedNode[]]
-  /** For pods: the labels that select these and no others. */
+  /** For pods, these labels select the group's pods and no others. */
   readonly labels?: Readonly<Record<string, string>>
 }
 
-/** `others`: the members of the source that are no nodes of this chain. No group gets the name of a member. */
+/**
+ * Returns the groups of a chain. `others` are the members of the source that are not nodes of this chain. No group gets
+ * the name of a member.
+ */
 export function groupNodes(
   { nodes, validators }: ChainDraft,
   selection: NodeSelection,
   others: readonly Pick<StudiedNode, 'name' | 'labels'>[],
 ): DraftGroup[] {
   const taken = new Set([...nodes, ...others].map(({ name }) => name))
-  // A selection cannot part the replicas of a service.
+  // A selection cannot separate the replicas of a service, so all follow the first.
   const firstOf = (node: StudiedNode): StudiedNode => nodes.find(({ service }) => service === node.service) ?? node
   const byRole = Object.groupBy(nodes, node => (validators.value.includes(firstOf(node).name) ? 'validator' : 'full'))
   return (['validator', 'full'] as const).flatMap(role => {
-    const own = byRole[role] ?? []
-    const weightOf = role === 'validator' ? weightsOf(own) : () => undefined
+    const nodesOfRole = byRole[role] ?? []
+    const weightOf = role === 'validator' ? weightsOf(nodesOfRole) : () => undefined
     const settingsOf = (node: StudiedNode) => ({ role, weight: weightOf(firstOf(node)) })
     // A node with a URL has its own port and scheme.
     const placeOf = ({ port, url }: StudiedNode) => selection.kind !== 'urls' && [port, url?.startsWith('https')]
-    const alike = [...Map.groupBy(own, node => JSON.stringify([settingsOf(node), placeOf(node)])).values()]
-    const selected = alike.flatMap<{ some: StudiedNode[]; labels?: Record<string, string> }>(some =>
-      selection.kind === 'pods' ? selectPods(some, [...nodes, ...others], selection.labels) : { some },
+    const alike = [...Map.groupBy(nodesOfRole, node => JSON.stringify([settingsOf(node), placeOf(node)])).values()]
+    const selected = alike.flatMap<{ members: StudiedNode[]; labels?: Record<string, string> }>(members =>
+      selection.kind === 'pods' ? selectPods(members, [...nodes, ...others], selection.labels) : { members },
     )
-    return selected.flatMap(({ some: [first, ...rest], labels }) => {
+    return selected.flatMap(({ members: [first, ...rest], labels }) => {
       const name = nodeNameFor(role === 'full' ? 'full' : 'validators', taken)
       taken.add(name)
       return first ? { name, ...settingsOf(first), nodes: [first, ...rest] as const, ...(labels && { labels }) } : []
@@ -55,18 +58,21 @@ function weightsOf(validators: readonly StudiedNode[]): (node: StudiedNode) => n
   return ({ weight = 0 }) => Math.max(1, Math.round(weight * scale))
 }
 
-/** Adds to the user's labels one that only these pods have. Failing that, each pod is selected by a label of its own. */
+/**
+ * Adds to the user's labels one that only these pods have. If there is none, each pod is selected by a label of its
+ * own.
+ */
 function selectPods(
-  some: StudiedNode[],
+  members: StudiedNode[],
   all: readonly Pick<StudiedNode, 'labels'>[],
-  given: Readonly<Record<string, string>>,
-): { some: StudiedNode[]; labels: Record<string, string> }[] {
-  if (some.length === all.length) return [{ some, labels: given }]
+  userLabels: Readonly<Record<string, string>>,
+): { members: StudiedNode[]; labels: Record<string, string> }[] {
+  if (members.length === all.length) return [{ members, labels: userLabels }]
   const isExact = ([key, value]: [string, string]): boolean =>
     // A label with a hash changes with the next rollout.
-    !key.endsWith('-hash') && all.every(pod => (pod.labels?.[key] === value) === some.includes(pod as StudiedNode))
-  const label = Object.entries(some[0]?.labels ?? {}).find(isExact)
-  if (label) return [{ some, labels: { ...given, [label[0]]: label[1] } }]
-  if (some.length > 1) return some.flatMap(pod => selectPods([pod], all, given))
-  return [{ some, labels: { ...given, [UNSET_LABEL]: some[0]?.name ?? '' } }]
+    !key.endsWith('-hash') && all.every(pod => (pod.labels?.[key] === value) === members.includes(pod as StudiedNode))
+  const label = Object.entries(members[0]?.labels ?? {}).find(isExact)
+  if (label) return [{ members, labels: { ...userLabels, [label[0]]: label[1] } }]
+  if (members.length > 1) return members.flatMap(pod => selectPods([pod], all, userLabels))
+  return [{ members, labels: { ...userLabels, [UNSET_LABEL]: members[0]?.name ?? '' } }]
 }

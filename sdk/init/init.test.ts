@@ -31,7 +31,7 @@ const ethereum = (...names: string[]) => names.map(name => member(name, 'ethereu
 
 interface Case extends Partial<Omit<ChainFindings, 'nodes'>> {
   readonly selection?: NodeSelection
-  readonly given?: InitAnswers
+  readonly answers?: InitAnswers
   /** What the person types, in order. */
   readonly typed?: string[]
   readonly ofNode?: (name: string) => Partial<StudiedNode>
@@ -39,7 +39,7 @@ interface Case extends Partial<Omit<ChainFindings, 'nodes'>> {
 
 async function init(
   members: ProbedMember[],
-  { selection = compose, given = {}, typed = [], ofNode, ...seen }: Case = {},
+  { selection = compose, answers = {}, typed = [], ofNode, ...seen }: Case = {},
 ) {
   const findings = findChains(members).map(({ api, nodes }) => ({
     api,
@@ -48,7 +48,10 @@ async function init(
   }))
   const asked: InitQuestion[] = []
   const ask = async (question: InitQuestion) => typed[asked.push(question) - 1]
-  const { text, ...rest } = await describeFindings({ title: '2_My Net', selection }, members, findings, { given, ask })
+  const { text, ...rest } = await describeFindings({ title: '2_My Net', selection }, members, findings, {
+    answers,
+    ask,
+  })
   const specs = parseResources(text, 'net.yaml', testnetKindIn('net.yaml')).map(({ value }) => (value as Testnet).spec)
   const lacked = rest.chains[0]!.checks.flatMap(({ name, state }) => (state === 'ok' ? [] : name))
   const groups = specs.flatMap(({ groups }) => groups)
@@ -176,10 +179,10 @@ describe('an Ethereum API that shows no consensus', () => {
   })
 
   const payerWith = async (secret: string) => (secret === 'rich' ? funded : undefined)
-  const given = { consensus: 'raft', validators: 'watcher', survivesCrash: 'nothing', accountKey: 'rich' } as const
+  const answers = { consensus: 'raft', validators: 'watcher', survivesCrash: 'nothing', accountKey: 'rich' } as const
   test.each<[string, Case, number]>([
-    ['a person', { typed: Object.values(given) }, 4],
-    ['flags', { given }, 0],
+    ['a person', { typed: Object.values(answers) }, 4],
+    ['flags', { answers }, 0],
   ])('takes the answers of %s, and marks none of them', async (_, answers, questions) => {
     const { spec, roles, text, asked } = await init(members, { ...answers, payerWith })
     expect(spec.chain.promises).toEqual({ finality: 'instant', blocks: 'leader', survivesCrash: 'nothing' })
@@ -188,18 +191,18 @@ describe('an Ethereum API that shows no consensus', () => {
   })
 
   test('says so if the given key has no funds', async () => {
-    const { chains } = await init(members, { given: { accountKey: 'poor' }, payerWith })
+    const { chains } = await init(members, { answers: { accountKey: 'poor' }, payerWith })
     expect(chains[0]!.checks.at(-1)).toMatchObject({ name: 'workload', found: 'the key that you gave has no funds' })
   })
 
   test('refuses to promise only final blocks where there are none', async () => {
-    await expect(init(members, { given: { consensus: 'work', survivesCrash: 'finalized' } })).rejects.toMatchObject({
+    await expect(init(members, { answers: { consensus: 'work', survivesCrash: 'finalized' } })).rejects.toMatchObject({
       fix: 'write `blocks` or `nothing`',
     })
   })
 
   test('refuses a flag that names no node', async () => {
-    await expect(init(members, { given: { validators: 'validator3' } })).rejects.toMatchObject({
+    await expect(init(members, { answers: { validators: 'validator3' } })).rejects.toMatchObject({
       fix: 'name some of validator1, validator2, watcher',
     })
   })
@@ -312,7 +315,7 @@ test.each([
   async (consensus, count, isTooSmall) => {
     const members = Array.from({ length: count }, (_, index) => member(`v${index}`))
     const ofNode = () => ({ data: { paths: [], isWipeable: true } })
-    const { chains } = await init(members, { given: { consensus }, ofNode })
+    const { chains } = await init(members, { answers: { consensus }, ofNode })
     const row = chains[0]?.checks.find(({ name }) => name === 'wipe')
     expect(row?.found.includes('can spare no validator')).toBe(isTooSmall)
   },
@@ -326,7 +329,7 @@ test('names a service that has ended with an error, because it may be a node', a
 })
 
 test('refuses a key for a chain whose transactions Trellis cannot sign', async () => {
-  await expect(init([member('a', 'bitcoin')], { given: { accountKey: '0x01' } })).rejects.toMatchObject({
+  await expect(init([member('a', 'bitcoin')], { answers: { accountKey: '0x01' } })).rejects.toMatchObject({
     fix: 'leave out --account-key',
   })
 })
@@ -336,7 +339,7 @@ test('shows the last lines of nodes that have all ended with code 0', async () =
   const members = ['v1', 'v2'].map(name => ({ ...member(name), probe: async () => [], readEnding }))
   const source = { title: 'net', selection: compose, members, close: async () => {} }
   const progress = { update() {} } as never
-  const terms = { waitMs: 0, progress, signal: new AbortController().signal, given: {}, ask: async () => undefined }
+  const terms = { waitMs: 0, progress, signal: new AbortController().signal, answers: {}, ask: async () => undefined }
   const error = await describeSource(source, terms).catch(thrown => thrown)
   expect(error.message).toContain('v1, v2 ended with code 0')
   expect(JSON.stringify(error)).toContain('invalid configuration')

@@ -1,4 +1,4 @@
-// Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 150).
+// Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 28).
 import { listed } from '../../foundation/text/listed.ts'
 import { OUTSIDE_ADVICE } from '../../local/containers/compose/command.ts'
 import { LocalError } from '../../local/errors.ts'
@@ -6,9 +6,9 @@ import { nodeNameFor } from '../../testnet/selected.ts'
 import type { CheckRow } from '../check/row.ts'
 import { UsageError } from '../errors.ts'
 import { type FoundChain, findChains, type ProbedMember } from './chains.ts'
-import { coverageOf, failureRows } from './coverage.ts'
 import { draftChain } from './draft.ts'
 import type { ChainFindings } from './findings.ts'
+import { failureRows, plannedCheckRows } from './planned-checks.ts'
 import type { Asker, InitAnswers } from './questions.ts'
 import type { NodeSource } from './source.ts'
 import { studyChain } from './study.ts'
@@ -18,18 +18,18 @@ import { probeMembers, type WaitTerms } from './wait.ts'
 const MAX_NAME_CHARS = 30
 
 interface Answering {
-  readonly given: InitAnswers
+  readonly answers: InitAnswers
   readonly ask: Asker
 }
 
 export interface DescribedSource {
-  /** The file, in YAML. */
+  /** This is the content of the file, in YAML. */
   readonly text: string
-  /** Whether it works as it is. */
+  /** Whether the file works without further edits. */
   readonly isComplete: boolean
-  /** Where each private key in the text comes from, as the end of "the key is". */
+  /** Says where each private key in the text comes from, worded to follow "the key is". */
   readonly keyOrigins: readonly string[]
-  /** The largest is first. */
+  /** The largest chain comes first. */
   readonly chains: readonly {
     readonly name: string
     readonly nodeCount: number
@@ -37,7 +37,11 @@ export interface DescribedSource {
   }[]
 }
 
-/** Returns the file for the nodes of a source. It injects no fault and sends no transaction. @throws LocalError, UsageError, the signal's reason */
+/**
+ * Examines the nodes of a source, and returns the file that describes them. It injects no fault and sends no
+ * transaction.
+ * @throws LocalError, UsageError, or the signal's reason
+ */
 export async function describeSource(source: NodeSource, terms: WaitTerms & Answering): Promise<DescribedSource> {
   const members = await probeMembers(source, terms)
   const silent = source.selection.kind === 'urls' && members.findIndex(({ ports }) => !ports.some(({ url }) => url))
@@ -52,13 +56,16 @@ export async function describeSource(source: NodeSource, terms: WaitTerms & Answ
   return await describeFindings(source, members, findings, terms)
 }
 
-/** @throws LocalError if no standard API answers, and the members that have ended are more likely the nodes than those that run */
+/**
+ * Throws a LocalError if no standard API answers, and the members that have ended are more likely to be the nodes than
+ * those that still run.
+ */
 function refuseEndedNodes(members: readonly ProbedMember[], largest: FoundChain | undefined): void {
   if (largest?.api) return
   const running = largest?.nodes.filter(({ port }) => port > 0) ?? []
   const ended = members.filter(({ ending }) => ending)
   const failed = ended.filter(({ ending }) => ending?.isError)
-  // A few services that run beside more that have failed are more likely helpers than nodes.
+  // If more services have failed than are running, the running ones are more likely helpers than nodes.
   if (failed.length > running.length) throw endedNodesError(failed, 'with an error')
   if (ended.length > 0 && running.length === 0) throw endedNodesError(ended, 'with code 0')
 }
@@ -73,25 +80,25 @@ function endedNodesError(ended: readonly ProbedMember[], how: string): LocalErro
   )
 }
 
-/** Does the same from what was seen, and has no I/O but the questions. @throws UsageError */
+/** Returns the file for findings that were already collected. Its only I/O is the questions. @throws UsageError */
 export async function describeFindings(
   { title, selection }: Pick<NodeSource, 'title' | 'selection'>,
   members: readonly ProbedMember[],
   findings: readonly ChainFindings[],
-  { given, ask }: Answering,
+  { answers, ask }: Answering,
 ): Promise<DescribedSource> {
   const names = new Set<string>()
   const drafts = await Array.fromAsync(findings, (chain, index) => {
     const wanted = findings.length > 1 ? chain.nodes[0].service.replace(/[\W_]*\d+$/, '') : title
     const name = nodeNameFor(wanted.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet', names)
     names.add(name)
-    return draftChain(chain, { name, selection, given: index === 0 ? given : {}, ask })
+    return draftChain(chain, { name, selection, answers: index === 0 ? answers : {}, ask })
   })
   const text = testnetText(drafts, selection, members)
   const chains = drafts.map((draft, index) => ({
     name: draft.name,
     nodeCount: draft.nodes.length,
-    checks: [...(index === 0 ? failureRows(members) : []), ...coverageOf(draft, selection)],
+    checks: [...(index === 0 ? failureRows(members) : []), ...plannedCheckRows(draft, selection)],
   }))
   const keyOrigins = drafts.flatMap(({ payer }) => (payer?.kind === 'accounts' ? payer.origin : []))
   return { text, isComplete: !text.includes(FILL_IN), keyOrigins, chains }

@@ -1,12 +1,12 @@
-// Decides from the files that containers use which of them belong to which node. Pure.
+// Decides which files belong to which node, from the files that their containers use.
 import { posix } from 'node:path'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
 import { liesIn } from '../../runtime/host/data-files.ts'
 import { NOT_CLIENT_DATA } from '../../runtime/host/shadows.ts'
 
-/** A wipe must not take one of these as a whole, because the image keeps much else there. */
+/** A wipe must not delete one of these folders as a whole, because the image keeps much else there. */
 const SYSTEM_FOLDER = /^\/(etc|home|opt|root|usr|usr\/local|var|var\/lib)?$/
-/** The limits of `dataPaths`. */
+/** These two are the limits that the schema of `dataPaths` sets. */
 const MAX_PATHS = 8
 const PLAIN_PATH = /^(\/\.?[\w@+-][\w@+.-]*)+$/
 const NO_DATA = /^\/(dev|run|var\/run)(\/|$)/
@@ -29,7 +29,10 @@ const pathsDownTo = (path: string): string[] => (path === '/' ? [] : [...pathsDo
 const outermost = (paths: readonly string[]): string[] =>
   [...new Set(paths)].filter(path => !paths.some(other => other !== path && liesIn(path, other))).sort()
 
-/** Returns where a node keeps data in a mount. One that closes its files after each write is taken at its arguments. */
+/**
+ * Returns the paths in a mount where a node keeps data. If the node has no file open for writing there, the folders
+ * from its arguments are used.
+ */
 function dataIn(files: UsedFiles, mount: ContainerMount): string[] {
   const isInside = (path: string) => mountOf(files, path) === mount && !NOT_CLIENT_DATA.test(`${path}/`)
   const written = files.written.filter(path => isInside(path) && !NOT_CLIENT_DATA.test(path))
@@ -42,7 +45,8 @@ function ownPartsOf(own: UsedFiles, mount: ContainerMount, otherNodes: readonly 
     other.mounts.flatMap(each => dataIn(other, each)).map(path => placeOf(other, path)),
   )
   return dataIn(own, mount).flatMap(path => {
-    // Services that are no nodes use the mount too, so all of it counts only for a file that lies directly in it.
+    // Services that are not nodes use the mount too. So the whole mount is taken only for a file that lies directly in
+    // it.
     const mayTakeAll = posix.dirname(path) === mount.target && !own.folders.includes(path)
     const parts = pathsDownTo(path).filter(part => liesIn(part, mount.target) && (mayTakeAll || part !== mount.target))
     return parts.find(part => !theirs.some(place => liesIn(place, placeOf(own, part)))) ?? []
@@ -61,7 +65,7 @@ function changedFolders({ changes, mounts }: UsedFiles): string[] {
     !mounts.some(({ target }) => liesIn(target, path))
   return changes.flatMap(({ path }) => {
     if (!isData(path)) return []
-    // Names there are random.
+    // File names in /tmp are random, so the whole folder is taken.
     if (liesIn(path, '/tmp')) return '/tmp'
     const parent = posix.dirname(path)
     return pathsDownTo(parent).find(folder => added.has(folder)) ?? (SYSTEM_FOLDER.test(parent) ? path : parent)
@@ -69,13 +73,15 @@ function changedFolders({ changes, mounts }: UsedFiles): string[] {
 }
 
 export interface OwnData {
-  /** What `client.dataPaths` must name. */
+  /** `client.dataPaths` must name these paths. */
   readonly paths: readonly string[]
-  /** Whether a wipe covers data of the node with those paths and its own mounts. */
+  /** Whether those paths and the node's own mounts together cover its data. */
   readonly isWipeable: boolean
 }
 
-/** `otherMounts`: those of all other containers, also of those that are no nodes. */
+/**
+ * Finds the data of one node. `otherMounts` are the mounts of all other containers, including those that are not nodes.
+ */
 export function findOwnData(
   own: UsedFiles,
   otherNodes: readonly UsedFiles[],
@@ -94,9 +100,9 @@ export function findOwnData(
 }
 
 /**
- * Returns the file with the key of the validator that a node is. `validatorIn` returns the validator of the chain that a
- * text names, if any. All nodes may see all keys, so a file counts only if no other node has the same one, or if it lies
- * in a path that this node alone names.
+ * Finds the file with the node's validator key. `validatorIn` returns the validator that a file's text belongs to, if
+ * any. All nodes may see all keys. So a file counts only if no other node has the same content, or if it lies in a path
+ * that only this node names.
  */
 export function findKeyFile(
   own: UsedFiles,

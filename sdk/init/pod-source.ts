@@ -1,4 +1,4 @@
-// The pods that `init` looks at, which it reaches as `kubectl port-forward` does. It changes nothing in the cluster.
+// Gives `init` access to running pods, as `kubectl port-forward` does. It changes nothing in the cluster.
 import { apiProbes } from '../../clients/families/probes.ts'
 import { isLivePod, isSelected } from '../../operator/attach/members.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'

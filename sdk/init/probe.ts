@@ -8,7 +8,7 @@ import { requestText } from '../../foundation/net/http-request.ts'
 const LIMITS = { withinMs: 2_000, maxBytes: 1_024 * 1_024 }
 const MAX_PORTS = 32
 const METRICS = /^# (HELP|TYPE) /m
-/** What a node often serves besides its API. A web application answers every path with its page. */
+/** Nodes often serve these pages besides their API. A web application answers every path with its page. */
 const SIDE_PAGES = [
   { path: '/debug/pprof/', pattern: /Types of profiles available/, format: 'profiler' },
   { path: '/metrics', pattern: METRICS, format: 'metrics' },
@@ -17,28 +17,28 @@ const SIDE_PAGES = [
 
 const probedNodeSchema = z.object({
   id: z.string().optional(),
-  /** Equal for the nodes of one chain. */
+  /** This is the same for all nodes of one chain. */
   network: z.string().optional(),
-  /** Its voting power, which is 0 unless it is a validator. */
+  /** This is the node's voting power, which is 0 unless it is a validator. */
   weight: z.coerce.number().min(0).optional(),
-  /** Fields that the Testnet needs for it, by their paths below `spec.chain`. */
+  /** The Testnet needs these fields for the node. The keys are paths below `spec.chain`. */
   settings: z.looseObject({}).optional(),
 })
 type ProbedNode = z.infer<typeof probedNodeSchema>
 
 export interface ProbedPort {
   readonly port: number
-  /** Where this machine reaches it. Absent if it speaks neither http nor https. */
+  /** This machine reaches the port at this URL. It is absent if the port speaks neither http nor https. */
   readonly url?: string
   /** Whether that URL leads through a tunnel, so that no certificate can name its host. */
   readonly isForwarded?: true
   readonly needsCredentials?: boolean
-  /** The format in which a port without a standard API has answered; absent for any other. */
+  /** A port without a standard API has answered in this format. It is absent for any other port. */
   readonly format?: 'JSON-RPC' | 'JSON' | 'web page' | 'metrics' | 'profiler' | undefined
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }
 
-/** Asks the lowest of these ports. `forward` returns the port on loopback that leads to one. */
+/** Probes the lowest `MAX_PORTS` of these ports. `forward` returns the port on loopback that leads to a given one. */
 export function probePorts(
   ports: readonly number[],
   forward: (port: number) => Promise<number>,
@@ -53,17 +53,18 @@ export function probePorts(
   return Promise.all(lowest.map(probe))
 }
 
-/** Asks a URL of the user's. One that does not answer has no `url` in the result. */
+/** Probes a URL that the user has given. If it does not answer, the result has no `url`. */
 export const probeUrl = async (url: string): Promise<ProbedPort> => ({
   port: Number(new URL(url).port),
   ...(await askUrl(url, true)),
 })
 
-/** Returns undefined if no HTTP server answers. */
+/** Finds out what answers at a URL. Returns undefined if no HTTP server does. */
 async function askUrl(url: string, verify: boolean): Promise<Omit<ProbedPort, 'port'> | undefined> {
   const headers = { connection: 'close', 'content-type': 'application/json' }
   const options = { ...LIMITS, method: 'POST', body: '{}', headers, tls: { rejectUnauthorized: verify } }
-  // A port for peers may take a JSON body for a message, so only one that has answered in HTTP gets a body.
+  // A peer-to-peer port may mistake a JSON body for a message, so a body is sent only after the port has answered in
+  // HTTP.
   const greeting = await requestText(url, { ...options, body: '' }).catch(() => undefined)
   if (!greeting) return undefined
   const answer = await requestText(url, options).catch(() => undefined)

@@ -9,12 +9,12 @@ const SKIPPED_NAME = /^(\.git|node_modules|vendor|target|testdata)$/
 const SYSTEM_PATH = /^\/($|(dev|etc|proc|run|sys|usr|var)(\/|$))/
 
 export interface ProjectFile {
-  /** Relative to the folder of the Compose file. */
+  /** The path is relative to the folder of the Compose file. */
   readonly path: string
   readonly text: string
 }
 
-/** `home` is the folder of the Compose file. */
+/** Yields the small files of the project. `home` is the folder of the Compose file. */
 export function* projectFiles({ services }: ComposeModel, home: string): Generator<ProjectFile> {
   const used = Object.values(services).flatMap(({ volumes = [], build }) => [
     ...volumes.flatMap(({ type, source }) => (type === 'bind' && source ? source : [])),
@@ -22,7 +22,7 @@ export function* projectFiles({ services }: ComposeModel, home: string): Generat
   ])
   const beside = entriesOf(home).filter(path => statsOf(path)?.isFile())
   const queue = new Set([...beside, ...used.filter(path => path.startsWith(`${home}/`) || !SYSTEM_PATH.test(path))])
-  // A set also yields what is added to it meanwhile.
+  // Iterating over a Set also visits the entries that are added during the loop.
   for (const path of queue) {
     const stats = statsOf(path)
     if (stats?.isDirectory()) for (const entry of entriesOf(path)) if (queue.size < MAX_ENTRIES) queue.add(entry)
@@ -38,7 +38,10 @@ const statsOf = (path: string) => unlessDenied(() => statSync(path))
 const entriesOf = (folder: string): string[] =>
   (unlessDenied(() => readdirSync(folder)) ?? []).flatMap(name => (SKIPPED_NAME.test(name) ? [] : join(folder, name)))
 
-/** A mount may be missing, and a container may have made files that only it can read. */
+/**
+ * Returns undefined if the read fails. A mount may be missing, and a container may have made files that only it can
+ * read.
+ */
 function unlessDenied<Value>(read: () => Value): Value | undefined {
   try {
     return read()

@@ -4,7 +4,7 @@ import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import { projectFiles } from './project-files.ts'
 
-/** Each costs a request, and a mnemonic a tenth of a second. */
+/** The secrets are limited, because each takes a request to test, and a mnemonic a tenth of a second. */
 const MAX_SECRETS = 128
 
 /** Hashes look like keys, so a key counts only if its line or the name of its file says what it is. */

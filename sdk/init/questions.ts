@@ -1,13 +1,14 @@
-// What `init` cannot find out, and asks. A promise is never learned from a fault, because what a fault shows may be the bug.
+// Defines the questions that `init` asks about what it cannot find out. It never learns a promise by injecting a fault,
+// because what the fault shows may be the bug.
 import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { ConsensusKind } from '../../clients/observer/study/api-study.ts'
 
 interface Consensus {
   readonly meaning: string
   readonly finality: ChainPromises['finality']
-  /** `turns` is promised only if the blocks show them. */
+  /** `turns` is promised only if the blocks show that the validators take turns. */
   readonly blocks?: ChainPromises['blocks']
-  /** Absent for two thirds. */
+  /** This is absent if the quorum is two thirds. */
   readonly quorum?: '1/2'
 }
 
@@ -39,24 +40,24 @@ export const crashPromises = {
   nothing: 'a node may lose any block, so durability is not tested',
 } satisfies Partial<Record<ChainPromises['survivesCrash'], string>>
 
-/** The answers that flags have given. They are about the largest chain. */
+/** Holds the answers that the user has given with flags. They apply to the largest chain. */
 export interface InitAnswers {
   readonly consensus?: ConsensusKind | undefined
   readonly survivesCrash?: keyof typeof crashPromises | undefined
-  /** Their names, separated by commas. */
+  /** These are node names, separated by commas. */
   readonly validators?: string | undefined
   readonly accountKey?: string | undefined
 }
 
 export interface InitQuestion {
   readonly text: string
-  /** The possible answers, each with its meaning. Absent where the answer is a text. */
+  /** These are the possible answers, each with its meaning. They are absent if the answer is free text. */
   readonly choices?: Readonly<Record<string, string>>
-  /** It counts if nobody answers. Empty for nothing. */
+  /** This is taken if the user does not answer. An empty guess means none. */
   readonly guess: string
   /** Returns what is wrong with an answer, and the fix. */
   problemWith?(answer: string): string | undefined
 }
 
-/** Returns an answer without a problem, or undefined to take the guess. */
+/** Asks a question. Returns a valid answer, or undefined to take the guess. */
 export type Asker = (question: InitQuestion) => Promise<string | undefined>

@@ -1,4 +1,4 @@
-// Where `init` looks for nodes: in a Compose project, in containers or pods that run, or at URLs.
+// Defines the sources in which `init` looks for nodes: a Compose project, running containers or pods, or URLs.
 import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
@@ -7,20 +7,23 @@ import { UsageError } from '../errors.ts'
 import { type ProbedPort, probeUrl } from './probe.ts'
 import type { ProjectFile } from './project-files.ts'
 
-/** How the Testnet names the nodes. `compose` is the field of that name, and `labels` select all pods. */
+/** Says how the Testnet selects the nodes. `compose` is the value of `spec.compose`, and `labels` select all pods. */
 export type NodeSelection =
   | { readonly kind: 'compose'; readonly compose: object; readonly model?: ComposeModel }
   | { readonly kind: 'containers' | 'urls' }
   | { readonly kind: 'pods'; readonly labels: Readonly<Record<string, string>> }
 
-/** A service, a container, a pod or a URL. It may be no node. */
+/** A member of a source: a service, a container, a pod or a URL. It need not be a node. */
 export interface SourceMember {
-  /** Its name in the selection. */
+  /** This is the member's name in the selection. */
   readonly service: string
-  /** Its name in faults and verdicts. */
+  /** This is the member's name in faults and verdicts. */
   readonly name: string
   readonly image: string
-  /** Equal for the services that Compose builds from one Dockerfile. Each of their images has another name. */
+  /**
+   * This is the same for all services that Compose builds from one Dockerfile, although their images have different
+   * names.
+   */
   readonly recipe?: string | undefined
   readonly labels?: Readonly<Record<string, string>> | undefined
   readonly mounts?: readonly ContainerMount[]
@@ -29,9 +32,9 @@ export interface SourceMember {
 /** Returns a text that is equal for members which run the same program. */
 export const programOf = ({ recipe, image }: SourceMember): string => recipe ?? image
 
-/** How a service has ended. A node that fails behind `| tee` ends without an error. */
+/** Describes how a service has ended. A node that fails behind `| tee` ends without an error. */
 export interface MemberEnding {
-  /** The end of its output. */
+  /** These are the last lines of its output. */
   readonly lines: readonly string[]
   readonly isError: boolean
 }
@@ -40,12 +43,12 @@ export interface OpenMember extends SourceMember {
   /** Asks each of its ports what it speaks. */
   probe(): Promise<ProbedPort[]>
   usedFiles?(): Promise<UsedFiles>
-  /** Returns undefined while it runs. */
+  /** Returns how the member has ended, or undefined while it runs. */
   readEnding?(): Promise<MemberEnding | undefined>
 }
 
 export interface NodeSource {
-  /** The name of the Testnet follows from it. */
+  /** The name of the Testnet is derived from this. */
   readonly title: string
   readonly selection: NodeSelection
   readonly members: readonly OpenMember[]
@@ -53,11 +56,14 @@ export interface NodeSource {
   secrets?(): KnownSecret[]
   /** Returns the small files of a project. */
   files?(): Iterable<ProjectFile>
-  /** Removes all that was started for it. */
+  /** Removes everything that was started for the source. */
   close(): Promise<void>
 }
 
-/** Returns the nodes at these URLs, named after their hosts where those are names that differ. @throws UsageError */
+/**
+ * Returns the source for nodes at these URLs. The nodes are named after their hosts if those are distinct names.
+ * @throws UsageError
+ */
 export function urlSource(urls: readonly string[]): NodeSource {
   const hosts = urls.map(url => URL.parse(url)?.hostname.split('.')[0] ?? '')
   if (hosts.includes(''))

@@ -14,11 +14,17 @@ import type { NodeSource } from './source.ts'
 import { ROUND_MS, type WaitTerms } from './wait.ts'
 
 const BLOCKS_WITHIN_MS = 60_000
-/** The first blocks of a chain are slow, and the others must show the interval. */
+/**
+ * `init` waits for at least this many blocks, because the first ones are slow and the later ones must show the
+ * interval.
+ */
 const LEAST_BLOCKS = 6
 const MAX_BLOCKS = 40
 
-/** Returns what the chain and its containers show. An error of the chain is a finding too. @throws the signal's reason */
+/**
+ * Returns what the chain and its containers show. If the chain cannot be read, the findings have the `problem`.
+ * @throws the signal's reason
+ */
 export async function studyChain(chain: FoundChain, source: NodeSource, terms: WaitTerms): Promise<ChainFindings> {
   const standard = chain.nodes[0].node?.probe.standard
   const study = standard && (await loadStudy(standard))
@@ -28,7 +34,7 @@ export async function studyChain(chain: FoundChain, source: NodeSource, terms: W
   terms.signal.throwIfAborted()
   const { nodes = chain.nodes, signs } = seen
   const validators = signs?.validators ?? signs?.producers ?? []
-  // A client with two keys may name the one for its peers, and so seem to be no validator.
+  // A client with two keys may report the one that it uses for peers, and so seem to be no validator.
   const unclaimed = validators.filter(each => each && !nodes.some((node: StudiedNode) => node.validator === each))
   const validatorIn = (text: string) => unclaimed.find(each => each === study?.validatorIn?.(text))
   const mayHideKey = ({ validator, weight }: StudiedNode): boolean => !validator || weight === 0
@@ -38,24 +44,26 @@ export async function studyChain(chain: FoundChain, source: NodeSource, terms: W
   const files = mayWipe || hasSilentNodes ? await findFiles(chain, source) : new Map<string, UsedFiles>()
 
   function withFiles(node: StudiedNode): StudiedNode {
-    const own = files.get(node.name)
+    const nodeFiles = files.get(node.name)
     const weight = node.weight ?? node.node?.weight
-    if (!own) return { ...node, weight }
-    const others = [...files.values()].filter(each => each !== own)
+    if (!nodeFiles) return { ...node, weight }
+    const others = [...files.values()].filter(each => each !== nodeFiles)
     const otherMounts = source.members.flatMap(({ name, mounts = [] }) => (name === node.name ? [] : mounts))
-    const key = mayHideKey(node) ? findKeyFile(own, others, validatorIn) : undefined
+    const key = mayHideKey(node) ? findKeyFile(nodeFiles, others, validatorIn) : undefined
     return {
       ...node,
       weight,
       ...(key && { validator: key.validator, keyFile: key.path, weight: 1 }),
-      data: mayWipe ? findOwnData(own, others, otherMounts) : undefined,
+      data: mayWipe ? findOwnData(nodeFiles, others, otherMounts) : undefined,
     }
   }
   const [first, ...others] = nodes
   return { ...chain, ...seen, nodes: [withFiles(first), ...others.map(withFiles)] }
 }
 
-/** Leaves out a container that has ended, or into which the engine lets no helper look. */
+/**
+ * Finds the files that each node uses. It skips a container that has ended, or that the engine lets no helper inspect.
+ */
 async function findFiles({ nodes }: FoundChain, { members }: NodeSource): Promise<Map<string, UsedFiles>> {
   const files = new Map<string, UsedFiles>()
   for (const { name, usedFiles } of members.filter(member => nodes.some(node => node.name === member.name))) {
@@ -75,10 +83,10 @@ async function watch(
   const configOf = ({ name, url = '', isForwarded }: FoundNode) => configAt(name, { standard, url }, isForwarded)
   const readerOf = (node: FoundNode) => createReader(configOf(node), terms.signal)
   async function identified(node: FoundNode): Promise<StudiedNode> {
-    const own = await (await readerOf(node)).identity?.()
-    if (!own) return node
+    const identity = await (await readerOf(node)).identity?.()
+    if (!identity) return node
     // The reader gives each validator of a sealed chain the same weight.
-    return { ...node, validator: own.validator, weight: node.node?.weight ?? (own.weight && 1) }
+    return { ...node, validator: identity.validator, weight: node.node?.weight ?? (identity.weight && 1) }
   }
   const [first, ...others] = nodes
   const config = configOf(first)
@@ -97,7 +105,7 @@ async function watch(
   }
 }
 
-/** Waits for a new block, and until the chain has so many that each validator has had its turn. */
+/** Waits for a new block, and until the chain is long enough for each validator to have had its turn. */
 async function watchBlocks(
   reader: ChainApi,
   wanted: number,

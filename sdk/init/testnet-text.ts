@@ -1,4 +1,4 @@
-// Writes the file with a Testnet for each chain. Each line says whether it was found or guessed. Pure.
+// Writes the file of `init`, with a Testnet for each chain. Each line says whether its value was found or guessed.
 import { isDeepStrictEqual } from 'node:util'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
@@ -14,15 +14,15 @@ import { type ChainTies, findTies } from './ties.ts'
 
 /** Marks what the user must complete before the file works. */
 export const FILL_IN = 'FILL IN'
-/** The names of services that end when their work is done. */
+/** Matches the names of services that end when their work is done. */
 const JOB = /(?<![a-z])(check(s|er)?|test(s|er)?|e2e|smoke|bench(mark)?|load(gen|test)|spam(mer)?|job)\d*$/i
 const LOAD = { rate: 5 }
-/** A run on nodes of others may spend this part of the funds. */
+/** On nodes that Trellis did not start, a run may spend the funds divided by this. */
 const SPENT_PART = 100n
 /** `load.limit.fees` has at most 40 digits. */
 const MAX_FEES = 10n ** 30n
 
-/** The requests that the user replaces with those of an unknown API. */
+/** For an unknown API, the file gets these requests, which the user then replaces. */
 const SKELETON = {
   rest: {
     head: { get: '/status' },
@@ -44,7 +44,7 @@ const indented = (lines: readonly string[]): string[] => lines.map(each => `  ${
 const block = (heading: string, lines: readonly string[]): string[] =>
   lines.length > 0 ? [heading, ...indented(lines)] : []
 
-/** `members`: all of the source. */
+/** Returns the text of the file. `members` are all members of the source, whether they are nodes or not. */
 export function testnetText(
   drafts: readonly ChainDraft[],
   selection: NodeSelection,
@@ -56,8 +56,10 @@ export function testnetText(
   const ties = selection.kind === 'compose' && selection.model ? findTies(selection.model, chains) : undefined
   const documents = drafts.map(draft => {
     const outside = members.filter(member => !isIn(draft, member))
-    const own = draft === drafts[0] ? jobs : []
-    return testnetLines(draft, selection, groupNodes(draft, selection, outside), own, ties?.get(draft.name)).join('\n')
+    const chainJobs = draft === drafts[0] ? jobs : []
+    return testnetLines(draft, selection, groupNodes(draft, selection, outside), chainJobs, ties?.get(draft.name)).join(
+      '\n',
+    )
   })
   const known = drafts[0]?.nodes[0].node?.probe
   const others = members.filter(member => !known || !drafts.some(draft => isIn(draft, member)))
@@ -139,7 +141,7 @@ function composeLines(compose: object, jobs: readonly ProbedMember[], ties?: Cha
 }
 
 function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelection): string[] {
-  // An API server gives the field its default, unless the file has it.
+  // For pods the protocol is written out, because the API server would otherwise give the field its default.
   const all: [string, Noted][] = [
     ...(kind === 'pods' ? [['protocol', { value: 'exec' }] as [string, Noted]] : []),
     ...settings,
@@ -153,7 +155,10 @@ function chainLines(settings: ReadonlyMap<string, Noted>, { kind }: NodeSelectio
   })
 }
 
-/** A `chain` without any field would be refused, so the hint then has that line too. */
+/**
+ * Returns a commented example of a calendar. An empty `chain` would be refused, so without one the example includes
+ * that line.
+ */
 function calendarHint(hasChain: boolean): string[] {
   const advice =
     '# If the chain has epochs or forks, name them, so that runs go on beyond them (docs/guides/calendar.md):'
@@ -228,11 +233,8 @@ function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: 
   }
   const { standard } = api
   const marked = note && `${note}; guessed: the API, from its port`
-  const reading = ownUrl
-    ? [line('api', { standard, ...ownUrl }, marked)]
-    : standard
-      ? [line('api', standard, marked)]
-      : []
+  const apiValue = ownUrl ? { standard, ...ownUrl } : standard
+  const reading = apiValue ? [line('api', apiValue, marked)] : []
   if (payer?.kind !== 'accounts') return reading
   const accounts = payer.accounts.map(account => `- ${inline(account)}`)
   return [...reading, ...block(`accounts: # found: the chain has funded them; the key is ${payer.origin}`, accounts)]

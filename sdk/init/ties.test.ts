@@ -22,7 +22,7 @@ async function initAndResolve(more: ComposeModel['services']) {
     return { service: name, name, image: network ?? name, ports }
   })
   const selection = { kind: 'compose', compose: { files: ['compose.yaml'] }, model } as const
-  const answering = { given: {}, ask: async () => undefined }
+  const answering = { answers: {}, ask: async () => undefined }
   const { text } = await describeFindings({ title: 'p', selection }, members, findChains(members), answering)
   const all = parseResources(text, 'net.yaml', testnetKindIn('net.yaml')).map(({ value }) => value as Testnet)
   return all.map(testnet => withComposeMembers(testnet, model, machine, all))

@@ -1,4 +1,5 @@
-// Finds the lines without which the Testnets of one Compose project would be refused: who waits for whom, and who has which service. Pure.
+// Finds the lines that the Testnets of one Compose project need in order to be valid: which testnet depends on which,
+// and which owns each service.
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
 import { divideProject } from '../../local/containers/compose/division.ts'
@@ -6,12 +7,12 @@ import { type ComposeModel, composeMembers } from '../../local/containers/compos
 
 export interface ChainOfProject {
   readonly name: string
-  /** The services of its nodes. */
+  /** These are the services of the chain's nodes. */
   readonly nodes: readonly string[]
 }
 
 export interface ChainTies {
-  /** For `spec.compose.services`. */
+  /** These go into `spec.compose.services`. */
   readonly services: string[]
   readonly dependsOn: string[]
 }
@@ -30,10 +31,10 @@ export function findTies(model: ComposeModel, chains: readonly ChainOfProject[])
     )
   const waitsFor = (name: string, other: string): boolean =>
     name === other || tiesOf(name).dependsOn.some(each => waitsFor(each.split('/')[0] ?? '', other))
-  // A dependency changes the order of the chains, and with it the owners of services, so each is added alone.
+  // Dependencies are added one at a time, because each changes the order of the chains, and so the owners of services.
   for (;;) {
     const { lacking, unclear } = divide()
-    // A cycle cannot be written. The refusal of the file then names the rest.
+    // A dependency that would close a cycle is left out. Trellis then refuses the file, and names what is missing.
     const possible = lacking.filter(({ testnet, owner }) => !waitsFor(owner, testnet))
     const next = possible.find(({ isNode }) => isNode) ?? possible[0]
     if (!next) {

@@ -7,18 +7,21 @@ import type { ProbedMember } from './chains.ts'
 import { type NodeSource, type OpenMember, programOf } from './source.ts'
 
 export const ROUND_MS = 1_000
-/** How long nothing must change before the probing ends: while a node may still be starting, and otherwise. */
+/** Probing ends when nothing has changed for this long. `starting` applies while a node may still be starting. */
 const QUIET_MS = { starting: 40_000, settled: 8_000 }
 const MAX_WAIT_MS = 180_000
 
 export interface WaitTerms {
-  /** How long the user wants to wait for members that answer no known API, and then for blocks. */
+  /** The user wants to wait this long for members that answer no known API, and then for blocks. */
   readonly waitMs?: number | undefined
   readonly progress: StepListener
   readonly signal: AbortSignal
 }
 
-/** Returns what each port speaks. Members that already ran are asked once, unless `waitMs` is set. @throws the signal's reason */
+/**
+ * Finds out what each port speaks. Members that were already running are probed once, unless `waitMs` is set.
+ * @throws the signal's reason
+ */
 export async function probeMembers(
   { members, selection }: NodeSource,
   { waitMs, progress, signal }: WaitTerms,
@@ -32,7 +35,8 @@ export async function probeMembers(
     )
     progress.update(`a standard API answers at ${nodes.length} of ${plural(probed.length, 'place')}`)
     const text = JSON.stringify(probed)
-    // A node that has just started may miss one request, and so seem to have another role.
+    // A result counts only when it repeats. A node that has just started may miss one request, and so seem to have
+    // another role.
     const isConfirmed = text === last.text
     if (!isConfirmed) last = { text, at: Date.now() }
     const mayBeStarting = others.some(other =>

@@ -12,12 +12,12 @@ const POLL_EVERY_MS = 500
 
 export interface ClusterAgents {
   readonly isReady: boolean
-  /** On how many machines they run, as a sentence without its subject. */
+  /** Says on how many machines the agents run, worded to follow "they". */
   readonly state: string
   readonly fix: string
 }
 
-/** Returns undefined when the cluster has none. @throws ApiError, ConnectionError */
+/** Returns the state of the net agents, or undefined if the cluster has none. @throws ApiError, ConnectionError */
 export async function clusterAgents(cluster: Cluster, signal: AbortSignal): Promise<ClusterAgents | undefined> {
   const [found] = await listAll(cluster, daemonSets, { labelSelector: AGENT_SELECTOR }, signal)
   if (!found) return undefined
@@ -31,7 +31,7 @@ export async function clusterAgents(cluster: Cluster, signal: AbortSignal): Prom
   }
 }
 
-/** @throws UsageError when they are not ready in time */
+/** Waits until all net agents are ready. @throws UsageError if they are not ready in time */
 export async function waitForAgents(
   cluster: Cluster,
   timeoutMs: number,

@@ -1,4 +1,4 @@
-// Prepares the removal of the operator or of its net agents, so that no fault and no rule stays in a pod (ADR 138).
+// Prepares the removal of the operator or of its net agents, so that no fault and no rule stays in a pod (ADR 17).
 
 import { pause } from '../../foundation/async/pause.ts'
 import { listed } from '../../foundation/text/listed.ts'
@@ -16,7 +16,7 @@ import { UsageError } from '../errors.ts'
 import { daemonSets, listAgentPods } from './agent-start.ts'
 import { RELEASE } from './helm.ts'
 
-/** It is longer than the grace period of an agent. */
+/** This wait is longer than the grace period of an agent's pod. */
 const AGENTS_WITHIN_MS = 90_000
 const POLL_EVERY_MS = 500
 
@@ -25,14 +25,14 @@ const EXPERIMENTS_MAY_STAY =
 const RULES_MAY_STAY = 'a net agent that has crashed may leave expired rules in pods: replace those pods to remove them'
 
 interface Output {
-  /** Shows a line that stays. */
+  /** Prints a line that stays. */
   print(line: string): void
-  /** Shows text that changes. */
+  /** Shows progress, which the next update replaces. */
   update(text: string): void
 }
 
 interface Removal {
-  /** The namespace of the release. */
+  /** This is the namespace of the Helm release. */
   readonly namespace: string
   /** Whether the operator stays. */
   readonly isOnlyAgents: boolean
@@ -41,8 +41,9 @@ interface Removal {
 }
 
 /**
- * Aborts and names the running experiments, calls `remove`, and waits until the net agents have cleaned up. If a part of Trellis
- * is broken or the cluster refuses a request, it prints what may stay, and goes on. @throws ApiError, ConnectionError, and what `remove` throws
+ * Aborts the running experiments and prints their names, calls `remove`, and waits until the net agents have cleaned
+ * up. If a part of Trellis is broken or the cluster refuses a request, it prints what may be left behind, and goes on.
+ * @throws ApiError, ConnectionError, and whatever `remove` throws
  */
 export async function removeAfterFaults(
   cluster: Cluster,
@@ -71,7 +72,10 @@ export async function removeAfterFaults(
   await unlessRefused(awaitMachines('end', remaining, output, signal), RULES_MAY_STAY)
 }
 
-/** Returns the DaemonSet that Helm has made for the release in this namespace. One in another namespace has the same labels. */
+/**
+ * Returns the DaemonSet that Helm has made for the release in this namespace. Labels are not enough, because a release
+ * in another namespace has the same ones.
+ */
 async function findAgents(cluster: Cluster, namespace: string, signal: AbortSignal): Promise<KubeObject | undefined> {
   const all = await listAll(cluster, daemonSets, { labelSelector: AGENT_SELECTOR }, signal)
   return all.find(
@@ -93,7 +97,7 @@ async function readRelease(cluster: Cluster, namespace: string, signal: AbortSig
   const maps = await listAll(cluster, resources.configMaps, { namespace, labelSelector }, signal)
   const text = maps.map(({ data }) => data?.['config.json']).find(Boolean)
   if (!text) return undefined
-  // It may be of another version, so only these fields are read.
+  // The operator may be of another version, so only these fields are read.
   const config: { namespaces?: string[]; runner?: { agentPort?: number } } = JSON.parse(text)
   return { namespaces: config.namespaces ?? [], hasAgents: config.runner?.agentPort !== undefined }
 }
@@ -102,7 +106,7 @@ async function runningExperiments(cluster: Cluster, namespace: string | undefine
   try {
     return (await listExperiments(cluster, namespace, signal)).filter(isRunning)
   } catch (error) {
-    // The definitions are already deleted.
+    // The CRDs are already deleted.
     if (error instanceof UsageError) return []
     throw error
   }
@@ -126,7 +130,10 @@ const hasCrashed = (pod: Pod): boolean =>
   !isReady(pod) &&
   (pod.status?.containerStatuses ?? []).some(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
 
-/** Replaces the agents that have crashed. Only an agent removes their rules, and the kubelet may wait minutes to start one. */
+/**
+ * Replaces the agents that have crashed. Only an agent can remove their network rules, and the kubelet may wait minutes
+ * to restart one.
+ */
 async function reviveAgents(cluster: Cluster, agents: KubeObject, output: Output, signal: AbortSignal): Promise<void> {
   const crashed = (await listPodsOf(cluster, agents, signal)).filter(hasCrashed)
   for (const { metadata } of crashed)
@@ -138,7 +145,7 @@ async function reviveAgents(cluster: Cluster, agents: KubeObject, output: Output
   await awaitMachines('start', lacking, output, signal)
 }
 
-/** Waits until `awaited` returns no machine, and otherwise prints what may stay on those that it returns. */
+/** Waits until `awaited` returns no machine. After a timeout, it prints what may be left on the remaining machines. */
 async function awaitMachines(
   verb: 'start' | 'end',
   awaited: () => Promise<string[]>,

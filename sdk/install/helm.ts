@@ -1,4 +1,4 @@
-// Helm command lines for the operator's release.
+// Builds the Helm command lines for the operator's release.
 
 import { shellLine } from '../shell-line.ts'
 
@@ -6,13 +6,13 @@ export const RELEASE = 'trellis'
 export const INSTALL_NAMESPACE = 'trellis-system'
 
 export interface HelmPlace {
-  /** True means the current one. */
+  /** `true` means the current context. */
   readonly context?: string | true
   readonly namespace?: string
   readonly kubeconfig?: string
 }
 
-/** `words`, with Helm's options for this cluster and namespace. */
+/** Returns the Helm command with these words, and with the options for this cluster and namespace. */
 export const helmLine = ({ context, namespace, kubeconfig }: HelmPlace, words: readonly string[]): string =>
   shellLine(
     'helm',
@@ -23,10 +23,10 @@ export const helmLine = ({ context, namespace, kubeconfig }: HelmPlace, words: r
     ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),
   )
 
-/** Where the chart's values describe each image. */
+/** Gives the key of each image in the chart's values. */
 export const imageValueKeys = { operator: 'image', node: 'nodes.image', agent: 'agent.image' } as const
 
-/** Options that set the images. They replace tags and digests that an earlier release had. */
+/** Returns the Helm options that set the images. They replace the tags and digests of an earlier release. */
 export function imageValues(tag: string, registry: string | undefined): string[] {
   return Object.entries(imageValueKeys).flatMap(([name, key]) => {
     const repository = `trellis-${name}`

@@ -1,21 +1,25 @@
-// Decides how images get into a cluster: pushed to a registry, or loaded into its machines by the tool that made them. Pure.
+// Decides how images get into a cluster. They are pushed to a registry, or loaded into its machines by the tool that
+// created the cluster.
 import { shellLine } from '../shell-line.ts'
 
 export interface Image {
-  /** `trellis-node:0.1.0` */
+  /** This is a name such as `trellis-node:0.1.0`. */
   readonly reference: string
-  /** A file that `docker load` accepts. Those that Podman or an older Docker saved are not OCI archives. */
+  /**
+   * This is a file that `docker load` accepts. It need not be an OCI archive: those from Podman or an older Docker are
+   * not.
+   */
   readonly archive: string
 }
 
-/** A node of the cluster. */
+/** A Kubernetes node. */
 export interface ClusterMachine {
   readonly name: string
-  /** `spec.providerID`, or empty. */
+  /** This is `spec.providerID`, or empty. */
   readonly providerId: string
-  /** `containerd://2.1.4` */
+  /** This is the container runtime, such as `containerd://2.1.4`. */
   readonly runtime: string
-  /** `v1.35.4+k3s1` */
+  /** This is the kubelet's version, such as `v1.35.4+k3s1`. */
   readonly version: string
   readonly labels: Readonly<Record<string, string>>
   /** Whether it is the machine on which the command runs. */
@@ -24,12 +28,12 @@ export interface ClusterMachine {
 
 export interface DeliveryInput {
   readonly machines: readonly ClusterMachine[]
-  /** The `candidatePrograms` that are in PATH, each with its file. */
+  /** Holds the `candidatePrograms` that are in PATH, each with its file. */
   readonly programs: ReadonlyMap<string, string>
   readonly asRoot: boolean
-  /** `HOST/PATH` to push to. */
+  /** The images are pushed to this `HOST/PATH`. */
   readonly registry?: string | undefined
-  /** A command of the user that loads the archive after it. */
+  /** This command of the user loads an archive, whose path is appended to it. */
   readonly loadWith?: string | undefined
 }
 
@@ -52,11 +56,11 @@ export const candidatePrograms = [
 ] as const
 type Program = (typeof candidatePrograms)[number]
 
-/** A command that loads the archive after it. */
+/** A command that loads an archive, whose path is appended to it. */
 interface Loader {
   readonly to: string
   readonly command: readonly [Program, ...string[]]
-  /** `NAME=value` for its environment. */
+  /** These are variables for the command's environment, as `NAME=value`. */
   readonly variables?: readonly string[]
   readonly needsRoot?: boolean
 }
@@ -89,7 +93,7 @@ export function chooseDelivery({ machines, programs, asRoot, registry, loadWith 
   return { to, commandFor: ({ archive }) => shellLine(...variables, ...start, ...words, archive) }
 }
 
-/** Nodes of desktop programs, whose Docker runs both the user's containers and the pods. */
+/** These nodes belong to desktop programs, in which one Docker runs both the user's containers and the pods. */
 const desktopNodes = new Set(['docker-desktop', 'orbstack', 'colima', 'lima-rancher-desktop'])
 
 /** Returns the loader for clusters whose nodes are containers or virtual machines. */

@@ -1,8 +1,11 @@
-// Where the images to install come from: the registry or the archives of a release, or a build of this checkout.
+// Finds out where the images to install come from: the registry or the archives of a release, or a build of this
+// checkout.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import { cloneFolder, packageFolder } from '../../foundation/package-folder.ts'
+import { required } from '../../foundation/required.ts'
 import { UsageError } from '../errors.ts'
 import { runShellLine, type ShellOptions, shellLine } from '../shell-line.ts'
 import { shownPath } from '../shown-path.ts'
@@ -12,9 +15,9 @@ const imageNames = ['node', 'operator', 'agent'] as const
 export type ImagesByName = Readonly<Record<(typeof imageNames)[number], Image>>
 
 export interface ImageOrigin {
-  /** The shell line that builds them; undefined for archives. */
+  /** This shell line builds the images. It is undefined for the archives of a release. */
   readonly build: string | undefined
-  /** The images after a build. Without one, the names of its archives are not known: `NODE.tar`. */
+  /** Before a build, the names of its archives are not known, so they are placeholders such as `NODE.tar`. */
   readonly images: ImagesByName
   /** The images run only on machines of this architecture. */
   readonly architecture: string
@@ -22,13 +25,16 @@ export interface ImageOrigin {
 
 interface ImageRequirements {
   readonly version: string
-  /** The architectures of the cluster's machines, as images name them: `amd64`. The first that has images is chosen. */
+  /**
+   * These are the architectures of the cluster's machines, named as in images (`amd64`). The first that has images is
+   * chosen.
+   */
   readonly architectures: readonly string[]
-  /** A folder with the archives of a release. */
+  /** This folder has the archives of a release. */
   readonly folder: string | undefined
 }
 
-/** @throws UsageError when there are no images for any of the architectures */
+/** Chooses between a build and the archives of a release. @throws UsageError if no architecture has images */
 export function imageOrigin({ version, architectures, folder }: ImageRequirements): ImageOrigin {
   const images = (archive: (name: string) => string): ImagesByName => {
     const entries = imageNames.map(name => [name, { reference: `trellis-${name}:${version}`, archive: archive(name) }])
@@ -36,23 +42,24 @@ export function imageOrigin({ version, architectures, folder }: ImageRequirement
   }
   const script = join(cloneFolder(), 'tools/images.ts')
   if (folder === undefined && existsSync(script)) {
-    const own = process.arch === 'x64' ? 'amd64' : process.arch
-    if (!architectures.includes(own))
+    const hostArchitecture = process.arch === 'x64' ? 'amd64' : process.arch
+    if (!architectures.includes(hostArchitecture))
       throw new UsageError(
-        `the cluster's machines are ${architectures.join(' and ')}, and this one builds images for ${own}`,
+        `the cluster's machines are ${architectures.join(' and ')}, and this one builds images for ${hostArchitecture}`,
         `pass a release directory with --images FOLDER, or run this on a machine with ${architectures[0]}`,
       )
     return {
       build: shellLine(process.execPath, script),
       images: images(name => `${name.toUpperCase()}.tar`),
-      architecture: own,
+      architecture: hostArchitecture,
     }
   }
   const choices = architectures.map(architecture => {
     const found = images(name => resolve(folder ?? '', `trellis-${name}-${version}-linux-${architecture}.tar`))
     return { architecture, found, missing: Object.values(found).find(({ archive }) => !existsSync(archive)) }
   })
-  const { architecture, found, missing } = choices.find(choice => !choice.missing) ?? choices[0]!
+  const { architecture, found, missing } =
+    choices.find(choice => !choice.missing) ?? required(choices[0], "the architecture of the cluster's machines")
   if (missing)
     throw new UsageError(
       `${shownPath(missing.archive)} does not exist`,

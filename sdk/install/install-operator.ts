@@ -1,4 +1,4 @@
-// The steps of `trellis install`: images, Helm, and the wait for the operator.
+// Carries out `trellis install`: it delivers the images, runs Helm and waits for the operator.
 import { join } from 'node:path'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../cluster/connect.ts'
@@ -17,15 +17,15 @@ import { waitForResultStore } from './result-store-start.ts'
 const READY_MS = 120_000
 
 export interface InstallOptions extends HelmPlace {
-  /** `HOST/PATH` to push the images to. */
+  /** The images are pushed to this `HOST/PATH`. */
   readonly registry?: string
-  /** A command that loads the archive after it. */
+  /** This command loads an archive, whose path is appended to it. */
   readonly loadWith?: string
-  /** A folder with archives; false when the cluster has the images. */
+  /** This is a folder with archives, or false if the cluster already has the images. */
   readonly images?: string | false
-  /** Whether each machine gets a net agent; as in the last install when absent. */
+  /** Whether each machine gets a net agent. If it is absent, the choice of the last install stays. */
   readonly agents?: boolean
-  /** A file. */
+  /** This is the path of a file with values for the chart. */
   readonly values?: string
   readonly timeout?: number
   readonly dryRun?: boolean
@@ -34,15 +34,15 @@ export interface InstallOptions extends HelmPlace {
 export interface InstallOutput {
   /** Receives the commands of a dry run, and what happened to running experiments. */
   print(line: string): void
-  /** A step that begins; `done` follows with the same text. */
+  /** Shows a step that begins. `done` follows with the same text. */
   begin(text: string): void
-  /** Text that changes. */
+  /** Shows progress, which the next update replaces. */
   update(text: string): void
-  /** A step that is done. */
+  /** Shows a step that is done. */
   done(text: string): void
 }
 
-/** @throws UsageError, ApiError, ConnectionError */
+/** Installs or upgrades the operator, and waits until it is ready. @throws UsageError, ApiError, ConnectionError */
 export async function installOperator(
   cluster: Cluster,
   options: InstallOptions,
@@ -86,8 +86,8 @@ export async function installOperator(
     ...(images || published || registry !== undefined ? imageValues(version, registry ?? published) : []),
     // These images have one architecture, and the cluster may have or get machines of another.
     ...(images ? ['--set', `architecture=${images.architecture}`] : []),
-    // Replaces the operator's pod: its image may have changed under the same name, or it may wait for minutes before it
-    // looks again for an image that was missing.
+    // This annotation replaces the operator's pod. Its image may have changed under the same name, or the pod may wait
+    // minutes before it looks again for a missing image.
     ...(images && !dryRun
       ? ['--set-string', `podAnnotations.trellis\\.dev/images-loaded-at=${new Date().toISOString()}`]
       : []),

@@ -7,13 +7,16 @@ import type { ClusterMachine } from './image-delivery.ts'
 
 const isForControlPlane = ({ key }: { readonly key: string }): boolean => key.startsWith('node-role.kubernetes.io/')
 
-/** `architectures`: those of the machines that take pods, the most frequent first. @throws ApiError, ConnectionError */
+/**
+ * Returns the cluster's machines, and the architectures of those that take pods, the most frequent first.
+ * @throws ApiError, ConnectionError
+ */
 export async function clusterMachines(
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<{ readonly machines: ClusterMachine[]; readonly architectures: string[] }> {
   const nodes = await listAll(cluster, resources.nodes, {}, signal)
-  const own = new Set([
+  const localAddresses = new Set([
     hostname(),
     ...Object.values(networkInterfaces()).flatMap(all => all?.map(a => a.address) ?? []),
   ])
@@ -23,7 +26,7 @@ export async function clusterMachines(
     runtime: status?.nodeInfo?.containerRuntimeVersion ?? '',
     version: status?.nodeInfo?.kubeletVersion ?? '',
     labels: metadata.labels ?? {},
-    isHere: (status?.addresses ?? []).some(({ address }) => own.has(address)),
+    isHere: (status?.addresses ?? []).some(({ address }) => localAddresses.has(address)),
   }))
   const open = nodes.filter(({ spec }) => !spec?.unschedulable && !spec?.taints?.some(isForControlPlane))
   const alike = Map.groupBy(open.length > 0 ? open : nodes, ({ status }) => status?.nodeInfo?.architecture || 'amd64')

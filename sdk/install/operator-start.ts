@@ -16,7 +16,10 @@ export type Deployment = Json<V1Deployment>
 const deployments = resource<Deployment>('apps/v1', 'Deployment', 'deployments')
 
 const POLL_EVERY_MS = 500
-/** A problem that lasts for `patienceMs` ends the wait. Shorter ones are part of many starts, and a volume takes its time. */
+/**
+ * A problem that lasts for `patienceMs` ends the wait. Many starts have shorter ones, and the store's volume takes
+ * longer.
+ */
 const programs = {
   'the operator': { label: OPERATOR_LABEL, patienceMs: 10_000 },
   'the store of results': { label: 'app.kubernetes.io/name=trellis-results', patienceMs: 60_000 },
@@ -38,7 +41,7 @@ const fixes: Partial<Readonly<Record<CauseReason, string>>> = {
   Unschedulable: 'add machines to the cluster, or free some of their CPU and memory',
 }
 
-/** Pure. `now`: milliseconds since the epoch. */
+/** Derives from its objects whether the program is ready, and if not, why. `now` is in epoch milliseconds. */
 export function operatorState({ deployment, pods, warnings }: OperatorObjects, now: number): OperatorState {
   if (!deployment) return { isReady: false }
   const { metadata, spec, status = {} } = deployment
@@ -66,7 +69,9 @@ export function operatorState({ deployment, pods, warnings }: OperatorObjects, n
   return { isReady: false, problem: { what: `pod ${pod}: ${what}`, fix } }
 }
 
-/** Resolves with its Deployment. @throws UsageError with the reason when it does not start */
+/**
+ * Waits until the program is ready, and returns its Deployment. @throws UsageError with the reason if it does not start
+ */
 export async function waitForOperator(
   cluster: Cluster,
   {

@@ -1,4 +1,4 @@
-// What stays in a cluster without an operator, and how to remove it.
+// Tells the user what stays in a cluster after the operator is removed, and how to delete it.
 
 import { isRefusal } from '../../operator/runtime/api-error.ts'
 import type { Cluster } from '../cluster/connect.ts'
@@ -8,7 +8,7 @@ import { shellLine } from '../shell-line.ts'
 
 const definitions = ['testnets.trellis.dev', 'chaosexperiments.trellis.dev']
 
-/** @throws ApiError, ConnectionError */
+/** Returns a sentence about the testnets and CRDs that remain. @throws ApiError, ConnectionError */
 export async function remainingTestnets(cluster: Cluster, signal: AbortSignal): Promise<string> {
   try {
     return remainingText((await listClusterTestnets(cluster, undefined, signal)).length, cluster.context)
@@ -20,7 +20,6 @@ export async function remainingTestnets(cluster: Cluster, signal: AbortSignal): 
   }
 }
 
-/** Pure. */
 export function remainingText(testnets: number, context: string): string {
   const command = shellLine('kubectl', '--context', context, 'delete', 'crd', ...definitions)
   if (testnets === 0) return `its custom resource definitions stay: \`${command}\` deletes them`

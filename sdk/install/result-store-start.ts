@@ -5,7 +5,10 @@ import { storeFactsSchema, whyNotLasting } from '../../operator/results/protocol
 import type { Cluster } from '../cluster/connect.ts'
 import { waitForOperator } from './operator-start.ts'
 
-/** Resolves with a sentence about where results are kept, or that they do not last. @throws as `waitForOperator` */
+/**
+ * Waits for the store. Returns a sentence that says where results are kept, or that they do not last. It throws like
+ * `waitForOperator`.
+ */
 export async function waitForResultStore(
   cluster: Cluster,
   release: { readonly namespace: string; readonly release: string; readonly timeoutMs: number },

@@ -1,4 +1,4 @@
-// Keeps a folder of this pod as one result in the store. It has the token for that result only.
+// Uploads a folder of this pod as one result to the store. The pod's token is valid only for that result.
 
 import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -25,20 +25,23 @@ import { listParts, packPart } from '../run-folder/parts.ts'
 
 const MAX_ANSWER_BYTES = 1024 * 1024
 const backoff = { baseMs: 250, maxMs: 3_000 }
-/** The store or its back end may be back soon. */
-const PASSING = [502, 503]
+/** These statuses are retried, because the store or its back end may be back soon. */
+const TRANSIENT_STATUSES = [502, 503]
 
 export interface ResultPlace {
-  /** The URL of the store. */
+  /** This is the URL of the store. */
   readonly url: string
   readonly namespace: string
   readonly id: string
   readonly tokenFile?: string
-  /** How long a request is repeated while the store does not run. */
+  /** A request is repeated for this long while the store is not running. */
   readonly patienceMs?: number
 }
 
-/** Its methods retry for `patienceMs` or until their signal aborts, and then throw the last ResultStoreError. */
+/**
+ * Writes one result. Its methods retry for `patienceMs` or until their signal aborts, and then throw the last
+ * ResultStoreError.
+ */
 export class ResultWriter {
   readonly #place: ResultPlace
   readonly #stored = new Set<string>()
@@ -112,7 +115,7 @@ export class ResultWriter {
         if (!last || !signal.aborted)
           last = new ResultStoreError(503, `the store of results at ${url} cannot be reached: ${why}`)
       }
-      if (signal.aborted || performance.now() >= deadline || !PASSING.includes(last.status)) throw last
+      if (signal.aborted || performance.now() >= deadline || !TRANSIENT_STATUSES.includes(last.status)) throw last
       await pause(exponentialDelayMs(backoff, failures), signal)
     }
   }

@@ -1,4 +1,4 @@
-// The process that does the library's work, on the Node that Trellis needs (ADR 37). It stops its testnet when this process
+// The process that does the library's work, on the Node that Trellis needs (ADR 2). It stops its testnet when this process
 // ends, however it does. The code in this folder must run on Node 20.
 
 import { type ChildProcess, fork } from 'node:child_process'
@@ -10,7 +10,7 @@ import { TrellisError } from './error.ts'
 import type { HostCalls, HostRpc } from './protocol.ts'
 import { recordChannel } from './record-channel.ts'
 
-/** The end of what a host that crashed has printed. */
+/** If the host crashes, the error shows this much of the end of its stderr. */
 const MAX_STDERR_CHARS = 4_096
 
 export class HostProcess {
@@ -22,9 +22,9 @@ export class HostProcess {
   #closing: Promise<void> | undefined
 
   constructor() {
-    // Loaders and coverage of the test runner are not meant for the nodes.
+    // The test runner's loaders and coverage settings must not reach the nodes.
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '' }
-    // In a session of its own, so that it outlives a signal to the process group of the tests, and cleans up.
+    // The host gets its own session, so that it survives a signal to the tests' process group and can clean up.
     this.#child = fork(hostScript(), [], {
       execPath: nodeProgram(),
       // As in bin/trellis, so that less time goes to collecting garbage while it loads.
@@ -45,7 +45,7 @@ export class HostProcess {
     this.#rpc = connectRpc(recordChannel(this.#child, ended), {}, { errors: { TrellisError } })
   }
 
-  /** Sends a call and returns its result. An aborted one rejects only after the host has undone it. */
+  /** Sends a call and returns its result. An aborted call rejects only after the host has undone it. */
   async call<Method extends keyof HostCalls>(
     method: Method,
     request: Parameters<HostCalls[Method]>[0],
@@ -72,7 +72,7 @@ export class HostProcess {
     return this.#closing
   }
 
-  /** An idle host does not keep this process from ending. */
+  /** Counts the pending calls, so that an idle host does not keep this process alive. */
   #countPending(change: number): void {
     this.#pending += change
     for (const handle of [this.#child, this.#child.channel]) handle?.[this.#pending > 0 ? 'ref' : 'unref']()

@@ -1,4 +1,4 @@
-// The calls of the library to its host process (sdk/host).
+// Defines the calls that the library makes to its host process (sdk/host/).
 
 import type { LogLine } from '../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../api/observing/thread-dump.ts'
@@ -21,7 +21,7 @@ export type HostInput = string | object
 export type HostSettings = Pick<RunOnceOptions, 'cluster' | 'simulated' | 'name' | 'keep' | 'within' | 'from'>
 export type ScriptSettings = Omit<ScriptOptions, 'signal'>
 
-/** What a workload function has reported since the last exchange, and how it has ended. */
+/** Holds what a workload function has reported since the last exchange, and how it has ended, if it has. */
 export interface WorkloadNews {
   readonly lines: string
   readonly problem: string | undefined
@@ -33,14 +33,14 @@ export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { reado
 export type TestnetLayout = Pick<RunningTestnet, 'name' | 'chainId' | 'parameters' | 'accounts' | 'nodes'>
 
 export interface JudgedRun {
-  /** Absent only for a run that has failed, as when a node crashed in a simulation. */
+  /** This is absent only for a run that has failed without a record, as when a node crashed in a simulation. */
   readonly record?: RunRecord | undefined
   readonly verdict: Verdict
-  /** Absent for a record that is judged again. */
+  /** This is absent for a record that is judged again. */
   readonly folder?: string | undefined
-  /** The verdict as the command prints it. */
+  /** This is the verdict as the command prints it. */
   readonly text: string
-  /** The experiment; absent for a record that is judged again. */
+  /** This is the experiment's file. It is absent for a record that is judged again. */
   readonly yaml?: string
 }
 
@@ -55,7 +55,10 @@ export interface HostCalls {
   exchange(request: WorkloadNews & { workload: number }): WorkloadState
   /** Returns how many faults of the running trial have begun, and whether its network has healed from the last one. */
   trialState(request: null): { readonly faults: number; readonly isHealed: boolean }
-  /** A run of a search, which keeps the evidence itself. A failed one has its logs and its scene. */
+  /**
+   * Runs a trial of a search, which stores the evidence itself. A failed trial comes with its logs, stacks and node
+   * data.
+   */
   trial(request: { experiment: HostInput; endsBy: number | undefined }): Pick<JudgedRun, 'record' | 'verdict'> & {
     logs: readonly LogLine[]
     journal: string | undefined
@@ -71,7 +74,10 @@ export interface HostCalls {
   lift(request: { script: number; fault: string }): void
   finish(request: { script: number }): JudgedRun
   cancel(request: { script: number; hasFailed: boolean }): void
-  /** The result is never better than that of `earlier`, which may be the operator's. The new verdict replaces that in `folder`. */
+  /**
+   * Judges a record again. The result is never better than that of `earlier`, which may be the operator's verdict. The
+   * new verdict replaces the one in `folder`.
+   */
   judge(request: {
     record: HostInput
     own: readonly Finding[]
@@ -86,7 +92,7 @@ export interface HostCalls {
   stop(request: null): void
 }
 
-/** What the host serves. `abort` takes the number that the caller gave to its call. */
+/** The RPC interface of the host. `abort` takes the id that the caller gave to `perform`. */
 export interface HostRpc {
   perform(id: number, method: keyof HostCalls, request: unknown): unknown
   abort(id: number): void

@@ -1,4 +1,5 @@
-// The channel between the library and its host. The operations of a record go ahead of their message, in pieces.
+// The channel between the library and its host. A record can be too large for one message, so its operations are sent
+// ahead in pieces.
 
 import type { ChildProcess } from 'node:child_process'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -6,7 +7,10 @@ import { addPiece, splitRecord, type WorkloadLists, type WorkloadPiece } from '.
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import type { RpcChannel, RpcMessage } from '../../foundation/rpc/connection.ts'
 
-/** Nearly the longest string. Four times as much may wait to be sent, which is enough for the largest record. */
+/**
+ * This is nearly the size of the longest string. Four times as much may wait to be sent, which is enough for the
+ * largest record.
+ */
 const MAX_MESSAGE_BYTES = 500 * 1_024 ** 2
 
 type Payload = { readonly record?: RunRecord } | null | undefined

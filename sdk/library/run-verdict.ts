@@ -13,23 +13,27 @@ import type { JudgeOptions, OwnCheck, RunVerdict, VerdictFiles } from './types.t
 export async function withChecks(host: HostProcess, run: JudgedRun, options: JudgeOptions): Promise<RunVerdict> {
   const { record } = run
   const own: Finding[] = []
-  for (const [title, check] of Object.entries((record && options.checks) ?? {})) {
-    const outcome = await runCheck(check, structuredClone(record!))
-    const cause = outcome.passed ? {} : ({ cause: outcome.passed === false ? 'promise' : 'failed-command' } as const)
-    own.push({
-      id: `own-${own.length + 1}`,
-      group: 'limits',
-      title,
-      limit: '',
-      ...cause,
-      figures: {},
-      evidence: [],
-      ...outcome,
-    })
+  if (record)
+    for (const [title, check] of Object.entries(options.checks ?? {})) {
+      const outcome = await runCheck(check, structuredClone(record))
+      const cause = outcome.passed ? {} : ({ cause: outcome.passed === false ? 'promise' : 'failed-command' } as const)
+      own.push({
+        id: `own-${own.length + 1}`,
+        group: 'limits',
+        title,
+        limit: '',
+        ...cause,
+        figures: {},
+        evidence: [],
+        ...outcome,
+      })
+    }
+  let judged = run
+  if (record && own.length > 0) {
+    const request = { record, own, earlier: run.verdict, folder: run.folder }
+    judged = { ...run, ...(await host.call('judge', request, options.signal)) }
   }
-  const request = { record: record!, own, earlier: run.verdict, folder: run.folder }
-  const judged = own.length === 0 ? run : { ...run, ...(await host.call('judge', request, options.signal)) }
-  // Not enumerable, so that a verdict can be printed and compared without megabytes of samples.
+  // These properties are not enumerable, so that a verdict can be printed and compared without megabytes of samples.
   return Object.defineProperties(judged.verdict, {
     record: { get: () => record ?? refuseRecord(judged) },
     folder: { value: judged.folder },

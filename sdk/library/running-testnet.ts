@@ -1,4 +1,4 @@
-// The user's handle on a testnet: each method is a call to its host.
+// The user's handle on a testnet. Each method is a call to the host process.
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { listed } from '../../foundation/text/listed.ts'
@@ -13,8 +13,10 @@ const DEFAULT_TAIL = 100
 let scripts = 0
 
 /** Makes a path absolute, and leaves a document as it is. */
-export const toHostInput = (input: string | URL | object): HostInput =>
-  input instanceof URL ? fileURLToPath(input) : typeof input === 'string' ? resolve(input) : input
+export function toHostInput(input: string | URL | object): HostInput {
+  if (input instanceof URL) return fileURLToPath(input)
+  return typeof input === 'string' ? resolve(input) : input
+}
 
 export function runningTestnet(host: HostProcess, layout: TestnetLayout): RunningTestnet {
   const { name, nodes } = layout
@@ -35,23 +37,23 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
       await host.call('until', { goal, within }, signal)
     },
     experiment: async (experiment: ExperimentInput | ((chaos: Chaos) => unknown), options: ScriptOptions = {}) => {
-      const { signal, checks = {}, workload: given, ...rest } = options
-      const body = typeof given === 'function' ? given : undefined
+      const { signal, checks = {}, workload: workloadOption, ...rest } = options
+      const body = typeof workloadOption === 'function' ? workloadOption : undefined
       // Functions run in this process, and the other checks become a part of the experiment.
       const all = Object.entries(checks)
       const written = all.flatMap(([name, check]) => (typeof check === 'function' ? [] : { name, ...check }))
       const functions = all.flatMap(([title, check]) => (typeof check === 'function' ? [[title, check] as const] : []))
-      const own = { signal, checks: Object.fromEntries(functions) }
+      const judgeOptions = { signal, checks: Object.fromEntries(functions) }
       const others = {
         ...rest,
         ...(written.length > 0 && { checks: written }),
-        ...(given && !body && { workload: given }),
+        ...(workloadOption && !body && { workload: workloadOption }),
       }
       const judged = async (run: (workload: number | undefined) => Promise<JudgedRun>) =>
-        await withChecks(host, await withWorkload(host, body, run), own)
+        await withChecks(host, await withWorkload(host, body, run), judgeOptions)
       if (typeof experiment === 'function')
         return await judged(workload => runScript(host, experiment, { ...others, signal }, workload))
-      // A limit that is ignored could pass a run that should fail.
+      // These options are refused, because ignoring a limit could pass a run that should fail.
       const [other] = Object.keys(others)
       if (other !== undefined)
         throw new TrellisError('invalid-input', `\`${other}\` is an option of scripts; write it into the experiment`)

@@ -23,7 +23,10 @@ export type ExperimentInput =
 export type FaultInput = Partial<Omit<WrittenSpec['faults'][number], 'stage' | 'at' | 'when' | 'repeat'>>
 
 export interface AbortOptions {
-  /** Ends the call: it lifts its faults or removes the nodes that it started, and then rejects with the signal's reason. */
+  /**
+   * Aborting this signal ends the call. The call lifts its faults or removes the nodes that it started, and then
+   * rejects with the signal's reason.
+   */
   readonly signal?: AbortSignal | undefined
 }
 
@@ -36,13 +39,15 @@ export interface StartOptions extends AttachOptions {
   /** The default is the name in the file with a random suffix, so that parallel tests never collide. */
   readonly name?: string
   /**
-   * When the testnet keeps running after `stop`, until `trellis down`. Failures are a verdict that is not `passed`, a script that
-   * throws, and an `until` that times out. Default: `never`.
+   * Says when the testnet keeps running after `stop`, until `trellis down`. A failure is a verdict other than `passed`,
+   * a script that throws, or an `until` that times out. Default: `never`.
    */
   readonly keep?: 'never' | 'on-failure' | 'always'
-  /** How long the nodes may take to be ready, such as `2m`. Default: 30s and 1s for each node, in a cluster 5m. */
+  /**
+   * The nodes may take this long to become ready, such as `2m`. Default: 30s plus 1s for each node, or 5m in a cluster.
+   */
   readonly within?: string
-  /** The path of a saved testnet, with whose chain the nodes begin. Only on this machine. */
+  /** The nodes begin with the chain in this saved testnet. It works only on this machine. */
   readonly from?: string | undefined
 }
 
@@ -61,7 +66,7 @@ export interface RunOnceOptions extends StartOptions, JudgeOptions {
 }
 
 interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
-  /** How long it may take, such as `10m`. Default: `10m` for `explore`, `30m` for `shrink`. */
+  /** The search may take this long, such as `10m`. Default: `10m` for `explore`, `30m` for `shrink`. */
   readonly for?: string
   /** Runs Trellis' own nodes in virtual time. */
   readonly simulated?: boolean
@@ -69,16 +74,22 @@ interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
   readonly out?: string
   /** Continues the search in that folder. */
   readonly resume?: boolean
-  /** Runs at a time. Default: one for each core when simulated, otherwise as many as the machine or the cluster has room for. */
+  /**
+   * This many runs execute at a time. Default: one for each core if simulated, and otherwise as many as the machine or
+   * the cluster has room for.
+   */
   readonly jobs?: number
-  /** For `explore` the seed of the search, a new one by default. For `shrink` the seed of the simulated run that fails. */
+  /**
+   * For `explore`, this is the seed of the search, and a new one by default. For `shrink`, it is the seed of the
+   * simulated run that fails.
+   */
   readonly seed?: string
 }
 
 export interface ExploreOptions extends SearchOptions {
   /** The kinds of faults to draw. Default: all that the testnet can have and must survive. */
   readonly faults?: readonly SearchKind[]
-  /** Draws nothing, and crashes a node at each write, sync and rename of its client. */
+  /** Instead of drawing random faults, the search crashes a node at each write, sync and rename of its client. */
   readonly crashPoints?: boolean
   /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
   readonly asWritten?: boolean
@@ -89,9 +100,9 @@ export interface ExploreOptions extends SearchOptions {
     | Pick<WrittenSpec, 'steadyState' | 'limits' | 'checks' | 'workload' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
-  /** Ends after so many drawn experiments. Default: no limit. */
+  /** The search ends after this many random experiments. Default: no limit. */
   readonly runs?: number
-  /** Ends with so many finds. Default: 10. */
+  /** The search ends after this many finds. Default: 10. */
   readonly finds?: number
 }
 
@@ -102,11 +113,11 @@ export interface ShrinkOptions extends SearchOptions {
 
 type WrittenCheck = NonNullable<WrittenSpec['checks']>[number]
 
-/** The limits of a scripted experiment are those of a file. */
+/** The options of a scripted experiment. Its limits are the same as in a file. */
 export interface ScriptOptions
   extends AbortOptions,
     Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
-  /** Your own checks: a list as in a file, or by their names, where each may also be a function. */
+  /** Your own checks: either a list as in a file, or an object by name, in which a check may also be a function. */
   readonly checks?:
     | readonly WrittenCheck[]
     | Readonly<Record<string, OwnCheck | Omit<WrittenCheck, 'name'>>>
@@ -128,11 +139,11 @@ export type WorkloadFunction = (context: {
 /** One request and its answer. docs/guides/workload.md lists all fields. */
 export interface ReportedOperation {
   readonly kind: 'send' | 'lookup' | 'read' | 'events'
-  /** The name or a URL of the node that was asked. */
+  /** This is the name or a URL of the node that was asked. */
   readonly node: string
-  /** `Date.now()` before the request. */
+  /** This is `Date.now()` from before the request. */
   readonly start?: number
-  /** `failed` is a definite refusal. Default: `ok`, and with a `reason` `unknown`. */
+  /** `failed` means a definite refusal. The default is `ok`, or `unknown` if the operation has a `reason`. */
   readonly outcome?: 'ok' | 'failed' | 'unknown'
   readonly [field: string]: unknown
 }
@@ -143,19 +154,19 @@ export type OwnCheck = (record: RunRecord) => OwnCheckResult | Promise<OwnCheckR
 export type OwnCheckResult =
   | boolean
   | {
-      /** null when it could not be measured, which makes the run inconclusive. */
+      /** This is null if the check could not be measured, which makes the run inconclusive. */
       readonly passed: boolean | null
-      /** What was measured, for people. */
+      /** Says what was measured, for people to read. */
       readonly value: string
-      /** The observations that decided. */
+      /** These are the observations that decided the check. */
       readonly evidence?: readonly string[]
     }
 
 /** What every node must reach. An empty goal means that it answers. */
 export interface Goal {
-  /** The least height of the head. */
+  /** The head must be at least at this height. */
   readonly height?: number
-  /** The least height of the newest final block. */
+  /** The newest final block must be at least at this height. */
   readonly finalized?: number
   /** Only these nodes count. Default: all that have joined. */
   readonly nodes?: readonly string[]
@@ -167,7 +178,7 @@ export interface UntilOptions extends AbortOptions {
 }
 
 export interface NodeHandle {
-  /** The name of its group and its number, such as `validator-0`. */
+  /** The name consists of the node's group and its number, such as `validator-0`. */
   readonly name: string
   readonly group: string
   readonly role: string
@@ -193,7 +204,7 @@ export interface NodeReading {
   /** The state that `trellis nodes` shows: `ready`, `starting`, `silent`, `paused`, `killed`, `failed` and others. */
   readonly state: string
   readonly height: number | null
-  /** The hash of its head. */
+  /** This is the hash of the node's head. */
   readonly head: string | null
   readonly finalized: number | null
   readonly peers: number | null
@@ -201,13 +212,16 @@ export interface NodeReading {
 
 /** A running testnet. `await using` stops it at the end of the block. */
 export interface RunningTestnet extends AsyncDisposable {
-  /** The name for commands such as `trellis logs NAME`. */
+  /** Commands such as `trellis logs NAME` take this name. */
   readonly name: string
-  /** The id that transactions are signed for. That of Ethereum is a number in decimal digits. */
+  /** Transactions are signed for this id. For Ethereum it is a number in decimal digits. */
   readonly chainId: string
-  /** What else the client reports of its chain, such as `denom` of a Cosmos SDK chain. */
+  /** Holds what else the client reports about its chain, such as the `denom` of a Cosmos SDK chain. */
   readonly parameters: ChainParameters
-  /** Accounts with funds, for your own transactions. Empty where the chain has none, as CometBFT's key-value application. */
+  /**
+   * These accounts have funds for your own transactions. The list is empty if the chain has none, as with CometBFT's
+   * key-value application.
+   */
   readonly accounts: readonly ApplicationAccount[]
   readonly nodes: readonly NodeHandle[]
   /** Returns the node with this name. @throws TrellisError `not-found` */
@@ -241,8 +255,9 @@ export interface RunningTestnet extends AsyncDisposable {
 
 export interface Chaos {
   /**
-   * Injects a fault and resolves when it is in force. The first call waits for a steady state, which the heal is compared with.
-   * @throws TrellisError `invalid-input`, `not-ready` without a steady state, or `interrupted` when the run has ended
+   * Injects a fault and resolves when it is in force. The first call waits for a steady state, with which the recovery
+   * is later compared.
+   * @throws TrellisError `invalid-input`, `not-ready` without a steady state, or `interrupted` if the run has ended
    */
   inject(fault: FaultInput): Promise<InjectedFault>
 }
@@ -250,9 +265,9 @@ export interface Chaos {
 /** A fault in force. `await using` lifts it at the end of the block. */
 export interface InjectedFault extends AsyncDisposable {
   readonly name: string
-  /** The nodes that it hits. */
+  /** The fault hits these nodes. */
   readonly targets: readonly string[]
-  /** The groups of nodes that a partition leaves connected. */
+  /** A partition leaves each of these groups of nodes connected. */
   readonly sides: readonly (readonly string[])[]
   /** Ends the fault and resolves when it is gone. A step, or a fault with `stagger`, runs to its own end. */
   lift(): Promise<void>
@@ -265,7 +280,10 @@ export interface VerdictFiles {
   readonly junit?: string
   /** The recorded run, for `judge` and `trellis chaos judge`. */
   readonly record?: string
-  /** The experiment as YAML, for `trellis chaos run`. That of a script has the faults with the times at which they happened. */
+  /**
+   * The experiment as YAML, for `trellis chaos run`. For a script, it has the faults with the times at which they
+   * happened.
+   */
   readonly experiment?: string
 }
 
@@ -274,8 +292,9 @@ export interface RunVerdict extends Verdict {
   /** Throws for a run that failed without a record, as when a node crashed in a simulation. `save` then skips record and report. */
   readonly record: RunRecord
   /**
-   * The absolute path of the run's folder, with its files, record, verdict and report, and unless it has passed the logs of all nodes.
-   * Undefined for a record that is judged again, and when the folder could not be written.
+   * The absolute path of the run's folder. It holds the input files, the record, the verdict and the report, and for a
+   * run that did not pass also the logs of all nodes. It is undefined for a record that is judged again, and if the
+   * folder could not be written.
    */
   readonly folder: string | undefined
   /** Returns the findings as the command prints them. */

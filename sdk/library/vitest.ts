@@ -2,7 +2,7 @@
 import { expect, type TestContext } from 'vitest'
 import { type RunningTestnet, type RunVerdict, type StartOptions, start, type TestnetInput } from './index.ts'
 
-/** Longer than the deletion of a testnet's pods may take. */
+/** This is longer than the deletion of a testnet's pods may take. */
 const STOP_WITHIN_MS = 180_000
 
 declare module 'vitest' {
@@ -45,7 +45,7 @@ export async function startInTest(
 ): Promise<RunningTestnet> {
   const ended = new AbortController()
   let starting: Promise<RunningTestnet> | undefined
-  // Before the start, so that a test that times out meanwhile leaves nothing behind.
+  // This is registered before the start, so that a test that times out during the start leaves nothing behind.
   context.onTestFinished(async ({ task }) => {
     ended.abort()
     const net = await starting?.catch(() => undefined)

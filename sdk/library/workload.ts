@@ -35,7 +35,7 @@ export async function withWorkload<T>(
       if (state === 'over') over.abort()
     }
   }
-  // When the host has ended, the run reports that.
+  // If the host has ended, the run itself reports the error.
   exchange().catch(() => over.abort())
   return await run(workload).finally(() => over.abort())
 }

@@ -1,10 +1,12 @@
-// The experiments that run on this machine, and their abort.
+// Finds and aborts the experiments that run on this machine.
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../local/state/experiment-claim.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/state/testnets.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 
-/** A fault on a node that does not answer is lifted when its lease expires. */
+/**
+ * An abort may take this long, because a fault on a node that does not answer is lifted only when its lease expires.
+ */
 const ABORT_TIMEOUT_MS = 30_000
 
 /** Returns the testnets of this machine on which an experiment runs. */

@@ -1,4 +1,5 @@
-// What a run on the Testnets of one file needs of this machine: the variables of each chain, and the commands of their bridges.
+// Provides what a run on several Testnets needs on this machine: the environment variables of each chain, and a way to
+// run the commands of their bridges.
 
 import { environmentAt } from '../../api/access.ts'
 import type { ChainVariables } from '../../api/testnet/bridge.ts'
@@ -6,30 +7,41 @@ import { variablesOfOther } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { Exec } from '../../foundation/process/exec.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
+import { required } from '../../foundation/required.ts'
 import { execHere } from '../../local/exec.ts'
 import { absoluteWord } from '../../local/start/relative-words.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
 import { commandSecrets } from '../../testnet/network/endpoints.ts'
 import { defaultNode } from '../model/access.ts'
-import { askAccess } from './access.ts'
+import { askAccess, nodeAccessOf } from './access.ts'
 import { withoutStale } from './commands.ts'
 
-/** Returns the variables that name their testnet, those of each testnet at one of its nodes, and the secrets among them. */
+/**
+ * Returns the environment variables for commands. `named` has those whose names include a testnet's name, and `at`
+ * gives each testnet's variables for one of its nodes. `secrets` lists the secrets among them.
+ */
 export async function variablesOfChains(
   testnets: readonly { readonly folder: string; readonly record: TestnetRecord }[],
 ) {
   const all = await Promise.all(testnets.map(({ folder, record }) => askAccess(folder, record)))
   const named: ChainVariables = Object.assign(
     {},
-    ...all.map(access => variablesOfOther(access.testnet, environmentAt(access, defaultNode(access)!))),
+    ...all.map(access =>
+      variablesOfOther(
+        access.testnet,
+        environmentAt(access, required(defaultNode(access), 'a node of', access.testnet)),
+      ),
+    ),
   )
   return {
     access: all,
     named,
-    secrets: all.flatMap((access, index) => commandSecrets(testnets[index]!.record.testnet as Testnet, access)),
+    secrets: all.flatMap((access, index) =>
+      commandSecrets(required(testnets[index], 'the testnet', access.testnet).record.testnet as Testnet, access),
+    ),
     at: all.map(access => (node: string) => ({
       ...named,
-      ...environmentAt(access, access.nodes.find(({ name }) => name === node)!),
+      ...environmentAt(access, nodeAccessOf(access, node)),
     })),
   }
 }

@@ -1,4 +1,4 @@
-// The steps and checks of an experiment as processes of this machine.
+// Runs the steps and checks of an experiment as processes on this machine.
 
 import { readFileSync } from 'node:fs'
 import { environmentAt } from '../../api/access.ts'
@@ -14,22 +14,22 @@ import { hasAttachedNodes, type TestnetRecord } from '../../local/state/record.t
 import { nodeConfigFile } from '../../local/state/state-folder.ts'
 import { commandSecrets } from '../../testnet/network/endpoints.ts'
 import type { TestnetAccess } from '../model/access.ts'
-import { askAccess } from './access.ts'
+import { askAccess, nodeAccessOf } from './access.ts'
 
-/** What an earlier `trellis env` may have left of another testnet. */
+/** Matches the variables that an earlier `trellis env` may have set for another testnet. */
 const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 
 export const withoutStale = (env: NodeJS.ProcessEnv) =>
   Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
 
-interface Known {
-  /** The variables of the other testnets of the run. */
+interface KnownAccess {
+  /** These are the variables of the other testnets of the run. */
   readonly ofOthers?: ChainVariables | undefined
-  /** What the caller has just learned from `askAccess`. */
+  /** This is the result of `askAccess`, if the caller has just called it. */
   readonly asked?: TestnetAccess | undefined
 }
 
-export function localCommands(folder: string, record: TestnetRecord, { ofOthers, asked }: Known): Commands {
+export function localCommands(folder: string, record: TestnetRecord, { ofOthers, asked }: KnownAccess): Commands {
   const { env } = process
   const inherited = withoutStale(env)
   const secrets = secretsIn({ env })
@@ -38,7 +38,7 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
   return {
     secrets,
     urlsOf: node => Object.values(access.nodes.find(({ name }) => name === node)?.endpoints ?? {}),
-    // Once, because a node that a fault has stopped would delay the start of a step.
+    // The nodes are asked only once, because a node that a fault has stopped would delay the start of a step.
     prepare: async () => {
       access = asked?.nodes.every(({ state }) => state === 'ready') ? asked : await askAccess(folder, record)
       secrets.push(...commandSecrets(record.testnet as Testnet, access))
@@ -50,7 +50,7 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
         request.url ? {} : clientOf(node),
       ),
     run: ({ command }, request) => {
-      const node = access.nodes.find(({ name }) => name === request.node)!
+      const node = nodeAccessOf(access, request.node)
       const keepsDaemons = hasAttachedNodes(record) && !request.onOutput
       const variables = { ...ofOthers, ...environmentAt(access, node) }
       return execHere(inherited, keepsDaemons)(command, { ...request, env: variables, mergesOutput: true }).then(

@@ -1,4 +1,5 @@
-// Testnets on this machine, read from the records of their supervisors, the status of their nodes, and log files.
+// The driver for testnets on this machine. It reads the records of their supervisors, the status of their nodes, and
+// their log files.
 
 import type { Ability } from '../../api/abilities.ts'
 import { nearestOf } from '../../api/parsing/explain.ts'
@@ -26,7 +27,7 @@ import { localRow } from '../model/experiment-rows.ts'
 import { type NodeRow, nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
 import { previewTestnet, type TestnetPreview } from '../model/testnet-preview.ts'
-import { serviceConditions, summarize, type TestnetReport } from '../model/testnet-summary.ts'
+import { serviceConditions, summarizeTestnet, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
 import { assertAble } from '../refusals.ts'
 import { failureStoreOf } from '../run-folder/failure-data.ts'
@@ -38,9 +39,12 @@ import { localLogs, SUPERVISOR } from './logs.ts'
 import { planHere, recordHere, requireRunning } from './run.ts'
 import { startedWith, upHere } from './up-all.ts'
 
-/** With `ownRoot`, the testnets have that state root. What their runs leave still goes to the usual places. */
-export function localDriver(given: NodeJS.ProcessEnv, ownRoot?: string): Driver {
-  const env = ownRoot ? { ...given, TRELLIS_HOME: ownRoot, TRELLIS_RUNS: rootOfRunFolders(given) } : given
+/**
+ * Returns the driver. With `ownRoot`, the testnets keep their state there, but runs still write their folders and
+ * failure data to the usual places.
+ */
+export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Driver {
+  const env = ownRoot ? { ...userEnv, TRELLIS_HOME: ownRoot, TRELLIS_RUNS: rootOfRunFolders(userEnv) } : userEnv
   const root = rootOfStateFolders(env)
   return {
     ...localLiveDriver(root, env),
@@ -49,7 +53,7 @@ export function localDriver(given: NodeJS.ProcessEnv, ownRoot?: string): Driver 
     up: (request, progress, signal) => upHere(request, env, progress, signal),
     plan: async request => planHere(request, env),
     record: (request, progress, signal) =>
-      recordHere(request.on?.local?.root ?? root, failureStoreOf(given), request, progress, signal),
+      recordHere(request.on?.local?.root ?? root, failureStoreOf(userEnv), request, progress, signal),
     abort: (name, _onProgress, signal) => abortHere(root, name, signal),
     experiments: async () =>
       busyTestnets(root).map(({ name, folder, claim }) =>
@@ -122,7 +126,7 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
   return { ...preview, images: Object.fromEntries(images) }
 }
 
-/** Returns the name of a testnet if all on this machine were started with it. */
+/** Returns the name of a testnet, if all testnets on this machine come from the same file. */
 function nameOfOnlyFile(root: string): string | undefined {
   const all = listTestnets(root)
   return all[0] && startedWith(root, all[0]).length === all.length ? all[0].name : undefined
@@ -151,12 +155,12 @@ const deadNote = ({ name, standing, record }: LocalTestnet): string[] =>
 async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> {
   const { name, record } = testnet
   if (record === undefined || testnet.standing !== 'running') {
-    return { value: { ...summarize(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
+    return { value: { ...summarizeTestnet(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
   }
   const now = await askNodes(record)
   const rows = nodeRows(record.nodes, now.nodes)
   const value = {
-    ...summarize(testnet, now, Date.now()),
+    ...summarizeTestnet(testnet, now, Date.now()),
     conditions: [
       ...localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
       ...serviceConditions(rows),

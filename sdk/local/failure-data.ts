@@ -9,8 +9,9 @@ import { UsageError } from '../errors.ts'
 import { addFailureData, FAILURE_DATA_VARIABLE, type FailureStore } from '../run-folder/failure-data.ts'
 
 /**
- * Saves those of the testnets that Trellis has started, and returns the path of the file; undefined when there are none, or the
- * store is turned off. The caller has claimed them. @throws UsageError, LocalError, or the system's error
+ * Saves the testnets that Trellis has started, and returns the path of the file. Returns undefined if there are none,
+ * or if the store is turned off. The caller must have claimed the testnets.
+ * @throws UsageError, LocalError, or the system's error
  */
 export async function saveFailedTestnets(
   testnets: readonly { readonly folder: string; readonly record: TestnetRecord }[],

@@ -1,4 +1,4 @@
-// Feeds the dashboard from this machine: the records of supervisors, and the status of nodes.
+// Feeds the dashboard from this machine, with the records of supervisors and the status of nodes.
 
 import { statSync } from 'node:fs'
 import type { NodeEvent } from '../../api/observing/observation.ts'
@@ -17,7 +17,7 @@ import { findTestnet, type LocalTestnet, listTestnets } from '../../local/state/
 import { askNodes } from '../../local/supervisor/ask-nodes.ts'
 import { localConditions, type Observation } from '../../testnet/state/convergence.ts'
 import { nodeRows } from '../model/node-rows.ts'
-import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
+import { summarizeTestnet, type TestnetReport } from '../model/testnet-summary.ts'
 import { ChainFollower } from '../watch/chain-progress.ts'
 import {
   createFeed,
@@ -26,10 +26,10 @@ import {
   type FeedSource,
   MAX_FOLLOWED,
   type OnFeed,
-  repeat,
+  pollEvery,
 } from '../watch/feed.ts'
 import { watchedBlocks } from '../watch/node-reads.ts'
-import { fewest, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
+import { smallestMeshSize, type TestnetPicture, type WatchedNode } from '../watch/picture.ts'
 import { localExperiments } from './watched-experiments.ts'
 
 const ROUND_MS = 500
@@ -64,41 +64,41 @@ function follow(root: string, testnet: WatchedTestnet | undefined, scope: FeedSc
   const { emit, signal } = scope
   const lost = (error: Error): void => emit({ kind: 'lost', at: Date.now(), reason: error.message })
   if (testnet === undefined) {
-    void repeat(LIST_MS, signal, () => list(root, emit), lost)
+    void pollEvery(LIST_MS, signal, () => list(root, emit), lost)
     return
   }
-  void repeat(
+  void pollEvery(
     ROUND_MS,
     signal,
     () => round(testnet, scope),
     error => {
       testnet.picture = undefined
-      // It may come back with another genesis.
+      // The testnet may come back with another genesis.
       testnet.names = new BranchNames()
       testnet.follower = undefined
       lost(error)
     },
   )
   if (scope.isBeside) return
-  void repeat(JOURNAL_MS, signal, async () => testnet.showFaultChanges(emit))
-  void repeat(4 * LIST_MS, signal, () => list(root, emit, testnet))
+  void pollEvery(JOURNAL_MS, signal, async () => testnet.showFaultChanges(emit))
+  void pollEvery(4 * LIST_MS, signal, () => list(root, emit, testnet))
 }
 
-/** `watched`: its nodes are already being asked. */
+/** Emits the list of all testnets. The nodes of `watched` are already being polled, so its last report is reused. */
 async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promise<void> {
   const found = listTestnets(root)
   const reports = await Promise.all(
     found.map(async (testnet): Promise<TestnetReport> => {
       if (testnet.name === watched?.name && watched.picture) return watched.picture.report
       const asked = testnet.standing === 'running' && testnet.record ? await askNodes(testnet.record) : undefined
-      return { ...summarize(testnet, asked, Date.now()), conditions: [] }
+      return { ...summarizeTestnet(testnet, asked, Date.now()), conditions: [] }
     }),
   )
   const note = 'no testnet runs on this machine; start one with `trellis up FILE`'
   emit({ kind: 'testnets', at: Date.now(), reports, note })
 }
 
-/** What is kept about a testnet between rounds. */
+/** Holds what the feed keeps about a testnet between its rounds of polling. */
 class WatchedTestnet {
   readonly root: string
   readonly name: string
@@ -107,11 +107,11 @@ class WatchedTestnet {
   readonly watcher = new NodeWatcher()
   names = new BranchNames()
   follower: ChainFollower | undefined
-  /** What the last blocks were read for. */
+  /** Identifies the heads for which blocks were last read, so that the same blocks are not read again. */
   blocksRead = ''
-  /** The picture from the last round, unless that failed. */
+  /** This is the picture from the last round, unless that round failed. */
   picture: TestnetPicture | undefined
-  /** No node answered in the last round. */
+  /** Whether no node answered in the last round. */
   silent = false
   #read: { readonly stamp: string; readonly found: LocalTestnet | undefined } = { stamp: '', found: undefined }
 
@@ -130,7 +130,9 @@ class WatchedTestnet {
     emit({ kind: 'testnet', picture: this.picture })
   }
 
-  /** Shows that a fault began or ended. The next round waits for silent nodes, so it can be seconds away. */
+  /**
+   * Shows immediately that a fault began or ended. The next round waits for silent nodes, so it can be seconds away.
+   */
   showFaultChanges(emit: OnFeed): void {
     const { picture, runs, name } = this
     if (!picture || !claimed(this.folder)) return
@@ -139,7 +141,10 @@ class WatchedTestnet {
     if (statesOf(experiments) !== statesOf(picture.experiments)) this.show({ ...picture, experiments }, emit)
   }
 
-  /** Its record, which is read again only after a change. @throws Error with the reason when the testnet does not run */
+  /**
+   * Returns the testnet and its record, which is cached until its file changes.
+   * @throws Error with the reason if the testnet is not running
+   */
   running({ reread = false } = {}): { readonly testnet: LocalTestnet; readonly record: TestnetRecord } {
     const stat = statSync(recordFile(this.folder), { throwIfNoEntry: false })
     const stamp = `${stat?.mtimeMs} ${stat?.size} ${stat?.ino}`
@@ -156,6 +161,7 @@ class WatchedTestnet {
   }
   #turn = 0
 }
+/** Even if the record has not changed, every fourth call checks whether the supervisor still runs. */
 const STANDING_ROUNDS = 4
 
 async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal }: FeedScope): Promise<void> {
@@ -164,18 +170,18 @@ async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal
   const wasSilent = watched.silent
   watched.silent = [...now.nodes.values()].every(status => status === null)
   if (watched.silent) {
-    // Throws when the testnet has ended: the last picture then stays on screen.
+    // This throws if the testnet has ended, and the last picture then stays on screen.
     watched.running({ reread: true })
-    // A single silent round may be this process's fault: it was stopped, or got no processor time.
+    // A single silent round may be this process's fault, because it was stopped or got no CPU time.
     if (!wasSilent) return
   }
   const remark = joinsText(pendingJoins(record.nodes))
   const report = {
-    ...summarize(testnet, now, now.at, watched.names),
+    ...summarizeTestnet(testnet, now, now.at, watched.names),
     conditions: localConditions(now, record.chain, remark),
   }
   const experiments = localExperiments(watched.runs, watched.name)
-  // Written by `up` from a checked document.
+  // The cast is safe, because `up` wrote the record from a checked document.
   watched.follower ??= ChainFollower.of(record.testnet as Testnet)
   const document = record.testnet as Testnet | undefined
   const linked = document?.others ? testnetsIn(document).map(({ metadata }) => metadata.name) : [record.name]
@@ -200,7 +206,7 @@ function watchedNodes(records: readonly NodeRecord[], { nodes }: Observation): W
     const status = nodes.get(row.name)
     return {
       ...row,
-      mesh: fewest(row.meshes),
+      mesh: smallestMeshSize(row.meshes),
       stack: status?.stack ?? null,
       version: status?.version ?? null,
       justified: status?.justified ?? null,

@@ -1,4 +1,4 @@
-// The testnets of this machine, for the dashboard and the page.
+// Gives the dashboard and the page live access to the testnets of this machine.
 
 import { type NodeConfig, nodeConfigSchema } from '../../api/configs/node-config.ts'
 import { browserTransports } from '../../api/testnet/browser-transports.ts'
@@ -9,13 +9,13 @@ import { chooseTestnet, listTestnets } from '../../local/state/testnets.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { readRunFolder } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
-import { library } from '../watch/library.ts'
+import { listLibraryEntries } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
 import { abortHere } from './abort.ts'
 import { localFeed } from './feed.ts'
 import { localTestnetUnderTest } from './run.ts'
 
-/** The size is twice that of the largest block in hex. */
+/** The size limit is twice that of the largest block in hex. */
 const readLimits = { withinMs: 15_000, maxBytes: 16 * 1024 * 1024 }
 
 export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDriver {
@@ -27,7 +27,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
     control: {
       abort: async testnet => `${(await abortHere(root, testnet)).name} is aborted, and its faults are lifted`,
       start: (testnet, file) => startHere(root, testnet, file, env),
-      library: async testnet => library(localTestnetUnderTest(testnet, env)),
+      library: async testnet => listLibraryEntries(localTestnetUnderTest(testnet, env)),
     },
     feed: emit => localFeed(root, emit),
     peers: (_testnet, { url }, signal) => fetchPeers(url, signal),
@@ -48,7 +48,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
   }
 }
 
-/** Undefined for the clients of other projects. */
+/** Returns the configuration of the first node. Returns undefined for the clients of other projects. */
 function firstConfig(root: string, testnet: string): NodeConfig | undefined {
   const { folder, record } = chooseTestnet(root, testnet)
   const node = record?.nodes.find(({ joins }) => joins === undefined)
@@ -60,7 +60,7 @@ function browserAccess(root: string): BrowserAccess {
   return {
     transports: testnet => {
       const config = firstConfig(root, testnet)
-      // A network namespace has a loopback of its own.
+      // A browser cannot reach nodes in network namespaces, because each has its own loopback.
       const isReachable = nodesOf(testnet).every(({ inside }) => inside === undefined)
       return config && isReachable ? browserTransports[config.network.stack] : []
     },

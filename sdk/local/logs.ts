@@ -1,4 +1,4 @@
-// The logs of a testnet on this machine, from the files of its nodes.
+// Reads the logs of a testnet on this machine from the files of its nodes.
 import { appendFileSync, statSync } from 'node:fs'
 import { type LogLine, parseLog } from '../../api/observing/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -10,9 +10,9 @@ import type { LogRequest, OnLines } from '../driver.ts'
 import { byTime, mergeLogs, noticeAt, withoutRuns } from '../logs/merge.ts'
 import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
 
-/** The name by which the supervisor's own log is requested. */
+/** The supervisor's own log is requested by this name. */
 export const SUPERVISOR = 'supervisor'
-/** So much of the end of a log is read first. */
+/** This much of the end of a log is read first. The rest is read only if it is needed. */
 const END_BYTES = 256 * 1024
 const MAX_EARLIER_RUNS = 200
 
@@ -21,12 +21,12 @@ type LoggingTestnet = Pick<TestnetRecord, 'nodes'>
 interface LogFile {
   readonly node: string
   readonly path: string
-  /** Its size when it was looked at. What comes later is not read. */
+  /** This was the file's size when it was first examined. Later lines are not read. */
   readonly size: number
   parse(text: string): LogLine[]
 }
 
-/** Passes on the chosen lines, and with `follow` the new ones until the signal aborts. */
+/** Passes the requested lines to `onLines`. With `follow`, it goes on with new lines until the signal aborts. */
 export async function localLogs(
   folder: string,
   record: LoggingTestnet,
@@ -51,14 +51,17 @@ export async function localLogs(
   })
 }
 
-/** Notes that the run is over, and returns the function that reads its logs from the start of the nodes, without earlier runs. */
+/**
+ * Notes that the run is over, and returns a function that reads its logs. They begin at the start of the nodes, and
+ * leave out earlier runs.
+ */
 export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord): () => Promise<LogLine[]> {
   const earlier = tailLog(runTimesFile(folder), MAX_EARLIER_RUNS).map(line => line.split(' ').map(Number))
   const now = Date.now()
   try {
     appendFileSync(runTimesFile(folder), `${run.phases[0]?.at ?? now} ${now}\n`)
   } catch {
-    // The disk is full, or the testnet was taken down. Neither may cost the verdict.
+    // The disk is full, or the testnet was taken down. The verdict must be shown in either case.
   }
   return async () =>
     mergeLogs(

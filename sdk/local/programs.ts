@@ -1,4 +1,5 @@
-// The programs that the nodes of a testnet run.
+// Finds the programs that the nodes of a testnet and the commands of an experiment run, and builds those that Trellis
+// can build.
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
@@ -14,6 +15,7 @@ import { clients, releaseOf } from '../../clients/families/presets.ts'
 import { builtProgram } from '../../foundation/programs/cache-folder.ts'
 import type { GoModule } from '../../foundation/programs/go-tool.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
+import { required } from '../../foundation/required.ts'
 import { nodeProgram } from '../../local/start/program.ts'
 import type { ProvisionOptions } from '../../local/start/provision.ts'
 import { absoluteWord, isRelativeWord } from '../../local/start/relative-words.ts'
@@ -22,7 +24,7 @@ import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
-/** These take the exact path of a script as their first argument. */
+/** These interpreters take the exact path of a script as their first argument. */
 const INTERPRETER = /^((ba|da|z)?sh|perl|python[\d.]*|ruby)$/
 
 /** Returns what is wrong with the program at this path; undefined when it can be run. */
@@ -43,8 +45,9 @@ function missingScript([program = '', ...args]: readonly string[], file: string)
 }
 
 /**
- * Returns the experiment with absolute paths in its commands, and in the builds that replace nodes. `file`: that of the experiment, to which paths in it
- * are relative. @throws UsageError when there is no such program, or the nodes of the testnet cannot take the arguments
+ * Returns the experiment with absolute paths in its commands, and in the builds that replace nodes. Paths are relative
+ * to `file`, the experiment's file.
+ * @throws UsageError if a program does not exist, or the nodes of the testnet cannot take the arguments
  */
 export function withPrograms(
   experiment: ChaosExperiment,
@@ -60,7 +63,7 @@ export function withPrograms(
   }
   const located = <T extends { command: string[] }>(fields: T, place: string): T => {
     const [program = '', ...args] = fields.command
-    // An interpreter that finds no script exits like a check that has failed.
+    // This is checked now, because an interpreter that finds no script exits like a check that has failed.
     const script = missingScript(fields.command, file)
     if (script) throw new UsageError(`${place}: ${script} does not exist`, 'correct `command`')
     const words = [find(program, place, 'command', isExecutable), ...args.map(word => absoluteWord(word, file))]
@@ -70,7 +73,7 @@ export function withPrograms(
     const { spec } = testnet.others?.find(({ metadata }) => metadata.name === fault.select?.testnet) ?? testnet
     const isInEngine = usesEngine(spec)
     const place = `fault ${fault.name}`
-    const { kind, withPrograms: locate } = typesIn(fault)[0]!
+    const { kind, withPrograms: locate } = required(typesIn(fault)[0], 'the type of fault', fault.name)
     const inContainer = (words: readonly string[]): string[] => {
       const local = words.find(word => absoluteWord(word, file) !== word && !isAmongScripts(spec.scripts ?? [], word))
       if (!local) return [...words]
@@ -87,7 +90,7 @@ export function withPrograms(
       },
       nodeCommand: ([program = '', ...args]) => {
         if (isInEngine) return inContainer([program, ...args])
-        // The node looks for a name, also beside the program of its client.
+        // A bare name stays as it is, because the node looks it up itself, also beside its client's program.
         const isPath = isRelativeWord(program)
         const [found = '', ...words] = located(
           { command: [isPath ? program : process.execPath, ...args] },
@@ -128,7 +131,10 @@ export async function buildReleases(testnet: Testnet, log: (line: string) => voi
   }
 }
 
-/** `file`: that of the testnet, to which paths in it are relative. */
+/**
+ * Returns the node program, and a function that resolves the command of each client. Paths are relative to `file`, the
+ * testnet's file.
+ */
 export const programsOf = (
   { spec }: Testnet,
   file: string,

@@ -15,6 +15,7 @@ import { takeThreadDumps } from '../../chaos/runner/observing/thread-dumps.ts'
 import { withAnyCut } from '../../chaos/runner/phases/script.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
+import { required } from '../../foundation/required.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
@@ -47,7 +48,9 @@ import { logsOfRun } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
-/** A runner has no hot spot. Without these, the threads of V8's collector and compiler took a sixth of its time. */
+/**
+ * A runner has no hot spot. Without these flags, the threads of V8's collector and compiler took a sixth of its time.
+ */
 const RUNNER_FLAGS = '--no-parallel-scavenge --invocation-count-for-turbofan=50000'
 
 /** Returns the named testnet. @throws UsageError or LocalError when it does not run */
@@ -58,7 +61,10 @@ export function requireRunning(root: string, name: string): LocalTestnet & { rea
   throw new UsageError(what, upAdvice({ file: 'FILE', ...record, name }))
 }
 
-/** Returns the given testnet, or the one of this machine that has the name. That one need not run. @throws UsageError, LocalError */
+/**
+ * Returns the given testnet, or the named one of this machine, which need not be running. @throws UsageError,
+ * LocalError
+ */
 export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessEnv): TestnetUnderTest {
   if (typeof on !== 'string') return { testnet: on, world: 'local' }
   const { record } = chooseTestnet(rootOfStateFolders(env), on)
@@ -80,8 +86,8 @@ export function planHere({ document, file, on }: PlanRequest, env: NodeJS.Proces
 }
 
 /**
- * Claims the testnet and returns the function that releases it. While another experiment runs there it waits or throws
- * UsageError, depending on `whenBusy`; undefined when the signal aborts the wait.
+ * Claims the testnet, and returns the function that releases it. If another experiment is running there, `whenBusy`
+ * decides whether this waits or throws a UsageError. Returns undefined if the signal aborts the wait.
  */
 async function acquireTestnet(
   testnet: LocalTestnet,
@@ -118,17 +124,17 @@ function tokensOf(folder: string, { nodes, engine }: TestnetRecord): string[] {
   })
 }
 
-type Running = { readonly folder: string; readonly record: TestnetRecord }
+type RunningHere = { readonly folder: string; readonly record: TestnetRecord }
 
-function secretsOf({ folder, record }: Running): string[] {
-  const accounts = readSetupAccounts(folder, record.nodes[0]!.name)
+function secretsOf({ folder, record }: RunningHere): string[] {
+  const accounts = readSetupAccounts(folder, required(record.nodes[0], 'the first node').name)
   const project = readJson(projectSecretsFile(folder))
   return [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts, project })]
 }
 
 /** Prepares the testnet for its faults. @throws PreflightFailed, LocalError */
 async function targetOf(
-  { folder, record }: Running,
+  { folder, record }: RunningHere,
   faults: FaultSpec[],
   values: Experiment,
   progress: StepListener,
@@ -156,15 +162,16 @@ export async function recordHere(
   pruneFailureData(failures, Date.now())
   const claims = new DisposableStack()
   try {
-    // In one order for all runs, so that no two wait for each other.
+    // All runs claim testnets in the same order, so that no two runs wait for each other.
     for (const name of names.toSorted()) {
       const release = await acquireTestnet(requireRunning(root, name), request.experiment, progress, signal)
       if (release) claims.defer(release)
     }
     signal.throwIfAborted()
-    // They may have changed while the run waited for its turn.
+    // The testnets are read again, because they may have changed while the run waited for its turn.
     const all = names.map(name => requireRunning(root, name))
-    // A check of the library's user can fail a run later, when another one may have the testnet.
+    // In the library, a user's check can fail the run after its claims are released. The testnets are then claimed
+    // again, because another run may have them.
     const whileClaimed = async <T>(work: () => Promise<T>): Promise<T> => {
       const again = new DisposableStack()
       try {
@@ -177,7 +184,9 @@ export async function recordHere(
     const recordOne = async (one: RunRequest): Promise<Recording> => {
       const { record, targets } = await recordOnClaimed(all, one, progress, signal)
       const records = testnetsIn(record)
-      const readers = all.map((each, index) => logsOfRun(each.folder, each.record, records[index]!))
+      const readers = all.map((each, index) =>
+        logsOfRun(each.folder, each.record, required(records[index], 'the record of', each.name)),
+      )
       const stop = one.force ?? signal
       return {
         record,
@@ -199,17 +208,18 @@ export async function recordHere(
 }
 
 async function recordOnClaimed(
-  all: readonly Running[],
+  all: readonly RunningHere[],
   { testnet, experiment, script, ownWorkload, endsBy, showsGaps, previous, onProgress, openJournal }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<{ record: RunRecord; targets: ChaosTarget[] }> {
-  const { file } = all[0]!.record
+  const { file } = required(all[0], 'the first testnet').record
   const running = joinTestnets(all.map(({ record }) => withoutOthers(testnetAsItRuns(record))))
-  // A chain gets the variables of the others, and a service may log its outputs, which may be secret.
+  // Each chain needs the variables of the others. With services they are read for their secrets, because a service may
+  // log its outputs.
   const variables = (testnet.others ?? testnet.spec.services) && (await variablesOfChains(all))
   const chains = await Array.fromAsync(experimentParts(experiment, running), async (part, index) => {
-    const { folder, record } = all[index]!
+    const { folder, record } = required(all[index], 'the testnet', part.testnet.metadata.name)
     const values = experimentOn(part.experiment, part.testnet)
     const target = await targetOf(
       { folder, record },

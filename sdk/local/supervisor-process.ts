@@ -1,4 +1,4 @@
-// `trellis supervise`: the process that `up` starts. People do not call it.
+// The entry point of `trellis supervise`, the background process that `up` starts. Users do not call it.
 import { serveOwner } from '../../local/supervisor/background-testnet.ts'
 import { listenForInterrupts } from '../interrupts.ts'
 

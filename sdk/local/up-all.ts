@@ -1,4 +1,5 @@
-// Starts the Testnets of one file, each under its own supervisor and as soon as those that it uses are ready. They stop together.
+// Starts the Testnets of one file. Each has its own supervisor, and starts as soon as the testnets that it uses are
+// ready. They stop together.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,6 +13,7 @@ import {
   type UsedProcess,
 } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
 import { removalOptions, rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { findTestnet, type LocalTestnet } from '../../local/state/testnets.ts'
@@ -20,7 +22,7 @@ import { usedProcessOf } from '../../testnet/network/used-testnets.ts'
 import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { askAccess } from './access.ts'
-import { upOne } from './up.ts'
+import { type StartedHere, upOne } from './up.ts'
 
 /** Returns the names of the testnets of a file in the order in which they start. */
 const startOrder = (testnet: Testnet): string[] => orderTestnets(testnetsIn(testnet)).order
@@ -38,7 +40,7 @@ export async function upHere(
   const hadData = all.some(({ metadata }) => findTestnet(root, metadata.name))
   const ending = new AbortController()
   const either = AbortSignal.any([signal, ending.signal])
-  const started = new Map<string, StartedTestnet>()
+  const started = new Map<string, StartedHere>()
   const starts = new Map<string, Promise<void>>()
   const waits = new Map<string, Promise<void>>()
   const untilReady = (name: string): Promise<void> =>
@@ -50,8 +52,8 @@ export async function upHere(
     await Promise.all(startsAfter(testnet).map(untilReady))
     // The containers of a Compose project find each other by their own names.
     const used = testnet.spec.compose ? [] : await usedBy(testnet, started)
-    const own = { ...request, testnet, root, used, from: request.from && savedPart(request.from, testnet) }
-    started.set(testnet.metadata.name, await upOne(own, env, progressOf(testnet, progress), either))
+    const ownRequest = { ...request, testnet, root, used, from: request.from && savedPart(request.from, testnet) }
+    started.set(testnet.metadata.name, await upOne(ownRequest, env, progressOf(testnet, progress), either))
   }
   const stop = async (): Promise<void> => {
     try {
@@ -69,7 +71,7 @@ export async function upHere(
   }
   for (const name of startOrder(request.testnet)) starts.set(name, start(joinTestnets(all, name)))
   await Promise.all(starts.values()).catch(giveUp)
-  const locals = [...started.values()].map(({ local }) => local!)
+  const locals = [...started.values()].map(({ local }) => local)
   return {
     stop,
     async ready() {
@@ -78,12 +80,12 @@ export async function upHere(
       await (request.testnet.others ? ready.catch(giveUp) : ready)
       return undefined
     },
-    converged: async finalizing => void (await Promise.all(started.values().map(each => each.converged!(finalizing)))),
+    converged: async finalizing => void (await Promise.all(started.values().map(each => each.converged(finalizing)))),
     detach() {
-      for (const each of started.values()) each.detach!()
+      for (const each of started.values()) each.detach()
     },
     local: {
-      ...started.get(request.testnet.metadata.name)!.local!,
+      ...required(started.get(request.testnet.metadata.name), 'the first testnet').local,
       ended() {
         const ends = locals.map(({ ended }) => ended())
         return Promise.race(ends).finally(() => {
@@ -107,10 +109,10 @@ function progressOf({ metadata: { name }, others }: Testnet, progress: StepListe
 const stopKeepingData = async (testnet: LocalTestnet | undefined) => testnet && (await stopTestnet(testnet, () => {}))
 
 /** Returns what the testnet uses of the others, which are ready. @throws UsageError */
-async function usedBy(testnet: Testnet, started: ReadonlyMap<string, StartedTestnet>): Promise<UsedProcess[]> {
+async function usedBy(testnet: Testnet, started: ReadonlyMap<string, StartedHere>): Promise<UsedProcess[]> {
   const used: UsedProcess[] = []
   for (const [other, uses] of Map.groupBy(foreignUses(testnet), use => use.testnet)) {
-    const { folder, record } = started.get(other)!.local!
+    const { folder, record } = required(started.get(other), 'the started testnet', other).local
     const access = await askAccess(folder, record())
     for (const name of new Set(uses.map(use => use.name))) {
       const node = access.nodes.find(each => each.name === name)
@@ -127,11 +129,13 @@ async function usedBy(testnet: Testnet, started: ReadonlyMap<string, StartedTest
 
 /** Returns the testnet and those that were started with it, in the order in which they stop. */
 export function startedWith(root: string, testnet: LocalTestnet): LocalTestnet[] {
-  const document = testnet.record?.testnet as Testnet | undefined
-  if (!document?.others) return [testnet]
+  const { record: ownRecord } = testnet
+  const document = ownRecord?.testnet as Testnet | undefined
+  if (!ownRecord || !document?.others) return [testnet]
   return startOrder(document)
     .reverse()
     .flatMap(name => findTestnet(root, name) ?? [])
-    .filter(({ record }) => record?.file === testnet.record!.file)
-    .filter(({ record }) => startOrder(record!.testnet as Testnet).includes(testnet.name))
+    .filter(
+      ({ record }) => record?.file === ownRecord.file && startOrder(record.testnet as Testnet).includes(testnet.name),
+    )
 }

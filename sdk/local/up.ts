@@ -34,23 +34,27 @@ const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
 const CONVERGE_POLL_MS = 500
 
+/** A testnet that was started on this machine, and so has the members that a cluster lacks. */
+export type StartedHere = Required<StartedTestnet>
+
 /** Prepares the testnet's folder and starts its supervisor. @throws LocalError, UsageError */
 export async function upOne(
   request: UpRequest & Pick<ProvisionOptions, 'root' | 'used'>,
   env: NodeJS.ProcessEnv,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<StartedTestnet> {
-  const { testnet: given, file, from, used } = request
-  const hasImages = namesImages(given.spec)
-  const shipping = (each: Testnet) =>
+): Promise<StartedHere> {
+  const { testnet: requested, file, from, used } = request
+  const hasImages = namesImages(requested.spec)
+  const withShippedScripts = (each: Testnet) =>
     ({ ...each, ...withScripts({ testnet: each, written: each }, file, 'a container') }) as Testnet
   // One testnet starts the containers of all in its Compose project.
-  const others = given.others?.map(each => (each.spec.compose ? shipping(each) : each))
-  const testnet = hasImages || given.spec.compose ? { ...shipping(given), ...(others && { others }) } : given
+  const others = requested.others?.map(each => (each.spec.compose ? withShippedScripts(each) : each))
+  const testnet =
+    hasImages || requested.spec.compose ? { ...withShippedScripts(requested), ...(others && { others }) } : requested
   const { name } = testnet.metadata
   assertNoNamespace(testnet)
-  const unused = unusedFieldsText(testnet, hasImages || given.spec.compose ? 'containers' : 'processes')
+  const unused = unusedFieldsText(testnet, hasImages || requested.spec.compose ? 'containers' : 'processes')
   if (unused) progress.line(`warning: ${unused}`)
   const haltHeight = testnet.spec.releases && fixedHaltOf(plannedFacts(testnet))
   if (haltHeight && (request.lifetime === 'detached' || request.lifetime === 'foreground'))
@@ -79,13 +83,14 @@ function startSupervisor(
   { testnet, lifetime, timeoutMs = readyTimeoutMs(testnet), allowsFailedNodes, force }: UpRequest,
   progress: StepListener,
   signal: AbortSignal,
-): StartedTestnet {
+): StartedHere {
   const { name } = record
   const interrupted = new LocalError('interrupted', 'interrupted', 'run it again')
   let latest = record
   let isWaitShown = false
   let onChange = (now: TestnetRecord): void => {
-    // In full and once, because a terminal cuts the line that changes, and all nodes have the same mistake.
+    // The reason is printed once as a permanent line, because a terminal cuts the progress line, and all nodes have the
+    // same mistake.
     const waiting = isWaitShown ? undefined : now.nodes.find(({ state, reason }) => state === 'starting' && reason)
     if (waiting) progress.line(`${waiting.name} is not ready yet: ${waiting.reason}`)
     isWaitShown ||= waiting !== undefined
@@ -107,7 +112,7 @@ function startSupervisor(
   signal.addEventListener('abort', stop)
   if (signal.aborted) stop()
   force?.addEventListener('abort', () => supervisor.order('kill'))
-  /** Ends what the supervisor has left, unless another testnet has taken the name. */
+  /** Ends whatever the supervisor has left behind, unless another testnet has taken the name. */
   const clear = async (keepData: boolean): Promise<void> => {
     const left = findTestnet(root, name)
     if (left?.record?.createdAt !== record.createdAt) return
@@ -118,13 +123,14 @@ function startSupervisor(
     const end = await supervisor.ended
     if (!(end instanceof LocalError)) return end
     if (end.code !== 'supervisor-gone') throw end
-    // It was killed, perhaps before it took over from this process.
+    // The supervisor was killed, perhaps before it took over from this process.
     await clear(true)
     throw signal.aborted ? interrupted : end
   }
   return {
     ready: async () => {
-      // Outside a terminal a line that follows another too soon is left out, and no change may come after it.
+      // The progress is repeated, because a log drops a line that follows another too soon, and no further change may
+      // come.
       const repeat = setInterval(() => signal.aborted || onChange(latest), REPEAT_LINE_MS)
       const ready = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)])
         .finally(() => clearInterval(repeat))
@@ -140,7 +146,7 @@ function startSupervisor(
     stop: async () => {
       supervisor.stop(supervisorGraceMs(record))
       const end = await supervisor.ended
-      // An earlier failure was thrown by `ready`. This one explains why a run has lost its nodes.
+      // `ready` has thrown any earlier failure. A later one explains why a run has lost its nodes.
       if (wasReady && end instanceof LocalError) progress.line(end.message)
       await clear(false)
     },
@@ -165,7 +171,7 @@ async function awaitConvergence(
 ): Promise<void> {
   const nodes = record.nodes.filter(({ joins }) => !joins)
   progress.line(readyLine(record))
-  // Such a chain is not starting, and may wait for the transactions of the run.
+  // An attached chain is not starting up, and it may be waiting for the run's transactions.
   if (hasAttachedNodes(record)) return
   for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline; ) {
     const conditions = localConditions(await askNodes({ name: record.name, nodes }), record.chain).filter(

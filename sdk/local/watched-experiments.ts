@@ -1,7 +1,7 @@
-// The running or last experiment on a testnet of this machine, as its journal shows it.
-import { statusLines } from '../../chaos/report/status-lines.ts'
+// Reads the running or last experiment on a testnet of this machine from its journal.
+import { statusLines } from '../../chaos/report/formats/status-lines.ts'
 import type { ListedRuns } from '../../local/state/runs.ts'
-import { phases } from '../model/phase-labels.ts'
+import { phaseLabels } from '../model/phase-labels.ts'
 import { type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 
 export function localExperiments(runs: ListedRuns, testnet: string): WatchedExperiment[] {
@@ -23,12 +23,12 @@ export function localExperiments(runs: ListedRuns, testnet: string): WatchedExpe
   }
   if (claim) {
     const now = phase
-      ? { phase: phases[phase], message: message ? `waiting for ${message}` : '' }
+      ? { phase: phaseLabels[phase], message: message ? `waiting for ${message}` : '' }
       : { phase: 'starting', message: `process ${claim.pid}` }
     return [{ ...shown, ...now, over: false, verdict: [] }]
   }
   const verdict = run?.readVerdict()
-  // The faults of a runner that was killed would seem to be in force forever.
+  // A run without a verdict is not shown, because the faults of a killed runner would seem to be active forever.
   if (!verdict) return []
   const { result, reason } = verdict
   timeline.push({ at: timeline.at(-1)?.at ?? known.since, text: result })

@@ -1,11 +1,11 @@
-// Chooses the lines that `trellis logs` shows, in any world. Pure.
+// Selects the lines that `trellis logs` shows, on this machine and in a cluster.
 import type { LogLine } from '../../api/observing/log-line.ts'
 
 export interface LogSelection {
   readonly source: LogLine['source'] | 'all'
-  /** The most lines of each node. */
+  /** At most this many lines of each node are shown. */
   readonly tail?: number | undefined
-  /** Returns the time of the first line. It gets the present time on the testnet's clock. */
+  /** Returns the time of the first line to show, given the current time on the testnet's clock. */
   readonly since?: ((now: number) => number) | undefined
 }
 

@@ -1,4 +1,5 @@
-// What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/guides/applications.md).
+// Describes what applications need to use a testnet. `up`, `nodes`, `env` and the library show it
+// (docs/guides/applications.md).
 
 import type { ChainAccess, Endpoints } from '../../api/access.ts'
 import { isService, servesApplications } from '../../api/testnet/roles.ts'
@@ -9,7 +10,7 @@ import type { NodeRow } from './node-rows.ts'
 import type { WithNotes } from './with-notes.ts'
 
 export interface TestnetAccess extends ChainAccess {
-  /** `outputs`: what the `prepare` of a service has produced. */
+  /** A service's `outputs` are what its `prepare` command has produced. */
   readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints; readonly outputs?: ChainAccess['parameters'] })[]
 }
 

@@ -1,4 +1,4 @@
-// A Testnet in a cluster as `trellis status` shows it. Pure.
+// Derives what `trellis status` shows of a Testnet in a cluster.
 
 import { isProgressCondition, testnetConditions } from '../../api/cluster/conditions.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
@@ -7,10 +7,10 @@ import { BRANCH_COLOURS, chainsOf } from '../../chaos/model/chain/branches.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ConditionRow, TestnetReport } from './testnet-summary.ts'
 
-/** Reasons of `Provisioned` that do not pass by themselves. */
-const failed = new Set(['Invalid', 'TooLarge', 'NameTaken'])
+/** These reasons of `Provisioned` do not go away by themselves. */
+const permanentFailures = new Set(['Invalid', 'TooLarge', 'NameTaken'])
 
-/** `heads`: with their members, if the operator reported them. */
+/** Returns the report of a Testnet. `heads` are the branches with their members, if the operator has reported them. */
 export function clusterReport(
   { metadata, spec, status = {} }: StoredTestnet,
   heads: readonly Branch[] | undefined,
@@ -76,7 +76,7 @@ export function conditionRows({ conditions = [] }: TestnetStatus): ConditionRow[
 
 function stateOf(spec: unknown, { conditions = [], nodes }: TestnetStatus): TestnetReport['state'] {
   const reason = conditions.find(({ type, status }) => type === 'Provisioned' && status === 'False')?.reason
-  if (reason !== undefined && failed.has(reason)) return 'failed'
+  if (reason !== undefined && permanentFailures.has(reason)) return 'failed'
   if ((spec as { suspend?: unknown } | undefined)?.suspend === true) return nodes?.ready ? 'stopping' : 'stopped'
   return nodes?.ready ? 'running' : 'starting'
 }

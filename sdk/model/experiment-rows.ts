@@ -1,4 +1,4 @@
-// Experiments as `trellis chaos list` shows them: the same fields on this machine and in a cluster. Pure.
+// Builds the rows of `trellis chaos list`, which have the same fields on this machine and in a cluster.
 import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/cluster/status.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
@@ -9,10 +9,12 @@ import type { PastRun } from '../run-folder/store.ts'
 
 export interface ExperimentRow {
   readonly name: string
-  /** Empty on this machine. */
+  /** This is empty on this machine. */
   readonly namespace: string
   readonly testnet: string
-  /** The phase in the status of a ChaosExperiment. On this machine it is `Running`, or the result of a past run. */
+  /**
+   * This is the phase in the status of a ChaosExperiment. On this machine it is `Running`, or the result of a past run.
+   */
   readonly phase: string
   readonly reason: string
   readonly message: string
@@ -20,11 +22,11 @@ export interface ExperimentRow {
   readonly deepestReorg: number | null
   readonly fidelity: string | null
   readonly ageMs: number
-  /** The process that runs it; null in a cluster. */
+  /** This process runs the experiment. It is null in a cluster. */
   readonly pid: number | null
-  /** The folder of a past run of this machine. */
+  /** Only a past run on this machine has a folder. */
   readonly folder?: string
-  /** The uid of an experiment in a cluster. */
+  /** Only an experiment in a cluster has a uid. */
   readonly uid?: string
 }
 
@@ -66,7 +68,7 @@ export const localRow = (
   pid,
 })
 
-/** A run that has left a folder. Its age counts from its end. */
+/** Returns the row of a past run that has a folder. Its age counts from its end. */
 export const pastRow = (
   { name, folder, endedAt }: Omit<PastRun, 'verdict'>,
   { testnet, result, reason, cause, fidelity, soak }: Verdict,
@@ -86,8 +88,8 @@ export const pastRow = (
   folder,
 })
 
-/** Running ones first, in the order of their phases; then finished ones, the newest first. */
-export function inOrder(rows: readonly ExperimentRow[]): ExperimentRow[] {
+/** Sorts the rows. Running experiments come first, by phase, and then finished ones, the newest first. */
+export function sortExperimentRows(rows: readonly ExperimentRow[]): ExperimentRow[] {
   const isOver = ({ phase }: ExperimentRow): boolean => endPhases.some(end => end === phase)
   const rank = ({ phase }: ExperimentRow): number => (experimentPhases as readonly string[]).indexOf(phase)
   return [...rows].sort((a, b) => {

@@ -1,4 +1,4 @@
-// One row per node, from the record of its process or pod and from its own status. Pure.
+// Builds one row for each node, from the record of its process or pod and from its own status.
 
 import type { NodeView, NodeViewState } from '../../api/cluster/read-api.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
@@ -6,11 +6,11 @@ import { followsChain, isTwin, TWIN_NOTE } from '../../api/testnet/roles.ts'
 import type { NodeRecord, NodeState } from '../../local/state/record.ts'
 import { reportedView, withNewestSet } from '../../testnet/state/reported-view.ts'
 
-/** The fields of the operator's read API, so that programs read both alike. */
+/** A row has the same fields as the operator's read API, so that programs can read both alike. */
 export interface NodeRow extends Omit<NodeView, 'state'> {
-  /** `silent`: the process runs but does not answer. */
+  /** `silent` means that the process runs but does not answer. */
   readonly state: NodeState | NodeViewState
-  /** Null in a cluster. */
+  /** This is null in a cluster. */
   readonly pid: number | null
 }
 
@@ -21,16 +21,16 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
     // The record may lag behind the node's own status.
     const trouble = status?.storeFailure ?? status?.problem
     const isUnable = node.state === 'ready' && trouble !== undefined
+    const isSilent = node.state === 'ready' && status === undefined && followsChain(node)
+    let state: NodeRow['state'] = node.state
+    if (isUnable) state = 'unable'
+    else if (isSilent) state = 'silent'
     return {
       name: node.name,
       role: node.role,
       group: node.group,
       region: node.region,
-      state: isUnable
-        ? 'unable'
-        : node.state === 'ready' && status === undefined && followsChain(node)
-          ? 'silent'
-          : node.state,
+      state,
       ...reportedView(status, newest),
       restarts: node.restarts,
       peerId: node.peerId,

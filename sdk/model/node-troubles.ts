@@ -1,4 +1,4 @@
-// Messages about nodes on this machine that cannot run, and how to restart them. Pure.
+// Formats messages about nodes on this machine that cannot run, and how to restart them.
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { restartAdvice } from '../../local/advice.ts'
@@ -13,15 +13,17 @@ interface NodeState {
   readonly reason?: string | undefined
 }
 
-/** One sentence for each reason, for at most five, and the number of the other nodes. */
+/**
+ * Returns one sentence for each reason why nodes cannot run. After five reasons, it only counts the remaining nodes.
+ */
 export function nodeTroubles(testnet: string, nodes: readonly NodeState[], lacksRestart = false): string[] {
-  // Reasons contain the folder of the node.
+  // A reason may contain the node's folder, so the name is masked before reasons are compared.
   const byReason = Map.groupBy(nodes.filter(cannotRun), ({ name, reason = '' }) => reason.replaceAll(name, 'NODE'))
-  const all = [...byReason].map(([reason, its]) => {
-    const [first] = its
-    const node = its.length === 1 && first ? first : { name: 'NODE', reason }
+  const all = [...byReason].map(([reason, members]) => {
+    const [first] = members
+    const node = members.length === 1 && first ? first : { name: 'NODE', reason }
     const advice = lacksRestart ? ATTACHED_ADVICE : restartAdvice(testnet, node.name, reason)
-    return `${listed(its.map(({ name }) => name))} cannot run: ${node.reason || 'no reason given'}; ${advice}`
+    return `${listed(members.map(({ name }) => name))} cannot run: ${node.reason || 'no reason given'}; ${advice}`
   })
   const rest = [...byReason.values()].slice(MAX_SHOWN).flat().length
   const shown = all.slice(0, MAX_SHOWN)

@@ -1,7 +1,7 @@
-// The phases of a run as people read them.
+// Gives each phase of a run the label that users see.
 import type { RunProgress } from '../../chaos/progress/progress.ts'
 
-export const phases: Readonly<Record<RunProgress['phase'], string>> = {
+export const phaseLabels: Readonly<Record<RunProgress['phase'], string>> = {
   preflight: 'checking',
   'steady-state': 'steady state',
   inject: 'fault',

@@ -1,4 +1,4 @@
-// The runs of a schedule, of repeats or of a matrix, as `trellis chaos list NAME` shows them. Pure.
+// Builds the rows of `trellis chaos list NAME`: the runs of a schedule, of repetitions or of variations.
 import { isDeepStrictEqual } from 'node:util'
 import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
@@ -6,23 +6,26 @@ import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts
 import { clusterRow, type ExperimentRow } from './experiment-rows.ts'
 
 export interface HistoryRow extends ExperimentRow {
-  /** When the run was created, as in its metadata. */
+  /** This is the time of creation from the run's metadata. */
   readonly createdAt: string
-  /** `healTime` in milliseconds; null when the network did not heal, or that was not measured. */
+  /** This is `healTime` in milliseconds. It is null if the network did not heal, or that was not measured. */
   readonly healMs: number | null
-  /** The finding that decided a run that has not passed, and why. */
+  /** For a run that has not passed, this names the deciding finding and the cause. */
   readonly cause: ExperimentStatus['cause']
-  /** Its values in a matrix; null without one. */
+  /** These are the run's values of the varied fields. It is null without variations. */
   readonly values: string | null
-  /** True when its spec differs from that of the row before in more than the seed, so that their figures may not compare. */
+  /**
+   * Whether the spec differs from the previous row's in more than the seed, so that their figures may not be
+   * comparable.
+   */
   readonly specChanged: boolean
 }
 
-/** Of a deleted experiment only the testnet is known. */
+/** Tells whether the spec is known. Of a deleted experiment, only the testnet is. */
 const hasSpec = ({ spec }: StoredExperiment): boolean => 'faults' in ((spec ?? {}) as object)
 const withoutSeed = ({ spec }: StoredExperiment): object => ({ ...(spec as object), seed: undefined })
 
-/** `runs`: the oldest first. `now`: milliseconds since the epoch. */
+/** Returns a row for each run. `runs` has the oldest first, and `now` is in epoch milliseconds. */
 export const historyRows = (runs: readonly StoredExperiment[], now: number): HistoryRow[] =>
   runs.map((run, index) => {
     const before = runs[index - 1]

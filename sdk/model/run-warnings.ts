@@ -1,13 +1,13 @@
-// The warnings of an experiment's runs, such as why one may prove nothing. Pure.
+// Collects the warnings of an experiment's runs, such as why one may prove nothing.
 import type { Warning } from '../../chaos/experiment/plan.ts'
 import type { PlannedRun } from '../experiment-plan.ts'
 
 export interface RunWarning extends Warning {
-  /** Numbers of the runs that have it; empty when all have. */
+  /** These are the numbers of the runs with this warning. The list is empty if all runs have it. */
   readonly runs: readonly number[]
 }
 
-/** The warnings of all runs, without repeats. */
+/** Returns the warnings of all runs, without repeats. */
 export function runWarnings(runs: readonly PlannedRun[]): RunWarning[] {
   const found = new Map<string, { readonly warning: Warning; readonly runs: number[] }>()
   for (const [index, { plan }] of runs.entries())

@@ -1,4 +1,4 @@
-// The progress lines while a testnet starts and ends. Pure.
+// Formats the progress lines while a testnet starts and stops.
 
 import { isService } from '../../api/testnet/roles.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -22,8 +22,8 @@ const stateTexts: Partial<Record<NodeState, string>> = {
 }
 
 /**
- * `5/8 nodes ready, waiting for miner-3: starting`. It gives no reasons, because the error will have them in full. It is undefined once
- * all nodes are ready, which `readyLine` says.
+ * Returns a line such as `5/8 nodes ready, waiting for miner-3: starting`. It gives no reasons, because the error will
+ * have them in full. Returns undefined once all nodes are ready, which `readyLine` then reports.
  */
 export function startLine(record: TestnetRecord): string | undefined {
   const nodes = requiredNodes(record)
@@ -32,15 +32,16 @@ export function startLine(record: TestnetRecord): string | undefined {
   const unable = nodes.filter(cannotRun).map(node => node.name)
   const waiting = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
   const line = `${ready}/${counted.length} nodes ready${unable.length > 0 ? `, cannot run: ${listed(unable)}` : ''}`
-  if (waiting.length === 0) return unable.length > 0 ? line : undefined
-  const { state } = waiting.find(node => node.state === 'waiting') ?? waiting[0]!
+  const [firstWaiting] = waiting
+  if (!firstWaiting) return unable.length > 0 ? line : undefined
+  const { state } = waiting.find(node => node.state === 'waiting') ?? firstWaiting
   const names = waiting.flatMap(node => (node.state === state ? node.name : []))
   const text =
     hasAttachedNodes(record) && ['stopped', 'starting'].includes(state) ? 'attaching' : (stateTexts[state] ?? state)
   return `${line}, waiting for ${listed(names)}: ${text}`
 }
 
-/** `net: 4 nodes and 1 service ready` */
+/** Returns a line such as `net: 4 nodes and 1 service ready`. */
 export function readyLine(record: TestnetRecord): string {
   const started = requiredNodes(record)
   const services = started.filter(isService).length

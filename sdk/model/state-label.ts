@@ -1,4 +1,4 @@
-// The state of a node as a glyph, a colour and a word.
+// Shows the state of a node as a glyph, a colour and a word.
 import { glyphs, type Style } from '../../foundation/text/theme.ts'
 import type { NodeRow } from './node-rows.ts'
 
@@ -18,14 +18,14 @@ const marks: Readonly<Record<NodeRow['state'], readonly [string, Style]>> = {
 }
 
 export interface StateLabel {
-  /** Distinguishes states without colour. */
+  /** The glyph tells states apart without colour. */
   readonly glyph: string
   readonly tone: Style
   readonly text: string
   readonly reason: string
 }
 
-/** A node's state for display. A node that joins later shows when, instead. */
+/** Returns the label of a node's state. For a node that joins later, the text says when it joins. */
 export function stateLabel({ state, reason }: Pick<NodeRow, 'state' | 'reason'>): StateLabel {
   const [glyph, tone] = marks[state]
   return state === 'not-joined' ? { glyph, tone, text: reason, reason: '' } : { glyph, tone, text: state, reason }

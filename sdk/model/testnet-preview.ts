@@ -1,4 +1,4 @@
-// What `up` would create, without keys. Pure.
+// Describes what `up` would create, for `trellis plan`. The preview has no keys.
 
 import { openLink } from '../../api/control/link.ts'
 import { possibleChanges, type ValidatorChange } from '../../api/experiment/validator-changes.ts'
@@ -18,9 +18,9 @@ export interface PlannedNode {
   readonly host: string
   readonly p2p: number
   readonly http: number
-  /** For a node that already runs: its URL without the path and the credentials, and the names of its commands. */
+  /** An attached node has its URL here, without the path and the credentials, and the names of its commands. */
   readonly attached?: { readonly origin: string; readonly commands: readonly string[] }
-  /** For a selected node: its container, service or pod, the port of its API there, and whether Trellis starts it. */
+  /** A selected node has its container, service or pod here, the port of its API, and whether Trellis starts it. */
   readonly selected?: { readonly source: string; readonly port: number; readonly isSupervised: boolean }
 }
 
@@ -28,7 +28,7 @@ export interface TestnetPreview {
   readonly testnet: string
   readonly chain: {
     readonly blockIntervalMs: number
-    /** Present when the file has no interval, so that `blockIntervalMs` is only the default. */
+    /** This is present if the file has no interval, so that `blockIntervalMs` is only the default. */
     readonly isIntervalMeasured?: true
     readonly finality: FinalityKind
     readonly checkpointInterval: number
@@ -36,20 +36,23 @@ export interface TestnetPreview {
     readonly genesisTime: string
     readonly validators: number
     readonly accounts: number
-    /** Absent without any entry. */
+    /** This is absent if the calendar has no entry. */
     readonly calendar?: readonly CalendarEntry[]
-    /** What the fault `validator` can ask of any node; absent if nothing. */
+    /** These are the changes that the fault `validator` can make. It is absent if there are none. */
     readonly validatorChanges?: readonly ValidatorChange[]
     readonly releases?: ReleaseFacts
   }
-  /** The promises of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
+  /**
+   * The clients of other projects have their own accounts and rules, and so declare promises. This is absent for the
+   * built-in node.
+   */
   readonly promises?: ChainPromises
   readonly nodes: readonly PlannedNode[]
-  /** The image of each group and service, if they run in containers. */
+  /** Gives the image of each group and service, if they run in containers. */
   readonly images?: Readonly<Record<string, string | undefined>>
-  /** Every ordered pair of regions that have nodes. */
+  /** There is one link for every ordered pair of regions that have nodes. */
   readonly links: readonly RegionLink[]
-  /** What each run of a Compose project starts, copies, mounts and occupies. */
+  /** Lists what each run of a Compose project starts, copies, mounts and occupies. */
   readonly compose?: Readonly<Record<string, readonly string[]>> | undefined
 }
 

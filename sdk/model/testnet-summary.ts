@@ -1,4 +1,4 @@
-// A testnet as `trellis status` shows it. Pure.
+// Describes a testnet as `trellis status` shows it.
 
 import type { Branch } from '../../api/observing/branch.ts'
 import { followsChain, isService } from '../../api/testnet/roles.ts'
@@ -10,30 +10,33 @@ import type { Observation } from '../../testnet/state/convergence.ts'
 import { followers, statusBranches } from '../../testnet/state/head-groups.ts'
 import type { NodeRow } from './node-rows.ts'
 
-/** Without the operator, a cluster gives only the number of its nodes: `members` is then empty, and the name is `?`. */
+/**
+ * Describes one branch. Without the operator, a cluster gives only the number of its nodes, so `members` is empty and
+ * the name is `?`.
+ */
 export interface HeadSummary extends Branch {
-  /** How many nodes follow it. */
+  /** This many nodes follow the branch. */
   readonly count: number
 }
 
 export interface TestnetSummary {
   readonly name: string
-  /** Empty on this machine. */
+  /** This is empty on this machine. */
   readonly namespace: string
-  /** The record's phase, or `dead` when its supervisor is gone. */
+  /** This is the phase in the testnet's record, or `dead` if its supervisor is gone. */
   readonly state: TestnetRecord['phase'] | 'dead'
-  /** How many have joined, without twins and services. */
+  /** This many nodes have joined, not counting twins and services. */
   readonly nodes: number
   readonly ready: number
   readonly heads: readonly HeadSummary[]
-  /** Number of chains; more than one is a split. */
+  /** This is the number of different chains. More than one means a split. */
   readonly headCount: number
   readonly height: { readonly min: number; readonly max: number } | null
   readonly finalized: number | null
-  /** Null when unknown. */
+  /** This is null if it is unknown. */
   readonly restarts: number | null
   readonly ageMs: number
-  /** Its folder, or the context of its cluster. */
+  /** This is the testnet's folder, or the context of its cluster. */
   readonly place: string
   readonly file: string
 }
@@ -41,14 +44,14 @@ export interface TestnetSummary {
 export interface ConditionRow {
   readonly name: string
   readonly holds: boolean
-  /** One word for programs. */
+  /** This is the reason as one word, for programs. */
   readonly code: string
-  /** What holds, or what is missing. */
+  /** Says what holds, or what is missing. */
   readonly reason: string
 }
 
 export interface TestnetReport extends TestnetSummary {
-  /** Empty in lists of several testnets. */
+  /** This is empty in a list of several testnets. */
   readonly conditions: readonly ConditionRow[]
 }
 
@@ -61,8 +64,8 @@ export const serviceConditions = (rows: readonly NodeRow[]): ConditionRow[] =>
     reason: `${state}${restarts > 0 ? `, after ${plural(restarts, 'restart')}` : ''}${reason && `: ${reason}`}`,
   }))
 
-/** `names`: of the rounds before. */
-export function summarize(
+/** Summarizes a testnet on this machine. Pass the same `names` in each round, so that branches keep their names. */
+export function summarizeTestnet(
   {
     name,
     folder,

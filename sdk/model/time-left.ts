@@ -1,11 +1,12 @@
-// The countdown of a fault, as every screen words it. Pure.
+// Formats the countdown of a fault, in the same words for every screen.
 import type { FaultProgress } from '../../chaos/progress/progress.ts'
 
 type Countdown = Pick<FaultProgress, 'until' | 'mayEndEarly'>
 
 /**
- * Returns `12 s left` for a fault that takes all of its time. It is empty for any other fault, and after the end: a time limit is
- * seldom reached, so a countdown to it would mislead. For the same reason no phase has one.
+ * Returns a text such as `12 s left` for a fault that lasts its whole time. It is empty after the end, and for a fault
+ * that may end early. Such a fault seldom reaches its time limit, so a countdown would mislead. For the same reason,
+ * phases have no countdown.
  */
 export function timeLeftText({ until, mayEndEarly }: Countdown, now: number): string {
   const seconds = Math.ceil(((until ?? now) - now) / 1_000)

@@ -1,4 +1,5 @@
-// The fields of a file that have no effect outside a cluster. One file must run in every world, so they are reported, and not refused.
+// Finds the fields of a file that have no effect outside a cluster. One file must run in every world, so these fields
+// get a warning and are not refused.
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { listed } from '../../foundation/text/listed.ts'
@@ -8,7 +9,7 @@ const inLayers = (...fields: string[]): string[] =>
 
 const ofCluster = [...inLayers('pod.*', 'storage', 'resources.requests', 'expose'), 'chaos.runnerPod', 'bridges.image']
 
-/** Paths below `spec`, without indexes. A `*` stands for every field. */
+/** These are paths below `spec`, without indexes. A `*` stands for every field. */
 const unusedBy = {
   processes: [...ofCluster, 'groups.client.dataPaths'],
   containers: [...ofCluster, ...inLayers('pod.securityContext.*', 'pod.env.valueFrom')],

@@ -1,6 +1,6 @@
 /** A value for stdout, and notes for stderr. */
 export interface WithNotes<T> {
   readonly value: T
-  /** Sentences: what is wrong, and the fix. */
+  /** Each note is a sentence that says what is wrong, and how to fix it. */
   readonly notes: readonly string[]
 }

@@ -1,45 +1,45 @@
-// The testnets that failed runs have saved, and the bound on their size and age (ADR 151). They contain keys, so they are not in
+// The testnets that failed runs have saved, and the bound on their size and age (ADR 15). They contain keys, so they are not in
 // the folders of the runs, which people share and CI systems upload.
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { memoryBytes } from '../../api/values/quantity.ts'
-import { FAILURE_DATA_DAYS } from '../../chaos/report/scene.ts'
+import { FAILURE_DATA_DAYS } from '../../chaos/report/evidence/scene.ts'
 import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { UsageError } from '../errors.ts'
 import { datedRunName } from './store.ts'
 
 export const FAILURE_DATA_VARIABLE = 'TRELLIS_FAILURE_DATA'
-const USUAL_BOUND = '4Gi'
+const DEFAULT_BOUND = '4Gi'
 const MAX_AGE_MS = FAILURE_DATA_DAYS * 24 * 3_600_000
-/** A file that has not grown for so long has lost the process that wrote it. */
+/** A file that has not grown for this long has lost the process that was writing it. */
 const WRITING_MS = 3_600_000
 
-/** A spare file is that of a search's trial which has no folder, or not yet. */
+/** A spare file belongs to a trial of a search that has no folder, or none yet. */
 const ENDINGS = { kept: '.tgz', spare: '.tgz.spare', writing: '.tgz.writing' }
 const withEnding = (file: string, ending: keyof typeof ENDINGS): string => file.replace(/\.tgz$/, ENDINGS[ending])
 
 export interface FailureStore {
   readonly root: string
-  /** The limit of one failure's data, and of all files together. With 0, nothing is saved. */
+  /** This limits the data of one failure, and also all files together. With 0, nothing is saved. */
   readonly maxBytes: number
 }
 
 /** Returns the store of this machine. @throws UsageError when its variable is no size */
 export function failureStoreOf(env: NodeJS.ProcessEnv): FailureStore {
-  const bound = env[FAILURE_DATA_VARIABLE] || USUAL_BOUND
+  const bound = env[FAILURE_DATA_VARIABLE] || DEFAULT_BOUND
   try {
     return { root: join(rootOfStateFolders(env), '.failures'), maxBytes: memoryBytes(bound) }
   } catch {
-    const fix = `write one such as ${USUAL_BOUND}, or 0 to keep no data`
+    const fix = `write one such as ${DEFAULT_BOUND}, or 0 to keep no data`
     throw new UsageError(`${FAILURE_DATA_VARIABLE} is ${bound}, which is no size`, fix, 'invalid-input')
   }
 }
 
 /**
- * Has `write` make a new file, and returns its path. A spare one has that path only after `keepFailureData`.
- * @throws what `write` throws, or the system's error, and then leaves no file
+ * Calls `write` to create a new file, and returns its path. A spare file gets that path only through `keepFailureData`.
+ * @throws whatever `write` throws, or the system's error; no file is left in that case
  */
 export async function addFailureData(
   store: FailureStore,
@@ -63,13 +63,13 @@ export async function addFailureData(
   return file
 }
 
-/** Gives a spare file its path, and returns whether the data still exist. */
+/** Turns a spare file into a kept one. Returns whether the data still exists. */
 export function keepFailureData(file: string): boolean {
   renameIfThere(withEnding(file, 'spare'), file)
   return existsSync(file)
 }
 
-/** Makes the file a spare one again, so that it is the first to go. */
+/** Makes the file a spare one again, so that it is the first to be deleted. */
 export const releaseFailureData = (file: string): void => renameIfThere(file, withEnding(file, 'spare'))
 
 /** Deletes the file if it is a spare one. */
@@ -84,8 +84,8 @@ function renameIfThere(from: string, to: string): void {
 }
 
 /**
- * Deletes the files that are too old. To make room for `added`, it also deletes those beyond the size: spare ones first, and the
- * oldest first. Other processes may do the same.
+ * Deletes the files that are too old. To make room for `added`, it also deletes files beyond the size limit: spare ones
+ * first, and the oldest first. Other processes may be pruning at the same time.
  */
 export function pruneFailureData({ root, maxBytes }: FailureStore, now: number, added?: string): void {
   const files = (existsSync(root) ? readdirSync(root) : []).flatMap(name => {
@@ -102,7 +102,8 @@ export function pruneFailureData({ root, maxBytes }: FailureStore, now: number, 
     }
     total += bytes
     if (path === added) continue
-    // An earlier run may have had a higher limit, and a run that saves nothing must not cost its data.
+    // The size limit applies only when a file is added. An earlier run may have had a higher limit, and a run that
+    // saves nothing must not delete its data.
     if (ageMs > MAX_AGE_MS || (added !== undefined && total > maxBytes)) rmSync(path, { force: true })
   }
 }

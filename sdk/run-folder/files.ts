@@ -1,4 +1,4 @@
-// The files in the folder of a run (docs/guides/reports.md). A find of a search has the same.
+// Writes and reads the files in the folder of a run (docs/guides/reports.md). A find of a search has the same files.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -12,12 +12,12 @@ import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { coverageOfAll } from '../../chaos/model/run-coverage.ts'
+import type { ShownScene } from '../../chaos/report/evidence/scene.ts'
+import { verdictJson } from '../../chaos/report/formats/json.ts'
+import { lcovOf } from '../../chaos/report/formats/lcov.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { soakHtml } from '../../chaos/report/html/soak-page.ts'
-import { verdictJson } from '../../chaos/report/json.ts'
-import { lcovOf } from '../../chaos/report/lcov.ts'
-import type { ShownScene } from '../../chaos/report/scene.ts'
-import { verdictText } from '../../chaos/report/text.ts'
+import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import { PROGRAM } from '../program-names.ts'
 import { readRun, writeRun } from '../recorded-run.ts'
@@ -31,51 +31,51 @@ export const runFiles = {
   record: 'run.json',
   logs: 'logs',
   threads: 'threads',
-  /** A soak has this in place of a journal: the folders of its latest rounds. */
+  /** A soak test has the folders of its latest rounds here, in place of a journal. */
   rounds: 'rounds',
-  /** It has the path of the file with the data of the nodes. */
+  /** This file holds the path of the saved node data. */
   dataPath: 'data-path.txt',
-  /** What has run of the clients' code. A search has one for all its runs too. */
+  /** This file says which of the clients' code has run. A search also has one for all its runs. */
   coverage: 'coverage.lcov',
   report: 'report.html',
   text: 'verdict.txt',
   verdict: 'verdict.json',
 } as const
 
-/** The files from which a record can be read. */
+/** A record can be read from either of these files. */
 export const recordFiles: readonly string[] = [runFiles.journal, runFiles.record]
 
 /** A result that has one of these can be shown. */
 export const evidenceFiles: readonly string[] = [...recordFiles, runFiles.rounds]
 
-/** The longest journal that is held as text until it gets a folder. A longer one is replaced by its record. */
+/** A journal up to this size is held as text until it gets a folder. For a longer one, the record is stored instead. */
 export const MAX_CARRIED_JOURNAL = 128 * 1_024 ** 2
 
-/** What a run has shown. */
+/** Holds the verdict of a run and the evidence for it. */
 export interface RunEvidence {
   readonly verdict: Verdict
-  /** Absent when the run was lost, or a node ended the simulation. */
+  /** This is absent if the run was lost, or if a node ended the simulation. */
   readonly record?: RunRecord | undefined
-  /** The text of its journal, where that has yet to be put into a folder. */
+  /** This is the text of the journal, if that has not been written into a folder yet. */
   readonly journal?: string | undefined
-  /** The lines of all nodes. A run that has passed has them only on request. */
+  /** These are the log lines of all nodes. A run that has passed has them only on request. */
   readonly logs?: readonly LogLine[] | undefined
-  /** What the threads of the nodes were doing after a hang. */
+  /** These stacks show what the threads of the nodes were doing after a hang. */
   readonly threads?: readonly ThreadDump[] | undefined
-  /** The absolute path of the testnet that was saved at a failure (failure-data.ts). */
+  /** This is the absolute path of the node data that was saved at a failure (failure-data.ts). */
   readonly dataFile?: string | undefined
 }
 
-/** What a failure keeps of the nodes besides their logs. */
+/** The scene of a failure is what Trellis keeps of the nodes besides their logs: their stacks and their data. */
 export type FailureScene = Pick<RunEvidence, 'threads' | 'dataFile'>
 
-/** Returns the scene for a report. `command` writes a command of Trellis with these words. */
+/** Prepares the scene for a report. `command` formats a Trellis command with the given words. */
 export const shownScene = (
   { threads, dataFile }: FailureScene,
   command = (...words: string[]): string => shellLine(PROGRAM, ...words),
 ): ShownScene => ({ threads, restore: dataFile && command('up', '--from', dataFile) })
 
-/** Writes the files that were run and the journal, which are known before the judge begins. @throws the system's error */
+/** Writes the input files and the journal, which are known before the judge begins. @throws the system's error */
 export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
@@ -105,19 +105,22 @@ export function writeEvidence(folder: string, evidence: RunEvidence): void {
       join(folder, runFiles.text),
       verdictText(verdict, { color: false, verbose: true, record, logs, ...scene }),
     )
-    // Another process may be reading the verdict so far of a soak.
+    // The file is replaced atomically, because another process may be reading a soak test's verdict so far.
     const draft = join(folder, `.${runFiles.verdict}`)
     writeFileSync(draft, verdictJson(verdict))
     renameSync(draft, join(folder, runFiles.verdict))
   }
 }
 
-/** Writes nothing unless Trellis has seen inside a client. @throws the system's error */
+/** Writes the coverage file, unless no client's coverage was measured. @throws the system's error */
 export function writeCoverage(folder: string, coverage: Coverage | undefined): void {
   if (coverage?.programs.length) writeFileSync(join(folder, runFiles.coverage), lcovOf(coverage))
 }
 
-/** The file of `hub/validator-0`, a node of another testnet, begins with `hub+validator-0`. */
+/**
+ * Returns the file name for a node. That of `hub/validator-0`, a node of another testnet, begins with
+ * `hub+validator-0`.
+ */
 const fileOfNode = (node: string, ending: string): string => `${node.replaceAll('/', '+')}${ending}`
 
 /** Returns the text of each node in a folder, which need not exist. */
@@ -133,7 +136,7 @@ export function writeLogs(folder: string, logs: readonly LogLine[]): void {
     writeFileSync(join(folder, runFiles.logs, fileOfNode(node, '.log')), formatLog(lines))
 }
 
-/** The fields by which runs are listed and pruned. */
+/** Runs are listed and pruned by these fields. */
 const storedVerdictSchema = z.looseObject({
   experiment: z.string(),
   testnet: z.string(),
@@ -160,7 +163,7 @@ export function readRunLogs(folder: string): LogLine[] {
     .sort((a, b) => a.at - b.at)
 }
 
-/** Returns the scene in a folder. It names the data of the nodes only as long as those exist. */
+/** Returns the scene that a folder holds. It names the node data only as long as that file exists. */
 export function readRunScene(folder: string): FailureScene {
   const threads = readNodeFiles(join(folder, runFiles.threads), '.txt')
   const pathFile = join(folder, runFiles.dataPath)

@@ -1,4 +1,5 @@
-// Keeps the evidence of one run: it removes the secrets, collects the logs and the scene of a failure, and fills the run's folder.
+// Keeps the evidence of one run. It removes the secrets, collects the logs and the scene of a failure (the nodes'
+// stacks and data), and fills the run's folder.
 
 import { appendFileSync, closeSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,18 +29,21 @@ import { keysOfTestnet, RunSecrets } from './secrets.ts'
 import { createRunFolder, pruneRunFolders } from './store.ts'
 
 export interface KeptEvidence extends RunEvidence {
-  /** The absolute path of the run's folder; absent when it has none, or that could not be written. */
+  /** This is the absolute path of the run's folder. It is absent if the run has none, or it could not be written. */
   readonly folder?: string | undefined
 }
 
-/** No method throws, because a full disk or a log that cannot be read must not cost the verdict. */
+/**
+ * Fills the folder of one run. No method throws, so that the verdict is shown even if the disk is full or a log cannot
+ * be read.
+ */
 export class EvidenceKeeper {
-  /** The record without secrets. */
+  /** This is the record without secrets. */
   record: RunRecord | undefined
   readonly #root: string
   readonly #request: RunRequest
   readonly #progress: StepListener
-  /** Undefined for a simulation, which has neither tokens nor commands, and whose keys open nothing. */
+  /** This is undefined for a simulation, which has no tokens or commands, and whose keys give access to nothing. */
   #secrets: RunSecrets | undefined
   #recording: Partial<Recording> = {}
   /** Whether the journal was written into the folder as the run went. */
@@ -86,13 +90,13 @@ export class EvidenceKeeper {
     })
     return text => {
       const file = this.#journalFile
-      // With a line after a torn one, the journal could not be read.
+      // After a failed write the journal is closed, because a line after a torn one would make it unreadable.
       if (file !== undefined && !this.#attempt('the journal stops here', () => appendFileSync(file, text)))
         this.closeJournal()
     }
   }
 
-  /** Takes what the run has left. */
+  /** Takes the recording of the finished run, and removes the secrets from its record. */
   take(recording: Recording): void {
     const { record, reported } = recording
     this.closeJournal()
@@ -131,7 +135,10 @@ export class EvidenceKeeper {
     return this.#secrets
   }
 
-  /** A second call writes the files again, because the faults of a script are known only at its end. */
+  /**
+   * Writes the input files and the journal. A second call writes them again, because the faults of a script are known
+   * only at its end.
+   */
   #writeRecording(): void {
     this.#attempt('the folder of the run cannot be written', () => {
       const { testnet, experiment, repeatedBy } = this.#request
@@ -181,7 +188,10 @@ export class EvidenceKeeper {
     return this.#logs
   }
 
-  /** The data come first, because they change. The threads come last, because a node may log them, and may end for that. */
+  /**
+   * Collects the scene. The data comes first, because it keeps changing. The stacks come last, because a node may write
+   * them to its log, and may be ended to get them.
+   */
   async #takeScene(verdict: Verdict): Promise<FailureScene> {
     const { saveData, threads } = this.#recording
     const dataFile = await saveData?.().catch(error => {
@@ -227,14 +237,14 @@ export class EvidenceKeeper {
 
 function withoutSecrets(entry: JournalEntry, secrets: RunSecrets): JournalEntry {
   if (entry.kind === 'other') return { ...entry, entry: withoutSecrets(entry.entry, secrets) as typeof entry.entry }
-  // The judge compares the names of its testnets.
+  // A route stays as it is, because the judge compares the names of its testnets.
   if (entry.kind === 'route') return entry
   if (entry.kind === 'block-reading') return { ...entry, reading: secrets.reading(entry.reading) }
   if (entry.kind === 'run') return { ...entry, record: secrets.recorded(entry.record) }
   return entry.kind === 'facts' ? { ...entry, facts: secrets.recorded(entry.facts) } : secrets.recorded(entry)
 }
 
-/** Returns the files that repeat a run. The seed of a simulation goes into them. */
+/** Returns the documents that repeat a run. They include the seed of a simulation. */
 function documentsOf(
   { testnet, seed = seedOf(testnet), ...request }: RunRequest,
   experiment = request.experiment,

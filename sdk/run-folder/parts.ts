@@ -1,9 +1,11 @@
+// Packs and unpacks the parts of a run's folder for the store of results. A part is one file or subfolder, as an
+// archive.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, extract, type ReadEntry } from 'tar'
 import { RESULT_PART } from '../../operator/results/protocol.ts'
 
-/** The size of the largest journal. */
+/** This is the size of the largest journal. */
 const MAX_UNPACKED_BYTES = 2 * 1024 ** 3
 const MAX_UNPACKED_FILES = 10_000
 
@@ -15,7 +17,10 @@ export function packPart(folder: string, part: string, file: string): void {
   create({ cwd: folder, file, gzip: true, portable: true, sync: true }, [part])
 }
 
-/** Replaces the part in the folder. It takes only files and folders below that name. @throws Error when it is damaged or too large */
+/**
+ * Replaces the part in the folder. It accepts only files and folders below the part's name.
+ * @throws Error if the archive is damaged or too large
+ */
 export async function unpackPart(folder: string, part: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   rmSync(join(folder, part), { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
@@ -28,7 +33,7 @@ export async function unpackPart(folder: string, part: string, archive: AsyncIte
     files++
     return fits() && (type === 'File' || type === 'Directory') && path.split('/')[0] === part
   }
-  // The asynchronous form reports its end before the files are written.
+  // Extraction is synchronous, because the asynchronous form reports its end before the files are written.
   const unpack = extract({ cwd: folder, sync: true, strict: true, preserveOwner: false, filter })
   let failure: unknown
   unpack.on('error', error => {

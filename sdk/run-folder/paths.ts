@@ -1,11 +1,12 @@
-// Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
+// Rewrites the paths in a testnet or an experiment that is written to another folder. They are relative to the
+// document's file.
 
 import { isAbsolute, relative, resolve } from 'node:path'
 import { validatorChanges } from '../../api/experiment/validator-changes.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { isRelativeWord } from '../../local/start/relative-words.ts'
 
-/** The folders of the user's files. */
+/** Holds the folders of the user's original files. */
 export interface Origins {
   readonly testnet: string
   readonly experiment: string
@@ -26,14 +27,17 @@ const COMMAND_FIELDS = [
   ...validatorChanges,
 ]
 
-/** Returns the candidate with each relative path of a command or a file resolved, and then written by `write` (rules: sdk/local/programs.ts). */
+/**
+ * Resolves each relative path of a command or a file in the candidate, and replaces it with the result of `write`. The
+ * rules for what counts as a path are those of sdk/local/programs.ts.
+ */
 export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {
   const moved = (value: unknown, from: string, field = '', isProgram = true): unknown => {
     const isCommand = COMMAND_FIELDS.includes(field)
     if (Array.isArray(value)) return value.map((item, index) => moved(item, from, field, index === 0))
     if (typeof value === 'object' && value !== null) {
       if (field === 'scripts' && 'path' in value) return { ...value, path: write(resolve(from, `${value.path}`)) }
-      // Their keys are the user's, and their values are no commands.
+      // In these fields the user chooses the keys, and the values are not commands.
       if (['env', 'files', 'endpoints', 'ports', 'compare', 'metadata', 'pod', 'drafts', 'generator'].includes(field))
         return value
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))

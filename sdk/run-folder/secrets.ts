@@ -1,4 +1,4 @@
-// Keeps tokens, keys and the user's secrets out of all that a run leaves. Pure.
+// Keeps tokens, keys and the user's secrets out of everything that a run writes.
 
 import type { LogLine } from '../../api/observing/log-line.ts'
 import { seedOf, type Testnet } from '../../api/testnet/testnet.ts'
@@ -12,14 +12,17 @@ import { replaceSecrets, secretsIn } from '../../foundation/secrets/secret-field
 import { clientKeysOf } from '../../testnet/configs/placeholders.ts'
 import { expand } from '../../testnet/expand.ts'
 
-/** A shorter seed can be guessed. It stays, so that the files repeat the run. */
+/** A shorter seed can be guessed anyway. It is kept, so that the files can repeat the run. */
 const MIN_SECRET_SEED_CHARS = 16
 /** A shorter secret would be found in many words. */
 const MIN_NUMBERED_CHARS = 6
-/** No text for people in a record has a lower limit on its length. */
+/** Every free-text field of a record allows at least this many characters. */
 const MIN_TEXT_LIMIT = 200
 
-/** The fields of records and verdicts that hold names, hashes, public keys and fixed words. The judge compares them. */
+/**
+ * These fields of records and verdicts hold names, hashes, public keys and fixed words. They are never redacted,
+ * because the judge compares them.
+ */
 const structuralFields: ReadonlySet<string> = new Set([
   'name',
   'node',
@@ -72,17 +75,20 @@ export function keysOfTestnet(testnet: Testnet): string[] {
   ]
 }
 
-/** Returns the seed, or nothing if it is short or the name gives it away. */
+/** Returns the seed if it is a secret. Returns an empty text if it is short, or if the testnet's name gives it away. */
 export function secretSeedOf({ metadata, spec }: Candidate['testnet']): string {
   const seed = String(spec.seed ?? '')
   return seed.length < MIN_SECRET_SEED_CHARS || metadata.name.startsWith(seed) ? '' : seed
 }
 
-/** Returns the functions that put numbers in place of the secrets of `files` in any plain data, and the secrets back. */
+/**
+ * Returns two functions for plain data. `hide` replaces the secrets of `files` with numbers, and `restore` puts them
+ * back.
+ */
 export function numberedSecrets(files: unknown) {
   const secrets = secretsIn(files)
   const names = namesIn(files).join('\n')
-  // Lists of searches read the names in the state without restoring it.
+  // Names are never hidden, because lists of searches read them from the state without restoring it.
   const isHidden = (text: string): boolean => text.length >= MIN_NUMBERED_CHARS && !names.includes(text)
   const replacing =
     (pattern: RegExp, by: (found: string, number: string) => string) =>
@@ -124,16 +130,19 @@ function mapTexts<T>(value: T, replace: (text: string) => string, skipped?: Read
 
 export class RunSecrets {
   readonly #redactor = new Redactor()
-  /** What every report shows anyway, one name a line. The judge draws the targets again from the experiment's seed. */
+  /**
+   * Holds the texts that every report shows anyway, one on each line. They include the experiment's seed, from which
+   * the judge draws the targets again.
+   */
   readonly #public: string
 
-  /** Learns the secrets that are written in the files that were run, and the others. */
+  /** Learns the secrets that are written in the documents, and those in `others`. */
   constructor(documents: Partial<Candidate>, others: readonly string[] = []) {
     this.#public = [...namesIn(documents), documents.experiment?.spec.seed].join('\n')
     for (const secret of [...others, ...secretsIn(documents)]) this.#learn(secret)
   }
 
-  /** Returns what the user or a world has written, without the values of secret fields and without their copies. */
+  /** Returns documents without the values of their secret fields, and without any copies of those values. */
   documents<T>(value: T): T {
     const copy = replaceSecrets(value, (text, isSuspect) => (this.#learn(text) || !isSuspect ? REDACTED : text))
     return mapTexts(copy, text => this.#redactor.text(text))
@@ -156,7 +165,7 @@ export class RunSecrets {
     return transactions ? { ...reading, transactions: this.#withSafe('failure', transactions) } : reading
   }
 
-  /** Redacts the one field that quotes a node. The others are data of the chain, which the judge replays. */
+  /** Redacts the one field that quotes a node. The other fields are chain data, which the judge replays. */
   #withSafe<Field extends string, T extends { [Name in Field]?: string }>(field: Field, items: readonly T[]): T[] {
     return items.map(item => (item[field] ? { ...item, [field]: this.#redact(item[field]) } : item))
   }
@@ -186,7 +195,7 @@ export class RunSecrets {
     })
   }
 
-  /** Returns false for a text that is public. Its copies stay, because they are the names of nodes and faults. */
+  /** Learns a secret. Returns false for a public text, which must stay because it is the name of a node or a fault. */
   #learn(text: string): boolean {
     if (this.#public.includes(text)) return false
     this.#redactor.learn(text)

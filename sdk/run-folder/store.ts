@@ -1,4 +1,4 @@
-// The folders that runs have left on this machine: their names, the list of them, and the bound on their number and size.
+// Manages the folders of runs on this machine. It names them, lists them, and limits their number and size.
 
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -8,23 +8,29 @@ import { readRunVerdict, runFiles } from './files.ts'
 
 /** Each result has its own count, so that neither passes nor interrupted runs push out a failure. */
 const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
-/** A folder without a verdict is being written for at most this long after its last entry. After that, its process was killed. */
+/**
+ * A folder without a verdict counts as being written for this long after its last entry. After that, its process is
+ * taken to be dead.
+ */
 const WRITING_MS = 3_600_000
-/** When the folders are too large, they are deleted in this order. */
+/** When the folders are too large together, they are deleted in this order. */
 const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'unjudged', 'failed'] as const
-/** When the folder was created, in UTC, and its experiment: `20260131-120041-halves`. */
+/** A folder's name is its time of creation in UTC and its experiment, such as `20260131-120041-halves`. */
 const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
 
 export interface PastRun {
   readonly name: string
   readonly folder: string
-  /** The time of the last entry of its journal, or that of the last round of a soak, in milliseconds since the epoch. */
+  /** This is the time of the journal's last entry, or of a soak test's last round, in epoch milliseconds. */
   readonly endedAt: number
-  /** Undefined while the folder is being written, and when its process was killed meanwhile. */
+  /** This is undefined while the folder is being written, and if its process was killed before the end. */
   readonly verdict: Verdict | undefined
 }
 
-/** Returns where runs leave their folders. In the state root, a name without a dot would be that of a testnet. */
+/**
+ * Returns the folder that holds the folders of runs. Its name has a dot, so that it cannot clash with a testnet in the
+ * state root.
+ */
 export const rootOfRunFolders = (env: NodeJS.ProcessEnv): string =>
   env.TRELLIS_RUNS ? resolve(env.TRELLIS_RUNS) : join(rootOfStateFolders(env), '.runs')
 
@@ -55,7 +61,10 @@ export function datedNamesIn(root: string): string[] {
     .reverse()
 }
 
-/** Returns the runs, the newest first. Whatever else is in the root is left out, also a folder that the user has renamed. */
+/**
+ * Returns the runs, the newest first. It leaves out anything else in the root, including a folder that the user has
+ * renamed.
+ */
 export function pastRuns(root: string): PastRun[] {
   return datedNamesIn(root)
     .filter(name => RUN_NAME.test(name) && existsSync(join(root, name, runFiles.experiment)))
@@ -74,14 +83,17 @@ export function pastRuns(root: string): PastRun[] {
 export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean =>
   (verdict?.experiment ?? name.replace(/^\d+-\d+-/, '')) === experiment
 
-/** Deletes the oldest folders beyond the bound, but never `own` or one that is being written. Other processes may do the same. */
-export function pruneRunFolders(root: string, own: string, now: number, kept = KEPT): void {
+/**
+ * Deletes the oldest folders beyond the limits, but never `spared` or one that is being written. Other processes may be
+ * pruning at the same time.
+ */
+export function pruneRunFolders(root: string, spared: string, now: number, kept = KEPT): void {
   const runs = pastRuns(root)
     .filter(({ verdict, endedAt }) => (verdict && !verdict.soak?.isRunning) || now - endedAt > WRITING_MS)
     .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'unjudged', bytes: bytesIn(folder) }))
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
   const remove = (run: (typeof runs)[number]): void => {
-    if (run.folder === own) return
+    if (run.folder === spared) return
     rmSync(run.folder, removalOptions)
     bytes -= run.bytes
   }

@@ -1,26 +1,33 @@
-// How many real runs go on at a time on this machine. A run mostly waits for blocks, so a light client leaves room for more of them.
+// Decides how many real runs execute at a time on this machine. A run mostly waits for blocks, so a client that needs
+// little CPU time leaves room for more runs.
 import { availableParallelism, cpus } from 'node:os'
 import { OverloadLimit } from './overload-limit.ts'
 
-/** Nodes of all testnets together for each core, until a run has shown what they need. */
+/** Until a run has shown what its nodes need, all testnets together get this many nodes for each core. */
 const NODES_PER_CORE = 6
-/** The runner and the supervisor of a testnet take about as much CPU time as so many nodes. */
+/** The runner and the supervisor of a testnet take about as much CPU time as this many nodes. */
 const OVERHEAD_NODES = 1
-/** The rest is for the moments at which testnets start. */
+/** The runs may use this share of the CPU time. The rest is a reserve for the moments at which testnets start. */
 const BUSY_SHARE = 0.85
 const MAX_JOBS_PER_CORE = 4
-/** The time between two changes of the number, so that testnets do not start together. */
+/** The number of runs changes at most this often, so that testnets do not start together. */
 const ADJUST_MS = 4_000
-/** What is left of the measurement so far after each of these intervals. It then spans about half a minute, and so some stages. */
+/**
+ * After each such interval, the measurement so far keeps this weight. It then spans about half a minute, and so several
+ * stages.
+ */
 const KEPT_SHARE = 0.85
-/** The first testnets start together, which says nothing about what a run needs afterwards. */
+/**
+ * Nothing is measured for this long, because the first testnets start together, which says nothing about what a run
+ * needs later.
+ */
 const FIRST_START_MS = 10_000
-/** What a further node may need with its sidecar. */
+/** Each further node may need this much memory with its sidecar. */
 const NODE_BYTES = 512 * 2 ** 20
 
 export interface MachineReading {
   readonly atMs: number
-  /** The CPU time of all processes of the machine so far. */
+  /** All processes of the machine have used this much CPU time so far. */
   readonly busyMs: number
   readonly freeBytes: number
 }
@@ -35,9 +42,14 @@ export class Concurrency {
   #jobs: number
   readonly #overloads = new OverloadLimit()
   #runs = 0
-  /** The size of these runs together, where the testnet as it is written counts as 1. So it does in `#jobs` and `#runMs`. */
+  /**
+   * This is the total size of the current runs. Here, in `#jobs` and in `#runMs`, the testnet as written counts as 1.
+   */
   #size = 0
-  /** The recent time of all runs together, up to `#countedAtMs`, and the CPU time of the machine meanwhile. */
+  /**
+   * These are the recent running time of all runs together, up to `#countedAtMs`, and the machine's CPU time in the
+   * same period.
+   */
   #runMs = 0
   #busyMs = 0
   #countedAtMs = 0
@@ -47,16 +59,18 @@ export class Concurrency {
   readonly #cores: number
   readonly #usual: number
 
-  /** `nodes`: of one testnet. */
+  /** `nodes` is the number of nodes in one testnet. */
   constructor(nodes: number, cores = availableParallelism()) {
     this.#nodes = nodes
     this.#cores = cores
     this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
   }
 
-  /** The number of runs that may go on now. It is lower while some have a larger testnet, and higher with a smaller one. */
+  /**
+   * Returns how many runs may execute now. It is lower while some have a larger testnet, and higher with smaller ones.
+   */
   get jobs(): number {
-    // A half is rounded down, or a run of half the size would bring a whole one with it.
+    // A half is rounded down. Otherwise a run of half the size would let a whole run start too.
     return Math.max(1, this.#runs - Math.round(this.#size - this.#jobs))
   }
 
@@ -73,7 +87,10 @@ export class Concurrency {
     }
   }
 
-  /** Moves `jobs` by one at most towards the number of runs for which the CPU time suffices. Call it about once a second. */
+  /**
+   * Moves `jobs` by at most one towards the number of runs for which there is enough CPU time. Call it about once a
+   * second.
+   */
   adjust(reading: MachineReading): void {
     this.#firstAtMs ??= reading.atMs
     if (reading.atMs - this.#firstAtMs < FIRST_START_MS) return
@@ -90,10 +107,12 @@ export class Concurrency {
     const coresPerRun = this.#busyMs / this.#runMs
     this.#busyMs *= KEPT_SHARE
     this.#runMs *= KEPT_SHARE
-    // Other programs count as busy time too, so only an overloaded run leads below the usual number.
+    // Other programs count as busy time too. So only an overloaded run, and not this estimate, goes below the usual
+    // number.
     const fitting = Math.max(this.#usual, Math.round((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
     const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#overloads.jobs) - this.#jobs)
-    // A number that is not in use has not been tested. With more runs than that, the next one has started already.
+    // The number rises only if exactly that many runs are executing. With fewer it is untested, and with more the next
+    // run has already started.
     const hasRoom = this.#runs === this.jobs && reading.freeBytes >= 2 * this.#nodes * NODE_BYTES
     if (step < 0 || hasRoom) this.#jobs += step
   }

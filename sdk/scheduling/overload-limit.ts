@@ -1,15 +1,18 @@
 // Lowers the number of runs at a time after an overload, and raises it again after a while.
 
-/** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
+/**
+ * After this many runs without an overload, one more run at a time is tried, because another program may have caused
+ * the overload.
+ */
 const CALM_RUNS = 12
 
 export class OverloadLimit {
-  /** The most runs at a time that have not overloaded the machines. */
+  /** At most this many runs may execute at a time. */
   jobs = Number.POSITIVE_INFINITY
   #loweredAtMs = 0
   #calmRuns = 0
 
-  /** Notes the end of a run. `jobs`: how many were allowed at a time. */
+  /** Notes the end of a run. `jobs` is how many runs were allowed at a time. */
   noteRun(
     run: { readonly fromMs: number; readonly toMs: number; readonly wasOverloaded: boolean },
     jobs: number,

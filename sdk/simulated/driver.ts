@@ -1,9 +1,10 @@
-// Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
+// The driver for testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 
 import { isAttached } from '../../api/testnet/attached.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet/testnet.ts'
 import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import { fileDigest } from '../../foundation/programs/file-digest.ts'
+import { required } from '../../foundation/required.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { assertAlone, assertNoNamespace } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
@@ -19,7 +20,7 @@ import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
 const MAX_REASON_CHARS = 1_000
 
 export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
-  /** Simulators are used again, because a first run takes up to twice as long. */
+  /** Simulators are reused, because the first run of one takes up to twice as long. */
   const idle: Simulator[] = []
   let script: string | undefined
   const withSimulator = <T>(use: (simulator: Simulator) => Promise<T>): Promise<T> => {
@@ -48,7 +49,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
       const { onText, finish } = receiveJournal(request)
       try {
         await withSimulator(simulator => simulator.run(job, signal, onText))
-        const { record, journal } = finish()!
+        const { record, journal } = required(finish(), 'the journal of the simulation')
         return { record, journal, logs: () => withSimulator(simulator => simulateLogs(simulator, job, record)) }
       } catch (error) {
         signal.throwIfAborted()
@@ -59,7 +60,8 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
         if (!(error instanceof SimulationEnded)) throw error
         const reason = truncated(error.message, MAX_REASON_CHARS)
         const { record, journal } = finish() ?? {}
-        // A failure that the journal already proves stands. No entry shows the defect that has ended a simulator.
+        // The partial record is judged, so that a failure which it already proves counts. But no entry shows a crash of
+        // a node, so that gets its own verdict.
         if (record && !error.isDefect) return { record: { ...record, aborted: reason }, journal }
         const result = error.isDefect ? 'failed' : 'inconclusive'
         const cause = error.isDefect ? ({ finding: 'crash', kind: 'proof' } as const) : undefined
@@ -75,7 +77,7 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
   }
 }
 
-/** @throws UsageError for what only runs in processes */
+/** Throws a UsageError if the testnet uses anything that the simulator cannot run. */
 export function assertSimulated({ metadata, spec }: Testnet): void {
   const fail = (what: string): never => {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')

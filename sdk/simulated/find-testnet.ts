@@ -25,7 +25,7 @@ export function findSimulatedTestnet(name: string, file: string, env: NodeJS.Pro
   )
 }
 
-/** False for a file that cannot be read: it may be anybody's. */
+/** Tells whether the file declares the named Testnet. An unreadable file gives false, because it may be unrelated. */
 function declares(file: string, name: string): boolean {
   let text: string
   try {

@@ -1,4 +1,4 @@
-// Reads the journal of a simulation as it comes, for the run's folder, the screen and the judge.
+// Reads the journal of a simulation as it arrives, for the run's folder, the screen and the judge.
 
 import { Observations } from '../../chaos/history/observations.ts'
 import type { JournalEntry } from '../../chaos/journal/entries.ts'
@@ -8,7 +8,7 @@ import { ProgressFold } from '../../chaos/progress/fold.ts'
 import type { RunRequest } from '../driver.ts'
 import { MAX_CARRIED_JOURNAL } from '../run-folder/files.ts'
 
-/** The least real time between two reports of progress. */
+/** At least this much real time passes between two reports of progress. */
 const SHOW_EVERY_MS = 200
 
 export function receiveJournal({ onProgress, openJournalFile, needsFolder }: RunRequest) {
@@ -18,7 +18,7 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
   let damage: unknown
   return {
     onText: (text: string): void => {
-      // Of thousands of runs, only a few get a folder, at their end.
+      // With `needsFolder`, only a few of thousands of runs get a folder, and only at their end.
       if (!needsFolder) append ??= openJournalFile?.()
       append?.(text)
       if (journal.length <= MAX_CARRIED_JOURNAL) journal += text
@@ -28,7 +28,10 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
         damage = error
       }
     },
-    /** Returns what has come; undefined when that is no whole entry. @throws Error when the journal is damaged */
+    /**
+     * Returns the journal and its record, or undefined if not even one whole entry has arrived. @throws Error if the
+     * journal is damaged
+     */
     finish: () => {
       if (damage) throw damage
       if (!journal.includes('\n')) return undefined
@@ -37,7 +40,10 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
   }
 }
 
-/** Returns a listener to entries that reports the progress, with the virtual time that is left as if it were real. */
+/**
+ * Returns a listener for journal entries that reports the progress. It shows the remaining virtual time as if it were
+ * real.
+ */
 function showProgress(onProgress: NonNullable<RunRequest['onProgress']>) {
   let fold: ProgressFold | undefined
   let observations: Observations | undefined

@@ -1,4 +1,6 @@
-// The logs of a simulated run. A run writes none, because most pass. Its seed is simulated again, which gives the same run.
+// Produces the logs of a simulated run. A run writes none, because most runs pass. Instead its seed is simulated again,
+// which gives the same run.
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,6 +8,7 @@ import { readJsonLogLine } from '../../api/observing/json-log.ts'
 import { isAboutFaults, jsonLogText, type LogLine } from '../../api/observing/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { type SimulationJob, WITNESSED } from '../../chaos/runner/simulation-job.ts'
+import { required } from '../../foundation/required.ts'
 import { readAt, sizeOf } from '../../local/state/log-file.ts'
 import { mergeLogs, noticeAt } from '../logs/merge.ts'
 import { SimulationEnded, type Simulator } from './simulator.ts'
@@ -35,7 +38,10 @@ function readLines(path: string): LogLine[] {
   const size = sizeOf(path)
   if (size <= 2 * PART_BYTES) return parse(readAt(path, 0, size))
   const first = parse(readAt(path, 0, PART_BYTES))
-  const gap = noticeAt(first.at(-1)!, 'lines of all nodes were left out here: the logs are too long')
+  const gap = noticeAt(
+    required(first.at(-1), 'the last line before the gap'),
+    'lines of all nodes were left out here: the logs are too long',
+  )
   return [...first, gap, ...parse(readAt(path, size - PART_BYTES, PART_BYTES))]
 }
 

@@ -14,6 +14,7 @@ import {
   type SimulatorCalls,
 } from '../../chaos/runner/simulation-job.ts'
 import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
+import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
 import { placements } from '../../testnet/expand.ts'
@@ -30,26 +31,32 @@ const flags = [
 const FEW_NODES = 30
 const flagsForFewNodes = [
   '--initial-old-space-size=192',
-  // Threads of the collector take more processor time in all, and the other cores are for other runs.
+  // The collector's threads would take more CPU time in all, and the other cores are needed for other runs.
   '--single-threaded-gc',
   // The profile is flat, so the highest tier of the compiler costs a short run more than it gains.
   '--invocation-count-for-turbofan=50000',
 ]
-/** The end of what the simulator says about a failure. */
-const MAX_SAID_CHARS = 4_096
-/** The most runs of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
+/** This much of the end of the simulator's stderr is kept, to explain a failure. */
+const MAX_STDERR_CHARS = 4_096
+/**
+ * A process is replaced after this many runs. The nodes of earlier runs are never stopped, so libraries keep memory for
+ * them.
+ */
 const MAX_RUNS = 50
 
-/** A simulation is taken to hang when its virtual time stands still for so many seconds, and one more for each node. */
+/** A simulation counts as hung when its virtual time stands still for this many seconds, plus one for each node. */
 const SILENT_SECONDS = 120
 const HUNG = 'the simulation hung: virtual time stood still, as it does when a node loops forever'
 
 /** The simulation did not reach its end, because a node threw or hung, or another process ended the simulator. */
 export class SimulationEnded extends Error {
   override readonly name = 'SimulationEnded'
-  /** False when another process ended it or the runner failed, which says nothing about the nodes. A full heap is a defect. */
+  /**
+   * This is false if another process ended the simulator or the runner failed, which says nothing about the nodes. A
+   * full heap is a defect.
+   */
   readonly isDefect: boolean
-  /** The last lines of the nodes' logs, and the error. */
+  /** These are the last lines of the nodes' logs, and the error. */
   readonly log: readonly string[]
   constructor(message: string, isDefect: boolean, log: readonly string[] = []) {
     super(message)
@@ -58,22 +65,28 @@ export class SimulationEnded extends Error {
   }
 }
 
-/** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */
+/**
+ * Returns the path of the simulator's bundle. Only a bundled command can simulate, because one that runs from source is
+ * newer than dist/.
+ */
 export function simulatorScript(here = import.meta.dirname): string {
   if (existsSync(join(here, 'sim.js'))) return join(here, 'sim.js')
   throw new UsageError('the simulator is older than the source', 'run `npm run build`')
 }
 
-/** Runs one job at a time. Later jobs use the same process, whose code is compiled by then; their records do not depend on that. */
+/**
+ * Runs one job at a time. Later jobs reuse the process, whose code is compiled by then. That does not affect their
+ * records.
+ */
 export class Simulator {
   readonly #script: string
   #child: ChildProcess | undefined
   #calls!: RemoteCalls<SimulatorCalls>
   #onAlive: SimulationListener['alive'] = () => {}
   #runs = 0
-  #said = ''
+  #stderr = ''
 
-  /** `script`: the bundle of sim/main.ts. */
+  /** `script` is the bundle of sim/main.ts. */
   constructor(script: string) {
     this.#script = script
   }
@@ -88,7 +101,8 @@ export class Simulator {
     this.#runs++
     const hung = new AbortController()
     const limit = SILENT_SECONDS + placements(job.testnet).length
-    // It counts ticks, because a command that was suspended has not waited for its simulator.
+    // The watchdog counts ticks and not time, so that a command that was suspended does not take its simulator for
+    // hung.
     let ticks = 0
     const watchdog = setInterval(() => ++ticks >= limit && hung.abort(), 1_000)
     let hasBegun = false
@@ -118,10 +132,10 @@ export class Simulator {
     }
   }
 
-  /** A simulator that ends before it has begun the job has not run any node. */
+  /** Explains why the simulator ended. If it had not begun the job, no node has run, so that is no defect. */
   #whyEnded({ signalCode, exitCode }: ChildProcess, hasBegun: boolean): SimulationEnded {
-    const lines = this.#said.trim().split('\n')
-    // Before the error it prints the last lines of the logs, which are JSON. The first may be cut.
+    const lines = this.#stderr.trim().split('\n')
+    // Before the error, the simulator prints the last log lines, which are JSON. The first of them may be cut.
     const error = lines.slice(lines.findLastIndex(line => line.endsWith('}')) + 1).join(' ')
     if (hasBegun && exitCode !== OWN_FAILURE_CODE && (signalCode === null || signalCode === 'SIGABRT'))
       return new SimulationEnded(`the simulation crashed: ${error}`, true, lines)
@@ -143,10 +157,12 @@ export class Simulator {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe'],
     })
-    child.stderr!.setEncoding('utf8').on('data', text => {
-      this.#said = (this.#said + text).slice(-MAX_SAID_CHARS)
-    })
-    // After 'close', all that it has printed is known.
+    required(child.stderr, "the simulator's stderr")
+      .setEncoding('utf8')
+      .on('data', text => {
+        this.#stderr = (this.#stderr + text).slice(-MAX_STDERR_CHARS)
+      })
+    // After 'close', all output of the process has arrived.
     const ended = once(child, 'close').then(
       () => new ConnectionLost(),
       error => error,
@@ -156,12 +172,15 @@ export class Simulator {
     killWithThisProcess(child)
     this.#child = child
     this.#runs = 0
-    this.#said = ''
+    this.#stderr = ''
     return child
   }
 }
 
-/** A simulator that loops forever cannot notice that its parent is gone. So a shell waits for the end of a pipe from the parent. */
+/**
+ * Makes sure that the simulator dies with this process. One that loops forever cannot notice that its parent is gone,
+ * so a shell waits for a pipe from the parent to close, and then kills it.
+ */
 function killWithThisProcess(child: ChildProcess): void {
   const guard = spawn('sh', ['-c', 'read -r _; kill -s KILL "$1"', 'trellis-guard', `${child.pid}`], {
     stdio: ['pipe', 'ignore', 'ignore'],

@@ -1,14 +1,15 @@
-// The result of a suite in files: the folder that each suite leaves, and the results of earlier suites and of shards.
+// Writes and reads the results of suites. A suite is a command with several runs. Each suite writes a folder, and
+// `--rerun` and `chaos merge` read earlier results.
 
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
 import type { Comparison } from '../../api/results/verdict.ts'
 import { compare } from '../../chaos/report/comparison.ts'
-import { comparisonMarkdown } from '../../chaos/report/comparison-markdown.ts'
+import { comparisonMarkdown } from '../../chaos/report/formats/comparison-markdown.ts'
+import { verdictJson } from '../../chaos/report/formats/json.ts'
+import { comparisonJunit } from '../../chaos/report/formats/junit.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
-import { verdictJson } from '../../chaos/report/json.ts'
-import { comparisonJunit } from '../../chaos/report/junit.ts'
 import { UsageError } from '../errors.ts'
 import { createRunFolder, datedNamesIn } from '../run-folder/store.ts'
 
@@ -17,7 +18,7 @@ const KEPT_SUITES = 20
 /** A verdict takes about 20 kB. */
 const MAX_RESULT_BYTES = 256 * 2 ** 20
 
-/** The forms of a result, by the option that writes each, with its name in the folder of a suite. */
+/** Lists the formats of a result by the option that writes each, with the file's name in the folder of a suite. */
 export const suiteFiles = {
   reportJson: { name: 'result.json', textOf: verdictJson },
   junit: { name: 'junit.xml', textOf: comparisonJunit },
@@ -40,7 +41,10 @@ function pastSuites(runsFolder: string): string[] {
   return datedNamesIn(root).map(name => join(root, name))
 }
 
-/** Writes the result in all forms into a new folder, and returns that. The oldest such folders are deleted. @throws the system's error */
+/**
+ * Writes the result in all formats into a new folder, and returns the folder. It deletes the oldest such folders.
+ * @throws the system's error
+ */
 export function keepSuite(runsFolder: string, comparison: Comparison): string {
   const folder = createRunFolder(join(runsFolder, SUITES_FOLDER), comparison.experiment, Date.now())
   for (const { name, textOf } of Object.values(suiteFiles))
@@ -53,7 +57,7 @@ const values = z.record(z.string(), z.union([z.string(), z.number()]))
 const items = z.array(z.looseObject({}))
 const count = z.int().min(0)
 
-/** The fields on which a merge and its reports rely. */
+/** A merge and its reports rely on these fields. */
 const resultSchema = z.looseObject({
   experiment: z.string(),
   testnet: z.string(),
@@ -117,8 +121,8 @@ export function lastSuiteResult(runsFolder: string, about: SuiteIdentity): Compa
 }
 
 /**
- * Returns the result of the whole suite, and the numbers of the shards that are missing. Their runs count as not run.
- * @throws UsageError unless all are different shards of one suite
+ * Returns the result of the whole suite, and the numbers of the missing shards, whose runs count as not run.
+ * @throws UsageError unless the files are different shards of one suite
  */
 export function mergeShards(files: readonly string[]): { comparison: Comparison; missing: number[] } {
   const parts = files.map(file => {

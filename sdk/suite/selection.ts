@@ -1,12 +1,12 @@
-// Which runs of a suite one command carries out, and in which order. Pure.
+// Selects which runs of a suite one command carries out, and in which order.
 
 import { hash } from 'node:crypto'
 import type { ComparedRun, Comparison, Shard } from '../../api/results/verdict.ts'
 import type { ExperimentPlan } from '../../chaos/experiment/plan.ts'
 
-/** About the time for the start of a testnet, its steady state, the heal and the observation. */
+/** Starting a testnet, its steady state, the heal and the observation take about this long together. */
 const BESIDE_FAULTS_MS = 25_000
-/** What a fault usually adds whose time only the run shows. */
+/** A fault whose start is known only during the run usually adds this much time. */
 const OPEN_FAULT_MS = 8_000
 
 export interface SuiteRun extends Pick<ComparedRun, 'values'> {

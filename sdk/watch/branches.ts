@@ -1,4 +1,5 @@
-// The part of chaos/ that the dashboard needs. It imports nothing below sdk/ but api/ and foundation/.
+// Re-exports the part of chaos/ that the dashboard needs. Below sdk/, the dashboard may import only api/ and
+// foundation/.
 
 export { roundText } from '../../chaos/history/chain/consensus-rounds.ts'
 export { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/model/chain/branches.ts'

@@ -1,5 +1,6 @@
-// Whether a chain advances, and if not, why: the age of its last block, the sides of a cut, and the rounds of its nodes. The feeds
-// put the result into their pictures, so that the dashboard and the page say the same. Pure. docs/guides/watch.md states the rules.
+// Works out whether a chain advances, and if not, why. It uses the age of the last block, the sides of a partition, and
+// the consensus rounds of the nodes. The feeds put the result into their pictures, so that the dashboard and the page
+// say the same. docs/guides/watch.md states the rules.
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LEAST_WAITS } from '../../chaos/history/chain/block-interval.ts'
@@ -28,7 +29,7 @@ import {
   type WatchedNode,
 } from './picture.ts'
 
-/** When a watcher first saw a height. */
+/** Records when a height was first seen. */
 interface Arrival {
   readonly height: number
   readonly at: number
@@ -38,15 +39,15 @@ interface Arrival {
 export class ChainFollower {
   readonly #facts: TestnetFacts
   readonly #names: ReadonlyMap<string | undefined, string>
-  /** The last set that a node reported, or else that of the file. */
+  /** These are the weights of the last validator set that a node reported, or else those of the file. */
   #weights: Weights
-  /** The greatest height so far. */
+  /** This is the greatest height so far. */
   #height: number | undefined
-  /** The first and the last time that it rose. */
+  /** These are the first and the last time that the height rose. */
   #first: Arrival | undefined
   #last: Arrival | undefined
 
-  /** `validators`: with the attackers, which the facts lack. */
+  /** `validators` includes the attackers, which `facts` lacks. */
   constructor(
     facts: TestnetFacts,
     validators: readonly { name: string; validator?: string | undefined }[] = facts.nodes,
@@ -56,7 +57,10 @@ export class ChainFollower {
     this.#names = new Map(validators.map(({ name, validator }) => [validator, name]))
   }
 
-  /** Returns undefined for a document that this version cannot read. The screens then show only what the nodes report. */
+  /**
+   * Returns the follower of a testnet, or undefined if this version cannot read its document. The screens then show
+   * only what the nodes report.
+   */
   static of(testnet: Testnet): ChainFollower | undefined {
     try {
       const expanded = expand(testnet)
@@ -93,7 +97,7 @@ export class ChainFollower {
         ? `no block for ${age(blockAgeMs)} (the limit is ${age(limitMs)})${this.#cause(answering, sides)}`
         : undefined,
       sides,
-      // A healthy chain waits for a missing proposer again and again.
+      // Rounds are shown only when something is wrong, because even a healthy chain often waits for a missing proposer.
       rounds: isHalted || sides.length > 0 ? roundLines(nodes) : [],
       ...(this.#facts.calendar &&
         report.height && { calendar: this.#calendarAt({ height: report.height.max, time: at + aheadMs }) }),
@@ -117,12 +121,16 @@ export class ChainFollower {
     this.#height = height
   }
 
-  /** The time in a block may be wrong, so one that was seen to arrive is no older than that. */
+  /**
+   * Returns the age of the newest head. A block's timestamp may be wrong, so a block that was seen to arrive is no
+   * older than its arrival.
+   */
   #blockAgeMs(nodes: readonly WatchedNode[], now: number): number | null {
     const last = this.#last
-    const ages = nodes.flatMap(({ height, headAgeMs }) =>
-      headAgeMs === undefined ? [] : last?.height === height ? Math.min(headAgeMs, now - last.at) : headAgeMs,
-    )
+    const ages = nodes.flatMap(({ height, headAgeMs }) => {
+      if (headAgeMs === undefined) return []
+      return last?.height === height ? Math.min(headAgeMs, now - last.at) : headAgeMs
+    })
     return ages.length === 0 ? null : Math.min(...ages)
   }
 
@@ -153,7 +161,7 @@ export class ChainFollower {
     return this.#facts.finality === 'instant' || this.#facts.blocks === 'leader'
   }
 
-  /** Returns the validators for which these nodes vote, or those of them that are among `members`. */
+  /** Returns the validators for which the answering nodes vote. With `members`, only nodes in that list count. */
   #validators(answering: readonly WatchedNode[], members?: readonly string[]): Set<string> {
     const all = new Set(answering.map(({ name }) => name))
     const names = members ? all.intersection(new Set(members)) : all
@@ -171,17 +179,17 @@ export class ChainFollower {
     const hasVotes = !other && (this.#needsQuorum || isFinalByVotes(this.#facts.finality))
     return sides.map(members => {
       const { weight, hasQuorum } = votingPower(this.#validators(answering, members), this.#facts, this.#weights)
-      const own = answering.filter(({ name }) => members.includes(name))
+      const sideNodes = answering.filter(({ name }) => members.includes(name))
       return {
         members,
         power: weight,
         hasQuorum: hasVotes && (hasQuorum || isClosed) ? hasQuorum : null,
-        blockAgeMs: this.#blockAgeMs(own, picture.at),
+        blockAgeMs: this.#blockAgeMs(sideNodes, picture.at),
       }
     })
   }
 
-  /** Returns a clause to append; empty where the weights explain nothing. */
+  /** Returns a clause that explains a halt by the voting power. It is empty if the weights explain nothing. */
   #cause(answering: readonly WatchedNode[], sides: readonly CutSide[]): string {
     if (!this.#needsQuorum) return ''
     const { weight, hasQuorum } = votingPower(this.#validators(answering), this.#facts, this.#weights)

@@ -4,27 +4,34 @@ import type { Branch } from '../../api/observing/branch.ts'
 import type { NodeEvent } from '../../api/observing/observation.ts'
 import { shortHash } from '../../api/values/hash.ts'
 import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/model/chain/branches.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { Style } from '../../foundation/text/theme.ts'
 import type { TestnetPicture } from './picture.ts'
 
 export interface EventLine {
-  /** Milliseconds since the epoch. */
+  /** The time is in epoch milliseconds. */
   readonly at: number
-  /** Name of a node, an experiment, a branch or the testnet. */
+  /** This is the name of a node, an experiment, a branch or the testnet. */
   readonly node: string
   readonly kind: NodeEvent['kind'] | 'experiment' | 'branch' | 'boundary'
   readonly tone: Style | undefined
   readonly text: string
-  /** Present if a connection began or ended. */
+  /** This is present if a connection began or ended. */
   readonly link?: { readonly peer: string; readonly change: 'connected' | 'disconnected'; readonly reason: string }
 }
 
-/** Lines of one kind that follow each other within this time have one cause. Links die some seconds apart. */
+/**
+ * Lines of one kind that follow each other within this time count as one burst. Links that have one cause die some
+ * seconds apart.
+ */
 const BURST_MS = 10_000
 
-/** Undefined for routine events: blocks, heads, checkpoints, the mesh. `nameOf`: for peers whose handshake had no name. */
+/**
+ * Describes an event. Returns undefined for routine events, such as blocks, heads, checkpoints and mesh changes.
+ * `nameOf` names the peers whose handshake had no name.
+ */
 export function eventLine(
   node: string,
   event: NodeEvent,
@@ -64,7 +71,7 @@ export function eventLine(
           : `syncing from genesis: ${event.reason}`,
       )
     case 'faults':
-      // Only its lease was renewed.
+      // This change only means that the fault's lease was renewed.
       if (event.change === 'replaced') return undefined
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
     case 'exit':
@@ -94,7 +101,9 @@ export function eventLine(
   event satisfies never
 }
 
-/** The new timeline entries of experiments since the picture before; empty without one. */
+/**
+ * Returns the timeline entries of experiments that are new since the previous picture. Without one, it returns none.
+ */
 export function experimentLines(before: TestnetPicture | undefined, now: TestnetPicture): EventLine[] {
   if (before === undefined) return []
   const known = new Set(
@@ -123,8 +132,8 @@ export function boundaryLines(
 /** Returns a line for each branch that its last nodes have left since the picture before. */
 export function branchEventLines(before: readonly Branch[], { at, report: { heads } }: TestnetPicture): EventLine[] {
   const branches = branchByNode(heads)
-  const chains = chainsOf(heads)
-  const winner = chains.length === 1 ? `; ${branchLabel(chains[0]!.name)} won` : ''
+  const [onlyChain, ...otherChains] = chainsOf(heads)
+  const winner = onlyChain && otherChains.length === 0 ? `; ${branchLabel(onlyChain.name)} won` : ''
   return before
     .filter(({ name, members }) => isExcluded(name, heads) && members.some(node => branches.has(node)))
     .map(({ name }) => ({
@@ -138,29 +147,34 @@ export function branchEventLines(before: readonly Branch[], { at, report: { head
 
 /** Returns the events with one line for each burst of lost links, of new links, or of the same news from many nodes. */
 export function condensed(newestFirst: readonly EventLine[]): EventLine[] {
-  const bursts: EventLine[][] = []
-  const open = new Map<string, EventLine[]>()
+  const bursts: Burst[] = []
+  const open = new Map<string, Burst>()
   for (const line of newestFirst) {
     const topic = line.link?.change ?? (line.kind === 'experiment' || line.kind === 'branch' ? undefined : line.text)
     const burst = topic === undefined ? undefined : open.get(topic)
-    if (burst && burst.at(-1)!.at - line.at <= BURST_MS) burst.push(line)
+    if (burst && required(burst.at(-1), 'the last line of a burst').at - line.at <= BURST_MS) burst.push(line)
     else {
-      bursts.push([line])
-      if (topic !== undefined) open.set(topic, bursts.at(-1)!)
+      const newBurst: Burst = [line]
+      bursts.push(newBurst)
+      if (topic !== undefined) open.set(topic, newBurst)
     }
   }
   return bursts.map(burstLine)
 }
 
-function burstLine(lines: readonly EventLine[]): EventLine {
-  const newest = lines[0]!
+/** Lines with the same topic, the newest first. */
+type Burst = [EventLine, ...EventLine[]]
+
+function burstLine(lines: Burst): EventLine {
+  const [newest] = lines
   if (lines.length === 1) return newest
   const nodes = new Set(lines.map(({ node }) => node))
   const node = nodes.size === 1 ? newest.node : `${nodes.size} nodes`
   if (!newest.link) return { ...newest, node }
-  // Both ends report a link.
-  const links = plural(new Set(lines.map(({ node, link }) => [node, link!.peer].sort().join())).size, 'link')
+  // Both ends report a link, so each pair of nodes is counted once.
+  const changes = lines.flatMap(({ node, link }) => (link ? { node, ...link } : []))
+  const links = plural(new Set(changes.map(({ node, peer }) => [node, peer].sort().join())).size, 'link')
   if (newest.link.change === 'connected') return { ...newest, node, text: `opened ${links}` }
-  const reasons = [...new Set(lines.flatMap(({ link }) => link!.reason || []))]
+  const reasons = [...new Set(changes.flatMap(({ reason }) => reason || []))]
   return { ...newest, node, text: `lost ${links}${reasons.length > 0 ? `: ${listed(reasons, 2)}` : ''}` }
 }

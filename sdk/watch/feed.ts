@@ -1,5 +1,5 @@
-// The source of the dashboard's data: this machine or a cluster. A feed retries by itself and never throws; it reports errors
-// as `lost` events.
+// A feed is the source of the dashboard's data, from this machine or from a cluster. It retries by itself and never
+// throws. It reports errors as `lost` events.
 import type { PeerStatus } from '../../api/observing/observation.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { summarizeLinked } from './linked.ts'
@@ -7,35 +7,35 @@ import type { FeedEvent, Focus } from './picture.ts'
 
 const PEERS_MS = 1_000
 const LOG_LINES = 400
-/** The most nodes whose events are followed. The operator refuses more. */
+/** The events of at most this many nodes are followed. The operator refuses more. */
 export const MAX_FOLLOWED = 64
 
 export interface Feed {
-  /** Sets what the next events are about; the first one follows at once. */
+  /** Sets what the next events are about. The first of them follows immediately. */
   setFocus(focus: Focus): void
   close(): void
 }
 
 export type OnFeed = (event: FeedEvent) => void
 
-/** The time in which one testnet has the focus. Its history is kept while any of its views is open. */
+/** A scope lasts as long as one testnet has the focus. The testnet's history is kept while any of its views is open. */
 export interface FeedScope {
-  /** Undefined for the list of all testnets. */
+  /** This is undefined for the list of all testnets. */
   readonly testnet: string | undefined
   readonly signal: AbortSignal
   /** Drops events once the signal has aborted. */
   readonly emit: OnFeed
   /** Returns how many blocks the present view shows. */
   readonly blocks: () => number
-  /** Set for a testnet that is shown beside the one with the focus. Only its pictures are needed. */
+  /** This is set for a testnet that is shown beside the one with the focus. Only its pictures are needed. */
   readonly isBeside?: true
 }
 
-/** What differs between this machine and a cluster. */
+/** The part of a feed that differs between this machine and a cluster. */
 export interface FeedSource {
   /** Emits the events of a scope until it ends. */
   follow(scope: FeedScope): void
-  /** Rejects with a sentence that is shown in the place of the peers. */
+  /** Returns the peers of a node. It rejects with a sentence that is shown in their place. */
   peers(testnet: string, node: string, signal: AbortSignal): Promise<readonly PeerStatus[]>
   log(testnet: string, node: string, lines: number, signal: AbortSignal): Promise<readonly string[]>
   readonly logEveryMs: number
@@ -72,7 +72,10 @@ export function createFeed(source: FeedSource, emit: OnFeed): Feed {
   }
 }
 
-/** Follows the testnet of the scope, and those that its pictures name. Each has its own pace, so a silent one delays no other. */
+/**
+ * Follows the testnet of the scope, and the linked ones that its pictures name. Each is polled separately, so a silent
+ * one delays no other.
+ */
 function followWithLinked(source: FeedSource, scope: FeedScope): void {
   const followed = new Set([scope.testnet])
   const summarize = (key: string, event: FeedEvent): void => {
@@ -84,9 +87,15 @@ function followWithLinked(source: FeedSource, scope: FeedScope): void {
     for (const key of (event.kind === 'testnet' && event.picture.linked) || []) {
       if (followed.has(key) || scope.signal.aborted) continue
       followed.add(key)
-      source.follow({ ...scope, testnet: key, isBeside: true, blocks: () => 0, emit: own => summarize(key, own) })
+      source.follow({
+        ...scope,
+        testnet: key,
+        isBeside: true,
+        blocks: () => 0,
+        emit: linkedEvent => summarize(key, linkedEvent),
+      })
     }
-    if (followed.size > 1) summarize(scope.testnet!, event)
+    if (scope.testnet !== undefined && followed.size > 1) summarize(scope.testnet, event)
   }
   source.follow({ ...scope, emit })
 }
@@ -94,16 +103,18 @@ function followWithLinked(source: FeedSource, scope: FeedScope): void {
 function followDetail(source: FeedSource, node: string | undefined, { testnet, signal, emit }: FeedScope): void {
   if (testnet === undefined || node === undefined) return
   let log: readonly string[] = []
-  void repeat(source.logEveryMs, signal, async () => {
+  void pollEvery(source.logEveryMs, signal, async () => {
     log = await source.log(testnet, node, LOG_LINES, signal).catch(error => [`no log: ${error.message}`])
   })
   const show = (peers: readonly PeerStatus[], peersError = ''): void =>
     emit({ kind: 'detail', detail: { at: Date.now(), node, peers, peersError, log } })
-  void repeat(PEERS_MS, signal, () => source.peers(testnet, node, signal).then(show, error => show([], error.message)))
+  void pollEvery(PEERS_MS, signal, () =>
+    source.peers(testnet, node, signal).then(show, error => show([], error.message)),
+  )
 }
 
-/** Calls `round` until the signal, at most once per `everyMs`, and never twice at a time. */
-export async function repeat(
+/** Calls `round` until the signal aborts, at most once every `everyMs`, and never twice at a time. */
+export async function pollEvery(
   everyMs: number,
   signal: AbortSignal,
   round: () => Promise<void>,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { readTestnetFile } from '../documents.ts'
-import { library } from './library.ts'
+import { listLibraryEntries } from './library.ts'
 
 test('offers only the experiments that fit the testnet, and writes no duration where a fault has none', () => {
   const { testnet } = readTestnetFile('examples/clients/cometbft.yaml', undefined)
-  const entries = library({ testnet, world: 'cluster', running: {} })
+  const entries = listLibraryEntries({ testnet, world: 'cluster', running: {} })
   const faults = new Map(entries.map(({ name, faults }) => [name, faults]))
   expect(faults.get('halves')).toBe('halves 20s')
   expect(faults.get('gone-for-good')).toBe('gone, halves 15s')

@@ -1,4 +1,4 @@
-// The experiments in examples/chaos, which the dashboard can start.
+// Lists the experiments in examples/chaos, which the dashboard can start.
 import { libraryFiles, readExperimentFile } from '../documents.ts'
 import { planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { readInput } from '../input-file.ts'
@@ -6,10 +6,10 @@ import { assertRunnable } from '../refusals.ts'
 import type { LibraryEntry } from './picture.ts'
 
 /** Returns the experiments that fit the testnet, sorted by file name. */
-export const library = (place: TestnetUnderTest): LibraryEntry[] =>
+export const listLibraryEntries = (place: TestnetUnderTest): LibraryEntry[] =>
   libraryFiles().flatMap(file => entryOf(file, place) ?? [])
 
-/** Undefined when the file cannot be read, or `trellis plan` would refuse it. */
+/** Returns the entry for a file, or undefined if it cannot be read or `trellis plan` would refuse it. */
 function entryOf(file: string, place: TestnetUnderTest): LibraryEntry | undefined {
   try {
     const { parsed } = readExperimentFile(file)
@@ -22,7 +22,7 @@ function entryOf(file: string, place: TestnetUnderTest): LibraryEntry | undefine
   }
 }
 
-/** The comment at the top of the file, up to the command that runs it. */
+/** Returns the comment at the top of the file, up to the command that runs it. */
 function summaryOf(text: string): string {
   const lines = text.split('\n')
   const end = lines.findIndex(line => !/^# \S/.test(line))

@@ -1,8 +1,8 @@
-// What the screens show of each of several testnets that belong together (ADR 26). Pure.
+// What the screens show of each of several testnets that belong together (ADR 26).
 import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import { faultsOn, type LinkedTestnetRow, type TestnetPicture, type WatchedExperiment } from './picture.ts'
 
-/** Sums up the picture of a testnet. One whose feed is lost has none. */
+/** Sums up the picture of a testnet. `picture` is undefined if its feed is lost. */
 export function summarizeLinked(key: string, picture: TestnetPicture | undefined): LinkedTestnetRow {
   if (!picture) return { key, state: 'unreachable', tone: 'bad' }
   const { state, ready, nodes, height, finalized, headCount } = picture.report

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { readForDisplay } from '../../chaos/target/node-client.ts'
 import { MAX_WATCHED_BLOCKS, type WatchedBlock } from './picture.ts'
 
-/** Chains that are read. */
+/** The blocks of at most this many chains are read. */
 const MAX_CHAINS = 4
 
 const block = z.object({
@@ -18,16 +18,17 @@ const block = z.object({
 })
 const answer = z.object({ blocks: z.array(block).max(MAX_WATCHED_BLOCKS) })
 
-/** The latest blocks of each head's chain, the highest first. Chains of silent nodes are left out. */
+/** Returns the latest blocks of each head's chain, the highest first. The chains of silent nodes are left out. */
 export async function watchedBlocks(
   heads: readonly { readonly hash: string; readonly url: string }[],
   count: number,
   signal: AbortSignal,
 ): Promise<WatchedBlock[]> {
   const found = new Map<string, WatchedBlock>()
-  const chains = await Promise.all(heads.slice(0, MAX_CHAINS).map(head => chainOf(head.url, count, signal)))
-  for (const [index, chain] of chains.entries()) {
-    const head = heads[index]!.hash
+  const chains = await Promise.all(
+    heads.slice(0, MAX_CHAINS).map(async ({ hash, url }) => ({ head: hash, chain: await chainOf(url, count, signal) })),
+  )
+  for (const { head, chain } of chains) {
     for (const { parents, transactionCount, ...rest } of chain) {
       const known = found.get(rest.hash)
       const onChains = known ? [...known.heads, head] : [head]

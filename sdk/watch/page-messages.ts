@@ -1,4 +1,4 @@
-// The calls on the WebSocket between the page and the command. The page imports only the types.
+// Defines the calls on the WebSocket between the page and the command. The page imports only the types.
 import { z } from 'zod'
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'
@@ -7,7 +7,7 @@ import type { PageTransport } from './page-transport.ts'
 import type { FeedEvent, LibraryEntry } from './picture.ts'
 
 const name = z.string().regex(/^[a-z0-9][-a-z0-9.]{0,252}$/)
-/** The only paths of a node that the page may read. */
+/** The page may read only these paths of a node. */
 const path = z
   .string()
   .max(8_192)
@@ -22,21 +22,21 @@ export const pageRequestSchema = z.discriminatedUnion('kind', [
   /** Makes the node accept browsers. */
   z.object({ kind: z.literal('listen'), node: name }),
   z.object({ kind: z.literal('read'), node: name, path }),
-  /** An experiment of the library. */
+  /** Starts an experiment of the library. */
   z.object({ kind: z.literal('start'), experiment: name }),
   z.object({ kind: z.literal('start-file'), name: z.string().max(255), text: z.string().max(MAX_INPUT_CHARS) }),
   z.object({ kind: z.literal('abort'), experiment: name }),
 ])
 export type PageRequest = z.infer<typeof pageRequestSchema>
 
-/** The answer to each kind of request. Strings are sentences for the user. */
+/** Gives the answer to each kind of request. Unless noted otherwise, a string is a sentence for the user. */
 export interface PageAnswers {
   readonly setFocus: null
   readonly library: readonly LibraryEntry[]
   readonly genesis: Genesis | null
-  /** Names of the peers that are nodes of the testnet. */
+  /** These are the names of the peers that are nodes of the testnet. */
   readonly peers: readonly string[]
-  /** The address to dial. */
+  /** This is the address to dial. */
   readonly listen: string
   readonly read: NodeResponse
   readonly start: string
@@ -54,7 +54,7 @@ export interface PageGreeting {
   readonly reports: string
 }
 
-/** What the command serves. `ask` rejects with a sentence for the user. */
+/** The calls that the command serves. `ask` rejects with a sentence for the user. */
 export interface CommandCalls {
   ask<Request extends PageRequest>(request: Request): Promise<PageAnswers[Request['kind']]>
 }

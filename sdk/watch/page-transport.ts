@@ -5,7 +5,10 @@ import { UsageError } from '../errors.ts'
 export const pageTransports = ['websocket', 'webrtc', 'relay'] as const
 export type PageTransport = (typeof pageTransports)[number]
 
-/** `offered`: those of the testnet's nodes, the preferred first. @throws UsageError */
+/**
+ * Chooses the transport. `offered` lists those of the testnet's nodes, the preferred one first.
+ * @throws UsageError if the wanted transport is not possible
+ */
 export function chooseTransport(offered: readonly BrowserTransport[], wanted?: PageTransport): PageTransport {
   const possible = [...offered, 'relay'] as const
   if (wanted === undefined || possible.includes(wanted)) return wanted ?? possible[0]

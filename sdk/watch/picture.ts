@@ -1,4 +1,5 @@
-// The data from a feed: complete pictures, not differences, so that a lost one does no harm.
+// Defines the data that a feed sends. A picture is the complete state of a testnet at one moment, and not a difference,
+// so a lost picture does no harm.
 
 import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observing/observation.ts'
 import type { TrafficSeries } from '../../api/results/traffic.ts'
@@ -8,17 +9,17 @@ import { plural } from '../../foundation/text/format.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 
-/** A node with further fields for its table; null where the source lacks them. */
+/** A node with further fields for the dashboard's table. They are null if the source lacks them. */
 export interface WatchedNode extends NodeRow {
-  /** Mesh peers of the topic with the fewest. */
+  /** This is the size of the node's smallest mesh among its topics. */
   readonly mesh: number | null
   readonly stack: string | null
   readonly version: string | null
   readonly justified: BlockRef | null
 }
 
-/** Mesh peers of the topic with the fewest; null without topics. */
-export function fewest(meshes: WatchedNode['meshes']): number | null {
+/** Returns the size of the smallest mesh, or null if the node has no topics. */
+export function smallestMeshSize(meshes: WatchedNode['meshes']): number | null {
   const sizes = Object.values(meshes ?? {})
   return sizes.length === 0 ? null : Math.min(...sizes)
 }
@@ -29,9 +30,9 @@ export interface WatchedFault extends Pick<FaultProgress, 'testnet' | 'linkTo' |
   readonly state: string
   readonly until: number | null
   readonly targets: number
-  /** Sizes of the sides of a partition; empty for other faults. */
+  /** These are the sizes of a partition's sides. The list is empty for other faults. */
   readonly sides: readonly number[]
-  /** Names of the nodes on each side. */
+  /** These are the names of the nodes on each side. */
   readonly members?: readonly (readonly string[])[]
 }
 
@@ -73,7 +74,7 @@ export const faultsOn = (name: string, experiments: readonly WatchedExperiment[]
     .flatMap(({ over, faults }) => (over ? [] : faults))
     .filter(({ testnet = name, linkTo }) => testnet === name || linkTo === name)
 
-/** A past or future event of an experiment. `at`: milliseconds since the epoch. */
+/** A past or future event of an experiment. `at` is in epoch milliseconds. */
 export interface TimelineEntry {
   readonly at: number
   readonly text: string
@@ -89,46 +90,46 @@ export interface WatchedExperiment {
   readonly faults: readonly WatchedFault[]
   readonly traffic?: TrafficSeries | undefined
   readonly routes?: readonly RouteProgress[] | undefined
-  /** The findings that decided the verdict, one line each. */
+  /** These are the findings that decided the verdict, one line each. */
   readonly verdict: readonly string[]
-  /** The oldest first. */
+  /** The oldest entry comes first. */
   readonly timeline: readonly TimelineEntry[]
 }
 
-/** A cut with more sides is shown without them, because they would leave no room for their nodes. */
+/** A partition with more sides is shown without them, because they would leave no room for their nodes. */
 export const MAX_SHOWN_SIDES = 6
 
 export interface CutSide {
   readonly members: readonly string[]
-  /** The share of the voting power that its answering nodes have, from 0 to 1. */
+  /** The side's answering nodes have this share of the voting power, from 0 to 1. */
   readonly power: number
-  /** Null on a chain without votes, and where the cut does not settle it. */
+  /** This is null on a chain without votes, and if the partition alone does not decide it. */
   readonly hasQuorum: boolean | null
-  /** The age of its newest head; null without one. */
+  /** This is the age of the side's newest head, or null if it has none. */
   readonly blockAgeMs: number | null
 }
 
 /** Whether the chain advances (chain-progress.ts). */
 export interface ChainProgress {
-  /** The age of the newest head; null without one. */
+  /** This is the age of the newest head, or null if there is none. */
   readonly blockAgeMs: number | null
-  /** Why the chain counts as halted; undefined while it does not. */
+  /** Says why the chain counts as halted. It is undefined while the chain advances. */
   readonly halt: string | undefined
-  /** The sides of the partition that is in force. */
+  /** These are the sides of the active partition. */
   readonly sides: readonly CutSide[]
-  /** What the nodes wait for, during a halt or a cut. Nodes that report the same share a line. */
+  /** During a halt or a partition, these lines say what the nodes wait for. Nodes that report the same share a line. */
   readonly rounds: readonly string[]
-  /** How far the chain's time has jumped ahead; absent if it never has. */
+  /** The chain's time has jumped this far ahead. It is absent if it never has. */
   readonly aheadMs?: number
-  /** Absent for a chain without a calendar, and while no node answers. */
+  /** This is absent for a chain without a calendar, and while no node answers. */
   readonly calendar?: CalendarProgress
 }
 
 /** Where the chain is in its calendar. */
 export interface CalendarProgress {
-  /** The nearest boundary, with its distance such as `12 blocks`; undefined when none is to come. */
+  /** This is the nearest boundary, with a distance such as `12 blocks`. It is undefined if none is to come. */
   readonly next: { readonly name: string; readonly distance: string } | undefined
-  /** The last boundary of each period and fork, for people. */
+  /** These texts name the last boundary of each period and fork. */
   readonly crossed: readonly string[]
 }
 
@@ -138,20 +139,23 @@ export interface TestnetPicture {
   readonly report: TestnetReport
   readonly nodes: readonly WatchedNode[]
   readonly experiments: readonly WatchedExperiment[]
-  /** Absent when the document of the testnet cannot be read. */
+  /** This is absent if the testnet's document cannot be read. */
   readonly progress?: ChainProgress
-  /** A problem with the source; empty without one. */
+  /** Describes a problem with the source. It is empty if there is none. */
   readonly note?: string
-  /** The keys of the testnets that belong together, this one among them. */
+  /** These are the keys of the testnets that belong together, including this one. */
   readonly linked?: readonly string[]
 }
 
-/** One of several testnets that belong together. It has no heads, which could be mistaken for a fork of another. */
+/**
+ * One of several testnets that belong together. It shows no heads, because they could be mistaken for a fork of another
+ * chain.
+ */
 export interface LinkedTestnetRow {
   readonly key: string
   readonly state: string
   readonly tone: 'good' | 'warn' | 'bad'
-  /** Absent while it does not answer. */
+  /** This is absent while the testnet does not answer. */
   readonly figures?: Pick<TestnetReport, 'ready' | 'nodes' | 'height' | 'finalized'>
 }
 
@@ -162,9 +166,9 @@ export const faultsInForce = ({ report, experiments }: TestnetPicture): WatchedF
 export interface LibraryEntry {
   readonly name: string
   readonly file: string
-  /** Names and durations of its faults. */
+  /** Lists the names and durations of the experiment's faults. */
   readonly faults: string
-  /** What it does. */
+  /** Says what the experiment does. */
   readonly summary: string
 }
 
@@ -172,16 +176,16 @@ export interface WatchedBlock {
   readonly hash: string
   readonly height: number
   readonly parent: string
-  /** Public key, hex. */
+  /** This is the producer's public key in hex. */
   readonly producer: string
-  /** The node with that key; absent when it is none of the testnet. */
+  /** This is the node with that key. It is absent if no node of the testnet has it. */
   readonly producerName?: string | undefined
-  /** Producer's clock, milliseconds since the epoch. */
+  /** This is the time on the producer's clock, in epoch milliseconds. */
   readonly timestamp: number
-  /** Null when only a light node reported the block. */
+  /** This is null if only a light node has reported the block. */
   readonly transactions: number | null
   readonly finalized: boolean
-  /** Hashes of the heads whose chains contain it. */
+  /** These are the hashes of the heads whose chains contain the block. */
   readonly heads: readonly string[]
 }
 
@@ -189,9 +193,9 @@ export interface NodeDetail {
   readonly at: number
   readonly node: string
   readonly peers: readonly PeerStatus[]
-  /** Why the peers are unknown; empty when they are known. */
+  /** Says why the peers are unknown. It is empty if they are known. */
   readonly peersError: string
-  /** Last lines, oldest first. */
+  /** These are the last lines of the node's log, the oldest first. */
   readonly log: readonly string[]
 }
 
@@ -216,20 +220,20 @@ export type FeedEvent =
   /** The source does not answer; the screen keeps its last data. */
   | { readonly kind: 'lost'; readonly at: number; readonly reason: string }
 
-/** The most blocks of one chain that a view can ask for. */
+/** A view can ask for at most this many blocks of one chain. */
 export const MAX_WATCHED_BLOCKS = 60
-/** The blocks that the page lists. */
+/** The page lists this many blocks. */
 export const PAGE_BLOCKS = 8
 
 /** The data that the current view needs. */
 export interface Focus {
   readonly testnet: string | undefined
   readonly node: string | undefined
-  /** How many of the latest blocks of each chain it shows. */
+  /** The view shows this many of the latest blocks of each chain. */
   readonly blocks: number
 }
 
-/** Identifies a testnet: NAMESPACE/NAME, or NAME on this machine. */
+/** Returns the key that identifies a testnet: NAMESPACE/NAME, or NAME on this machine. */
 export const testnetKeyOf = ({ namespace, name }: Pick<TestnetReport, 'namespace' | 'name'>): string =>
   namespace === '' ? name : `${namespace}/${name}`
 

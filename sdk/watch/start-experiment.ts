@@ -1,9 +1,11 @@
 // Starts an experiment on the testnet that the dashboard shows, whichever testnet its file names, and aborts one in a cluster.
+
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
+import { required } from '../../foundation/required.ts'
 import { claimed } from '../../local/state/experiment-claim.ts'
 import { testnetFolder, writeFileWhole } from '../../local/state/state-folder.ts'
 import type { Cluster } from '../cluster/connect.ts'
@@ -29,7 +31,7 @@ export async function startHere(root: string, testnet: string, file: string, env
   writeFileWhole(copy, `${JSON.stringify(document, undefined, 2)}\n`)
   const logFile = join(folder, 'experiment.log')
   const log = openSync(logFile, 'w', 0o600)
-  const child = spawn(process.execPath, [process.argv[1]!, 'chaos', 'run', copy], {
+  const child = spawn(process.execPath, [required(process.argv[1], 'the path of this program'), 'chaos', 'run', copy], {
     env: { ...env, NO_COLOR: '1' },
     detached: true,
     stdio: ['ignore', log, log],
@@ -83,7 +85,7 @@ export async function requestAbort(cluster: Cluster, name: string): Promise<stri
   return asked ? `${name} is ending, and its faults are lifted` : `${name} no longer exists`
 }
 
-/** `name`, or the first of `name-2`, `name-3`... that is free. */
+/** Returns `name` if it is free, or else the first free one of `name-2`, `name-3` and so on. */
 function freeName(name: string, taken: ReadonlySet<string>): string {
   if (!taken.has(name)) return name
   for (let number = 2; ; number++) if (!taken.has(`${name}-${number}`)) return `${name}-${number}`

@@ -1,4 +1,4 @@
-// What the dashboard and the page know of the testnets, and how events of the feed change it. Pure.
+// Holds what the dashboard and the page know about the testnets, and applies the events of the feed to it.
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 import { boundaryLines, branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
@@ -11,44 +11,44 @@ import {
   type WatchedBlock,
 } from './picture.ts'
 
-/** Recent events that are kept, for all nodes together. */
+/** This many recent events are kept, for all nodes together. */
 export const MAX_LISTED_EVENTS = 500
-/** Samples of the height spread, one per picture. */
+/** This many samples of the spread in height are kept, one for each picture. */
 export const MAX_SPREADS = 240
-/** Entries of `delays`. */
-const MAX_ENTRIES = 2_048
+/** `delays` has at most this many entries. */
+const MAX_DELAY_ENTRIES = 2_048
 
 export interface WatchState {
-  /** `this machine`, or the context and namespace. */
+  /** This is `this machine`, or a cluster's context and namespace. */
   readonly place: string
   readonly readonly: boolean
-  /** Key of the testnet that is shown; empty in the list of all. */
+  /** This is the key of the testnet that is shown. It is empty in the list of all testnets. */
   readonly testnet: string
-  /** Name of the node that is shown; empty for none. */
+  /** This is the name of the node that is shown, or empty. */
   readonly node: string
 
   readonly testnets: readonly TestnetReport[]
-  /** Why there are no testnets. */
+  /** Says why there are no testnets. */
   readonly note: string
   readonly testnetsAt: number | null
-  /** The experiments that fit the testnet; undefined before they were read. */
+  /** These are the experiments that fit the testnet. It is undefined until they have been read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
-  /** The testnet and those that belong to it, by name; empty for one that is alone. */
+  /** These are the testnet and those linked to it, sorted by name. The list is empty for a testnet without links. */
   readonly linked: readonly LinkedTestnetRow[]
-  /** The branches of the picture. */
+  /** These are the branches of the picture. */
   readonly branches: readonly HeadSummary[]
-  /** Greatest minus lowest height, oldest first; null while no node answered. */
+  /** Each sample is the greatest minus the lowest height, the oldest first. It is null if no node answered. */
   readonly spreads: readonly (number | null)[]
   readonly detail: NodeDetail | undefined
   readonly blocks: readonly WatchedBlock[]
-  /** The branches when the blocks were read, whose heads these name. */
+  /** These were the branches when the blocks were read. The `heads` of the blocks refer to them. */
   readonly blockBranches: readonly HeadSummary[]
-  /** Milliseconds each block took to the nodes that reported it, by hash. */
+  /** Holds, by block hash, how many milliseconds the block took to reach each node that reported it. */
   readonly delays: ReadonlyMap<string, readonly number[]>
-  /** Newest first. */
+  /** The newest event comes first. */
   readonly events: readonly EventLine[]
-  /** The time since when the source does not answer, and why; undefined while it does. */
+  /** Says since when the source has not answered, and why. It is undefined while the source answers. */
   readonly lost: { readonly since: number; readonly reason: string } | undefined
 }
 
@@ -67,7 +67,7 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
   }
 }
 
-/** The part of the state that is reset when another testnet is opened. */
+/** This part of the state is reset when another testnet is opened. */
 const noTestnet = {
   library: undefined,
   picture: undefined,
@@ -95,7 +95,7 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
       return state.testnet === '' ? { ...next, lost: undefined } : next
     }
     case 'testnet':
-      return shown(state, event.picture)
+      return withPicture(state, event.picture)
     case 'linked':
       return { ...state, linked: state.linked.map(each => (each.key === event.testnet.key ? event.testnet : each)) }
     case 'detail':
@@ -105,13 +105,13 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
     case 'library':
       return { ...state, library: event.entries }
     case 'node-event':
-      return event.testnet === state.testnet ? heard(state, event) : state
+      return event.testnet === state.testnet ? withNodeEvent(state, event) : state
     case 'lost':
       return { ...state, lost: state.lost ?? { since: event.at, reason: event.reason } }
   }
 }
 
-function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
+function withPicture<S extends WatchState>(state: S, picture: TestnetPicture): S {
   if (testnetKeyOf(picture.report) !== state.testnet) return state
   const { height, heads } = picture.report
   const linked = (picture.linked ?? [])
@@ -135,7 +135,7 @@ function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   }
 }
 
-function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEvent, { kind: 'node-event' }>): S {
+function withNodeEvent<S extends WatchState>(state: S, { node, event }: Extract<FeedEvent, { kind: 'node-event' }>): S {
   const line = eventLine(node, event, id => state.picture?.nodes.find(({ peerId }) => peerId === id)?.name)
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
@@ -143,22 +143,22 @@ function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEven
   return { ...state, events, delays }
 }
 
-/** Inserts by time, as events of several nodes arrive mixed. */
+/** Inserts a line by its time, because the events of several nodes arrive out of order. */
 function newestFirst(line: EventLine, events: readonly EventLine[]): readonly EventLine[] {
   const place = events.findIndex(({ at }) => at <= line.at)
   const at = place < 0 ? events.length : place
   return [...events.slice(0, at), line, ...events.slice(at)].slice(0, MAX_LISTED_EVENTS)
 }
 
-/** A copy with room for one more entry: the oldest is dropped. */
+/** Returns a copy with room for one more entry. It drops the oldest entry if necessary. */
 function bounded<V>(map: ReadonlyMap<string, V>): Map<string, V> {
   const copy = new Map(map)
   for (const key of copy.keys()) {
-    if (copy.size < MAX_ENTRIES) break
+    if (copy.size < MAX_DELAY_ENTRIES) break
     copy.delete(key)
   }
   return copy
 }
 
-/** A key is NAMESPACE/NAME, or NAME alone on this machine. */
+/** Returns the name in a key, which is NAMESPACE/NAME, or only NAME on this machine. */
 export const testnetNameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1)

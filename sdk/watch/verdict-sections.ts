@@ -1,9 +1,11 @@
-// Reads the lines of a verdict in a status (chaos/report/status-lines.ts), for the dashboard and the web page. Pure.
+// Reads the lines of a verdict in a status (chaos/report/formats/status-lines.ts), for the dashboard and the web page.
+
 import type { FindingOutcome } from '../../chaos/report/outcome.ts'
+import { required } from '../../foundation/required.ts'
 
 export interface VerdictLine {
   readonly outcome: FindingOutcome | 'remark'
-  /** A remark has only this. */
+  /** A remark has only a title. */
   readonly title: string
   readonly value: string
 }
@@ -11,12 +13,12 @@ export interface VerdictLine {
 /** A group of findings, or the remarks. */
 export interface VerdictSection {
   readonly title: string
-  /** The worst of its lines. */
+  /** This is the worst outcome of the section's lines. */
   readonly outcome: VerdictLine['outcome']
   readonly lines: readonly VerdictLine[]
 }
 
-/** The worst first. */
+/** The worst outcome comes first. */
 const outcomes = ['failed', 'unknown', 'passed', 'remark'] as const
 
 /** Returns the sections. Those that need attention come first, because a screen may have no room for all. */
@@ -30,7 +32,7 @@ export function verdictSections(texts: readonly string[]): VerdictSection[] {
       continue
     }
     if (sections.length === 0) sections.push({ title: 'Findings', lines: [] })
-    const { lines } = sections.at(-1)!
+    const { lines } = required(sections.at(-1), 'the last section')
     if (outcome === 'remark') lines.push({ outcome, title: [title, ...value].join(': '), value: '' })
     else lines.push({ outcome, title, value: value.join(': ') })
   }

@@ -10,7 +10,7 @@ import type { RunRound } from '../../chaos/history/rounds.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 import { BranchNames } from '../../chaos/model/chain/branches.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
-import { summarize } from '../../sdk/model/testnet-summary.ts'
+import { summarizeTestnet } from '../../sdk/model/testnet-summary.ts'
 import { ChainFollower } from '../../sdk/watch/chain-progress.ts'
 import type { TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import { localConditions, type Observation } from '../../testnet/state/convergence.ts'
@@ -50,7 +50,7 @@ export function picturesOf(run: RunHistory, rounds: readonly RunRound[], window?
   return rounds.map(round => {
     const answers = answersOf(round, window)
     const { at, digests } = round
-    const summary = summarize({ name: record.name, folder: '', record, standing: 'running' }, answers, at, names)
+    const summary = summarizeTestnet({ name: record.name, folder: '', record, standing: 'running' }, answers, at, names)
     const nodes = run.record.testnet.nodes.map(({ name, region, role }) => {
       const { head, finalized } = digests.get(name) ?? {}
       const heights = { height: head?.height ?? null, finalized: finalized?.height ?? null }

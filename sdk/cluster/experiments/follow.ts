@@ -1,4 +1,5 @@
-// Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
+// Follows an experiment in a cluster to its end. On request, it aborts the experiment and waits until the faults are
+// lifted.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { isOver } from '../../../operator/chaos/run.ts'
@@ -13,18 +14,22 @@ import { findExperiment, setAbort } from './objects.ts'
 import { type NetworkView, progressOf, type TargetsByFault, targetsOf } from './progress.ts'
 
 const POLL_EVERY_MS = 1_000
-/** How long the status waits for the heads that are shown with it. */
+/** A poll waits this long for the heads, which are shown with the status. */
 const HEADS_WITHIN_MS = 2_000
-/** After this long without a status no operator is assumed to run. */
+/** After this long without a status, the command assumes that no operator is running. */
 const OPERATOR_WITHIN_MS = 120_000
-/** How long after the planned end of a run the operator may take to report its result. */
+/** The operator may report the result this long after the planned end of a run. */
 const LATE_MS = 180_000
-/** How long an unreachable server is waited for. */
+/** The command waits this long for an unreachable API server. */
 const UNREACHABLE_MS = 300_000
 /** An aborted runner has half a minute to lift its faults; the operator waits a little longer for it. */
 const ABORTED_WITHIN_MS = 90_000
 
-/** Resolves with the experiment or the series once it is over. `stop` aborts it. @throws UsageError, InterruptedError, ApiError */
+/**
+ * Waits until the experiment or the series is over, and returns it. When `stop` aborts, it aborts the experiment and
+ * keeps waiting.
+ * @throws UsageError, InterruptedError, ApiError
+ */
 export async function followExperiment(
   cluster: Cluster,
   env: NodeJS.ProcessEnv,
@@ -35,7 +40,7 @@ export async function followExperiment(
 ): Promise<StoredExperiment> {
   const { name, uid } = stored.metadata
   const nodes = placements(testnet)
-  const operator = networkReader(cluster, env, experiment.spec.testnet, listener)
+  const readNetwork = networkReader(cluster, env, experiment.spec.testnet, listener)
   const started = performance.now()
   let last = stored
   let heardAt = started
@@ -45,7 +50,7 @@ export async function followExperiment(
   for (;;) {
     try {
       if (stop.aborted && !aborted) aborted = await setAbort(cluster, last, force)
-      const [found, network] = await Promise.all([findExperiment(cluster, name, force), operator(force)])
+      const [found, network] = await Promise.all([findExperiment(cluster, name, force), readNetwork(force)])
       if (!found || found.metadata.uid !== uid)
         throw new UsageError(`experiment ${name} was deleted`, 'its faults are lifted; run it again')
       last = found
@@ -82,7 +87,10 @@ export async function followExperiment(
   }
 }
 
-/** Sets its `abort` and resolves with it once it is over. @throws UsageError, InterruptedError, ApiError */
+/**
+ * Sets the experiment's `abort` field, waits until it is over, and returns it.
+ * @throws UsageError, InterruptedError, ApiError
+ */
 export async function awaitAborted(
   cluster: Cluster,
   experiment: StoredExperiment,
@@ -120,7 +128,10 @@ function assertReported(cluster: Cluster, { metadata: { name }, status }: Stored
     throw new UsageError(`${name} should have ended by ${status?.plan?.endsBy}, but there is no result`, see)
 }
 
-/** Reads nodes and heads from the operator; undefined when it does not answer, with one note about that. */
+/**
+ * Returns a function that reads the nodes and heads from the operator. If the operator does not answer, the function
+ * returns undefined, and prints a note the first time.
+ */
 function networkReader(
   cluster: Cluster,
   env: NodeJS.ProcessEnv,

@@ -1,4 +1,4 @@
-// What `trellis chaos list` shows of a cluster beside its experiments: the runs whose experiments are deleted.
+// Lists the runs of deleted experiments for `trellis chaos list`. The cluster's store of results still has them.
 
 import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
 import { clusterRow, type ExperimentRow } from '../../model/experiment-rows.ts'
@@ -7,7 +7,10 @@ import { chooseExperiment, findExperiment, listRuns } from './objects.ts'
 import { experimentOfResult, listKept, resultsNamed } from './record.ts'
 import { isStoredSeries } from './results.ts'
 
-/** Returns the runs of deleted experiments, the newest first. Results are read namespace by namespace, so a list of all namespaces has none. */
+/**
+ * Returns the runs of deleted experiments, the newest first. With `allNamespaces` it returns none, because results can
+ * be read only one namespace at a time.
+ */
 export async function listDeletedRuns(
   cluster: Cluster,
   existing: readonly ExperimentRow[],
@@ -23,8 +26,9 @@ export async function listDeletedRuns(
 }
 
 /**
- * Returns the runs that a name means, the oldest first, and the experiment of that name if it exists. One that is no series is its own
- * last run. @throws UsageError when the name means nothing
+ * Returns the runs with this name, the oldest first, and the experiment of that name if it exists. An experiment that
+ * is not a series counts as its own last run.
+ * @throws UsageError if nothing has this name
  */
 export async function runsNamed(
   cluster: Cluster,
@@ -34,11 +38,8 @@ export async function runsNamed(
   const { kept, notes } = await listKept(cluster, signal)
   const results = resultsNamed(kept, name)
   const named = await (results.length > 0 ? findExperiment : chooseExperiment)(cluster, name, signal)
-  const existing = !named
-    ? []
-    : isStoredSeries(named)
-      ? (await listRuns(cluster, named, signal)).map(({ run }) => run)
-      : [named]
+  let existing: StoredExperiment[] = []
+  if (named) existing = isStoredSeries(named) ? (await listRuns(cluster, named, signal)).map(({ run }) => run) : [named]
   const deleted = results
     .filter(({ summary }) => !existing.some(({ metadata }) => metadata.uid === summary.uid))
     .map(result => experimentOfResult(result, cluster.namespace))

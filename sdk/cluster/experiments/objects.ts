@@ -40,7 +40,10 @@ export async function listExperiments(
   }
 }
 
-/** Name of the experiment that runs on the testnet; undefined when there is none, or this user may not list them. */
+/**
+ * Returns the name of the experiment that runs on the testnet. Returns undefined if there is none, or if this user may
+ * not list experiments.
+ */
 export async function runningExperimentOn(
   cluster: Cluster,
   { metadata: { name, namespace } }: StoredTestnet,
@@ -55,7 +58,7 @@ export async function runningExperimentOn(
   }
 }
 
-/** The runs of a series that still exist, in order. */
+/** Returns the runs of a series that still exist, in order. */
 export async function listRuns(
   cluster: Cluster,
   { metadata: { name, namespace, uid } }: StoredExperiment,
@@ -68,11 +71,11 @@ export async function listRuns(
     .sort((a, b) => a.number - b.number)
 }
 
-/** Undefined when there is none of that name. @throws UsageError when the cluster does not know ChaosExperiments */
+/** Returns the named experiment, or undefined. @throws UsageError if the cluster does not know ChaosExperiments */
 export const findExperiment = (cluster: Cluster, name: string, signal: AbortSignal) =>
   findStored(cluster, experiments, name, signal)
 
-/** The named one, or the only one in the namespace that has not ended. @throws UsageError */
+/** Returns the named experiment, or else the only one in the namespace that has not ended. @throws UsageError */
 export async function chooseExperiment(
   cluster: Cluster,
   name: string | undefined,
@@ -101,8 +104,9 @@ export async function chooseExperiment(
 }
 
 /**
- * Creates it, changes a schedule, or finds it running with the same spec. One that has ended is replaced or refused.
- * @throws UsageError, ApiError with the fields that are refused, ConnectionError
+ * Applies an experiment. That creates it, changes its schedule, or finds it already running with the same spec. If one
+ * of that name has ended, this fails unless `replace` is set.
+ * @throws UsageError, ApiError with the refused fields, ConnectionError
  */
 export async function applyExperiment(
   cluster: Cluster,
@@ -129,11 +133,14 @@ export async function applyExperiment(
   }
 }
 
-/** Makes it end and lift its faults; false when it no longer exists. @throws ApiError, ConnectionError */
+/**
+ * Asks the experiment to lift its faults and end. Returns false if it no longer exists. @throws ApiError,
+ * ConnectionError
+ */
 export const setAbort = (cluster: Cluster, experiment: StoredExperiment, signal: AbortSignal): Promise<boolean> =>
   patchExperiment(cluster, experiment, { spec: { abort: true } }, signal)
 
-/** Merges the fields into it; false when it no longer exists. @throws ApiError, ConnectionError */
+/** Merges the fields into the experiment. Returns false if it no longer exists. @throws ApiError, ConnectionError */
 export async function patchExperiment(
   { api }: Cluster,
   { metadata: { name, namespace = '', uid } }: StoredExperiment,
@@ -146,7 +153,7 @@ export async function patchExperiment(
       path: objectPath(experiments, { name, namespace }),
       query: { fieldManager: COMMAND_FIELD_MANAGER },
       contentType: 'application/merge-patch+json',
-      // The server refuses when another experiment has taken the name.
+      // With the uid, the server refuses the patch if another experiment has taken the name.
       body: { metadata: { uid, annotations }, spec },
       signal,
     })
@@ -157,7 +164,7 @@ export async function patchExperiment(
   }
 }
 
-/** Deletes it with the objects that it owns, and waits until it is gone. */
+/** Deletes the experiment with the objects that it owns, and waits until it is gone. */
 export async function removeExperiment(
   cluster: Cluster,
   { metadata }: StoredExperiment,

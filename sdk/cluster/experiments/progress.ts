@@ -1,4 +1,4 @@
-// Derives a runner's progress from the status of an experiment in a cluster and from the operator's view. Pure.
+// Derives a runner's progress from the status of an experiment in a cluster and from the operator's view.
 
 import type { NodeView } from '../../../api/cluster/read-api.ts'
 import type { ExperimentStatus } from '../../../api/cluster/status.ts'
@@ -12,7 +12,7 @@ import { type ExperimentFault, writtenName } from '../../../chaos/model/values.t
 import { aimOf } from '../../../chaos/progress/faults.ts'
 import type { FaultProgress, RunProgress } from '../../../chaos/progress/progress.ts'
 
-/** The latest nodes and heads from the operator. */
+/** Holds the latest nodes and heads from the operator. */
 export interface NetworkView {
   readonly nodes: readonly NodeView[]
   readonly heads: readonly Branch[]
@@ -23,10 +23,13 @@ export type TargetsByFault = ReadonlyMap<
   Pick<FaultProgress, 'targets' | 'sides' | 'repetition' | 'mayEndEarly'>
 >
 
-/** What the runner has reported of its choices for each fault. */
+/** Holds the choices that the runner has reported for each fault. */
 type Choices = readonly Pick<NonNullable<ExperimentStatus['faults']>[number], 'name' | 'repetition' | 'picked'>[]
 
-/** The targets of each fault and the sides of partitions, chosen with the runner's seed as the runner does. */
+/**
+ * Computes the targets of each fault and the sides of partitions. It uses the runner's seed, so it gets the same result
+ * as the runner.
+ */
 export function targetsOf(
   experiment: ChaosExperiment,
   seed: string,
@@ -77,7 +80,8 @@ function phaseOf({ phase, reason }: ExperimentStatus): RunProgress['phase'] | un
     case 'Injecting':
       return 'inject'
     case 'Healing':
-      return reason === 'WaitingForEvidence' ? 'observe' : reason === 'Judging' ? 'done' : 'heal'
+      if (reason === 'WaitingForEvidence') return 'observe'
+      return reason === 'Judging' ? 'done' : 'heal'
     case undefined:
     case 'Pending':
     case 'Running':

@@ -1,4 +1,4 @@
-// The runs that the store of results keeps: their folders, and their experiments once those are deleted.
+// Fetches runs from the store of results, which keeps their folders even after their experiments are deleted.
 
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -23,7 +23,7 @@ import { pruneRunFolders } from '../../run-folder/store.ts'
 import type { Cluster } from '../connect.ts'
 import { ResultReader } from './result-reader.ts'
 
-/** A soak has its verdict in place of a record. */
+/** A soak test has a verdict in place of a record. */
 type FetchedOutcome =
   | { readonly record: RunRecord; readonly soak?: undefined }
   | { readonly record?: undefined; readonly soak: Verdict }
@@ -36,18 +36,19 @@ export type FetchedRun = FetchedOutcome &
   }
 
 /**
- * Returns the record and the logs, or why there are none, to follow "no recorded run:". With `runsFolder` the folder of the run stays
- * there. It throws only when the signal aborts, because a missing record must not cost the verdict.
+ * Fetches the record and the logs of a finished experiment. If there are none, `none` has the reason, worded to follow
+ * "no recorded run:". With `runsFolder`, it also keeps the run's folder there. It throws only when the signal aborts,
+ * because the verdict must be shown even without a record.
  */
 export async function fetchRecord(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   signal: AbortSignal,
   runsFolder?: string,
 ): Promise<FetchedRun | { readonly none: string }> {
-  const { status } = over
+  const { status } = finished
   if (status?.record === undefined)
-    return (await fromConfigMaps(cluster, over, signal)) ?? { none: status?.evidence ?? 'the runner stored none' }
+    return (await fromConfigMaps(cluster, finished, signal)) ?? { none: status?.evidence ?? 'the runner stored none' }
   let draft: string | undefined
   try {
     const reader = new ResultReader(cluster, STORE_RESTART_MS)
@@ -67,23 +68,26 @@ export async function fetchRecord(
     return { ...outcome, logs, threads, folder }
   } catch (error) {
     signal.throwIfAborted()
-    return (await fromConfigMaps(cluster, over, signal)) ?? { none: (error as Error).message }
+    return (await fromConfigMaps(cluster, finished, signal)) ?? { none: (error as Error).message }
   } finally {
     if (draft) rmSync(draft, { recursive: true, force: true })
   }
 }
 
-/** Returns the journal that the store does not have, which lasts as long as its experiment. It comes without logs. */
+/**
+ * Reads the journal from ConfigMaps, for a run that the store does not have. That copy has no logs, and lasts only as
+ * long as its experiment.
+ */
 async function fromConfigMaps(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   signal: AbortSignal,
 ): Promise<FetchedRun | undefined> {
   try {
-    const journal = await readStoredJournal(cluster.api, over, signal)
+    const journal = await readStoredJournal(cluster.api, finished, signal)
     const record = parseJournal(journal)
-    // The run was refused, or its runner has judged more than was copied.
-    const isPartial = over.status?.verdict ? over.status.phase === 'Passed' : record.windows.length === 0
+    // A journal that is cut off is of no use if the run was refused, or if its runner has judged more than was copied.
+    const isPartial = finished.status?.verdict ? finished.status.phase === 'Passed' : record.windows.length === 0
     if (record.cutOffAt !== undefined && isPartial) return undefined
     return { record, journal, logs: [] }
   } catch {
@@ -92,7 +96,7 @@ async function fromConfigMaps(
   }
 }
 
-/** Returns a kept result in the form of the experiment that it was, with its id as the name. */
+/** Converts a stored result back into the form of an experiment, with the result's id as its name. */
 export function experimentOfResult({ id, summary, parts }: KeptResult, namespace: string): StoredExperiment {
   const { uid, createdAt, testnet, series, values, status } = summary
   return {
@@ -109,7 +113,7 @@ export function experimentOfResult({ id, summary, parts }: KeptResult, namespace
   }
 }
 
-/** Returns the runs that a name means: one with that id, or all of that experiment or series. */
+/** Returns the runs with this name: the run with that id, or all runs of that experiment or series. */
 export const resultsNamed = (all: readonly KeptResult[], name: string): KeptResult[] =>
   all.filter(({ id, summary }) => [id, summary.name, summary.series].includes(name))
 

@@ -24,12 +24,12 @@ const RETRY_EVERY_MS = 1_000
 const accessSchema = z.object({ service: z.string().regex(/^[a-z0-9-]+\/[a-z0-9-]+$/), key: z.string().regex(/^\w*$/) })
 type StoreAccess = z.infer<typeof accessSchema>
 
-/** Its methods throw ResultStoreError, whose message says why and what to do. */
+/** Reads the store of results. Its methods throw a ResultStoreError, whose message gives the reason and the fix. */
 export class ResultReader {
   readonly #cluster: Cluster
   readonly #patienceMs: number
 
-  /** `patienceMs`: how long it waits for a store that does not run. */
+  /** `patienceMs` is how long each request waits for a store that is not running. */
   constructor(cluster: Cluster, patienceMs = 0) {
     this.#cluster = cluster
     this.#patienceMs = patienceMs
@@ -62,7 +62,7 @@ export class ResultReader {
       )
   }
 
-  /** Resolves with undefined when the store has written nothing into the namespace. */
+  /** Reads the store's address and key from the namespace. Returns undefined if the store has not written them. */
   async #access(signal: AbortSignal): Promise<StoreAccess | undefined> {
     const { api, namespace } = this.#cluster
     try {
@@ -88,7 +88,7 @@ export class ResultReader {
             ? new ResultStoreError(503, `the store of results cannot be reached: ${error.message}`)
             : error
         if (!(failure instanceof ResultStoreError)) throw failure
-        // A store that has just started has replaced the key.
+        // A store that has just started has replaced its key, so read the key once more.
         if (failure.status === 403 && attempt === 1) continue
         if (failure.status < 500 || performance.now() >= deadline) throw failure
         await pause(RETRY_EVERY_MS, signal)

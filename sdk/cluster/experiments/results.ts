@@ -6,6 +6,7 @@ import { type ComparedRun, type Comparison, worst } from '../../../api/results/v
 import { runsOf } from '../../../chaos/experiment/document.ts'
 import { type ChaosExperiment, isSeries } from '../../../chaos/experiment/schema.ts'
 import { compare } from '../../../chaos/report/comparison.ts'
+import { required } from '../../../foundation/required.ts'
 import { SERIES_LABEL } from '../../../operator/chaos/names.ts'
 import { isOver } from '../../../operator/chaos/run.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
@@ -17,7 +18,10 @@ import { podLogsOfRun } from '../pod-logs.ts'
 import { chooseExperiment, findExperiment, listRuns } from './objects.ts'
 import { experimentOfResult, type FetchedRun, fetchRecord, listKept, resultsNamed } from './record.ts'
 
-/** Reasons of Inconclusive that mean that nothing began: usage or environment, as on this machine. */
+/**
+ * These reasons for Inconclusive mean that the run never began. As on this machine, they count as errors of usage or
+ * environment.
+ */
 const refusals = new Set([
   'Invalid',
   'TooLarge',
@@ -30,12 +34,12 @@ const refusals = new Set([
 
 const specOf = ({ spec }: StoredExperiment) => (spec ?? {}) as ChaosExperiment['spec']
 
-/** True when the experiment only starts other runs. */
+/** Tells whether the experiment is a series, which only starts other runs. */
 export const isStoredSeries = (experiment: StoredExperiment): boolean => isSeries({ spec: specOf(experiment) })
 
 /**
- * Returns the experiment of that name if it has ended, and for a schedule its last finished run. The name of a deleted one means
- * its last run in the store of results.
+ * Returns the named experiment if it has ended. For a schedule it returns the last finished run, and for a deleted
+ * experiment its last run in the store of results.
  * @throws UsageError, ApiError, ConnectionError
  */
 export async function finishedExperiment(
@@ -51,7 +55,7 @@ export async function finishedExperiment(
   const failed = attempts.findLast(
     ({ summary }) => summary.name === name && summary.uid !== shownUid && summary.status.phase !== 'Passed',
   )
-  // A retry of Argo CD reuses the name, and its pass must not hide the attempt before it.
+  // Argo CD reuses the name when it retries, and a later pass must not hide an earlier failure.
   if (failed)
     progress.line(
       `an earlier run of ${name} ended as ${failed.summary.status.phase}: ${cluster.command(`chaos report ${failed.id}`)} shows it, and ${cluster.command(`chaos list ${name}`)} lists all`,
@@ -76,23 +80,26 @@ export async function finishedExperiment(
   return last.run
 }
 
-/** Returns the record of an experiment that has ended, and leaves its folder in `runsFolder`. @throws UsageError when there is none; ApiError, ConnectionError */
+/**
+ * Returns the record of an experiment that has ended, and stores its folder in `runsFolder`.
+ * @throws UsageError if there is no record; ApiError, ConnectionError
+ */
 export async function requireRecord(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   progress: StepListener,
   signal: AbortSignal,
   runsFolder?: string,
 ): Promise<ReturnType<typeof withStatus>> {
-  const { metadata, status = {} } = over
+  const { metadata, status = {} } = finished
   const { name } = metadata
-  if (isStoredSeries(over))
+  if (isStoredSeries(finished))
     throw new UsageError(
       `${name} has no record of its own, because each of its runs has one`,
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
-  const found = await fetchRecord(cluster, over, signal, runsFolder)
-  if (!('none' in found)) return withStatus(found, over, progress)
+  const found = await fetchRecord(cluster, finished, signal, runsFolder)
+  if (!('none' in found)) return withStatus(found, finished, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
   throw new UsageError(
@@ -101,50 +108,60 @@ export async function requireRecord(
   )
 }
 
-/** Returns the record of an experiment that has ended, or without one the result in its status. */
+/**
+ * Returns the record of an experiment that has ended. If there is no record, it returns the result from the
+ * experiment's status.
+ */
 export async function readRecording(
   cluster: Cluster,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<Recording> {
-  const found = await fetchRecord(cluster, over, signal)
+  const found = await fetchRecord(cluster, finished, signal)
   if (!('none' in found)) {
-    const recording = withStatus(found, over, progress)
+    const recording = withStatus(found, finished, progress)
     if (found.soak)
-      progress.line(`${cluster.command(`chaos report ${over.status?.record}`)} fetches the folders of its rounds`)
-    return over.status?.record ? recording : { ...recording, logs: () => podLogsOfRun(cluster, over, found.record) }
+      progress.line(`${cluster.command(`chaos report ${finished.status?.record}`)} fetches the folders of its rounds`)
+    return finished.status?.record
+      ? recording
+      : { ...recording, logs: () => podLogsOfRun(cluster, finished, found.record) }
   }
-  const { verdict, seconds } = resultInStatus(over)
-  return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, over) }
+  const { verdict, seconds } = resultInStatus(finished)
+  return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, finished) }
 }
 
 function withStatus(
   { record, soak, journal, logs, threads = [], folder }: FetchedRun,
-  over: StoredExperiment,
+  finished: StoredExperiment,
   progress: StepListener,
 ) {
-  if (over.status?.evidence) progress.line(over.status.evidence)
+  if (finished.status?.evidence) progress.line(finished.status.evidence)
   const evidence = { journal, folder, logs: async () => logs, threads: async () => threads }
   if (!record) return { ...evidence, record, reported: soak }
   // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
-  const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
-  return { ...evidence, record, reported: isAborted ? undefined : resultInStatus(over).verdict }
+  const isAborted = finished.status?.phase === 'Aborted' && record.aborted !== null
+  return { ...evidence, record, reported: isAborted ? undefined : resultInStatus(finished).verdict }
 }
 
-export function resultInStatus(over: StoredExperiment): RunResult {
-  const { phase = '', reason = phase, message = '', cause, fidelity, startedAt, endedAt } = over.status ?? {}
-  const result = phase === 'Passed' ? 'passed' : phase === 'Failed' ? 'failed' : 'inconclusive'
+export function resultInStatus(finished: StoredExperiment): RunResult {
+  const { phase = '', reason = phase, message = '', cause, fidelity, startedAt, endedAt } = finished.status ?? {}
+  let result: Verdict['result'] = 'inconclusive'
+  if (phase === 'Passed') result = 'passed'
+  if (phase === 'Failed') result = 'failed'
   return {
     verdict: verdictWithoutRecord(
-      { ...over, spec: specOf(over) },
+      { ...finished, spec: specOf(finished) },
       { result, reason: `${reason}: ${message}`, cause: cause as Verdict['cause'], fidelity },
     ),
     seconds: startedAt && endedAt ? (Date.parse(endedAt) - Date.parse(startedAt)) / 1_000 : 0,
   }
 }
 
-/** Shows the findings in the status of an experiment without a record. @throws UsageError or InterruptedError when nothing began */
+/**
+ * Checks that an experiment without a record has begun, and prints the findings from its status.
+ * @throws UsageError or InterruptedError if it never began
+ */
 export function assertBegun({ metadata: { name }, status = {} }: StoredExperiment, progress: StepListener): void {
   if (status.phase === 'Aborted' && status.startedAt === undefined)
     throw new InterruptedError(`${name} was aborted before it began`, 'run it again with --replace')
@@ -169,7 +186,8 @@ export async function compareRuns(
     const recording = await readRecording(cluster, run, progress, signal)
     const { verdict, seconds, whyNoRecord } = await judgeRun(recording, number)
     if (whyNoRecord) progress.line(`${run.metadata.name} is shown by its status; no recorded run: ${whyNoRecord}`)
-    runs.push({ values: valuesOf(variants[(number - 1) % variants.length]!.assignments), seconds, verdict })
+    const variant = required(variants[(number - 1) % variants.length], 'the variant of run', number)
+    runs.push({ values: valuesOf(variant.assignments), seconds, verdict })
   }
   if (runs.length === 0) return undefined
   // The oldest runs of a long series are deleted; its status still counts their results.

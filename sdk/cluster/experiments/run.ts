@@ -1,8 +1,10 @@
 // Lets the operator run an experiment, and fetches its record.
+
 import { randomBytes } from 'node:crypto'
 import { MAX_SERIES_NAME } from '../../../chaos/experiment/schema.ts'
 import { PRIVILEGED_SCRIPT_ANNOTATION, SCRIPT_ANNOTATION, type ScriptState } from '../../../chaos/experiment/script.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
 import { isForbidden } from '../../../operator/runtime/api-error.ts'
 import type { Recording, RunRequest, StepListener } from '../../driver.ts'
@@ -14,9 +16,12 @@ import { assertBegun, readRecording } from './results.ts'
 
 const SYNC_SCRIPT_MS = 200
 
+type WrittenDocument = NonNullable<RunRequest['written']>
+
 /**
- * Runs one experiment. Unless it is to be kept, it gets a name of its own, and is deleted once it has a verdict.
- * @throws UsageError or InterruptedError when it did not begin, ApiError
+ * Runs one experiment in the cluster. Unless the request has `keep`, the experiment gets a unique name and is deleted
+ * once it has a verdict.
+ * @throws UsageError or InterruptedError if it did not begin; ApiError
  */
 export async function recordInCluster(
   cluster: Cluster,
@@ -33,10 +38,11 @@ export async function recordInCluster(
   const ended = new AbortController()
   if (script) void syncScript(cluster, stored, script, ended.signal)
   try {
-    const over = await followExperiment(cluster, env, stored, request, progress, stop).finally(() => ended.abort())
-    const recording = await readRecording(cluster, over, progress, force)
-    if (!recording.record) assertBegun(over, progress)
-    if (!recording.record && over.status?.record) progress.line(`the record was not fetched: ${recording.whyNoRecord}`)
+    const finished = await followExperiment(cluster, env, stored, request, progress, stop).finally(() => ended.abort())
+    const recording = await readRecording(cluster, finished, progress, force)
+    if (!recording.record) assertBegun(finished, progress)
+    if (!recording.record && finished.status?.record)
+      progress.line(`the record was not fetched: ${recording.whyNoRecord}`)
     return { ...recording, close }
   } catch (error) {
     await close()
@@ -44,17 +50,22 @@ export async function recordInCluster(
   }
 }
 
-/** Applies the experiment. The signal is not that of the run: an abort must not leave an experiment that nobody follows. */
+/**
+ * Applies the experiment. Do not pass the run's own abort signal: aborting this call could leave an experiment that no
+ * command follows.
+ */
 export async function submitExperiment(
   cluster: Cluster,
   request: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<StoredExperiment> {
-  const { written, keep } = request
-  const document = keep ? written! : underOwnName(request)
+  const { keep } = request
+  const written = required(request.written, 'the experiment as written')
+  const document = keep ? written : underUniqueName(written, request)
   const apply = (wanted: typeof document) => applyExperiment(cluster, wanted, keep?.replace === true, signal)
-  // A script may come to a step later, so it takes the privilege for that if its user has it.
+  // A script may later reach a step that needs the privilege, so ask for it now, and go without it if the user lacks
+  // it.
   const { experiment, applied } = await apply(request.script ? withPrivilegedScript(document) : document).catch(
     error => {
       if (request.script && isForbidden(error)) return apply(document)
@@ -66,17 +77,17 @@ export async function submitExperiment(
   return experiment
 }
 
-function underOwnName({ written, testnet, script }: RunRequest): NonNullable<RunRequest['written']> {
-  const { name, annotations } = written!.metadata
+function underUniqueName(written: WrittenDocument, { testnet, script }: RunRequest): WrittenDocument {
+  const { name, annotations } = written.metadata
   const metadata = {
-    ...written!.metadata,
+    ...written.metadata,
     name: `${name.slice(0, MAX_SERIES_NAME - 1)}-${randomBytes(3).toString('hex')}`,
     annotations: { ...annotations, ...(script && annotationOf(script.state)) },
   }
-  return { metadata, spec: { seed: name, ...(written!.spec as object), testnet: testnet.metadata.name } }
+  return { metadata, spec: { seed: name, ...(written.spec as object), testnet: testnet.metadata.name } }
 }
 
-const withPrivilegedScript = ({ metadata, spec }: NonNullable<RunRequest['written']>) => ({
+const withPrivilegedScript = ({ metadata, spec }: WrittenDocument) => ({
   metadata: { ...metadata, annotations: { ...metadata.annotations, [PRIVILEGED_SCRIPT_ANNOTATION]: 'true' } },
   spec,
 })
@@ -96,6 +107,6 @@ async function syncScript(cluster: Cluster, stored: StoredExperiment, script: Sc
         if (status?.endedAt === undefined && (now === 'active' || now === 'lifting' || now === 'over'))
           script.report(name, { isOver: now === 'over', picked })
     } catch {
-      // `followExperiment` reports a server that stays away.
+      // `followExperiment` reports an API server that stays unreachable.
     }
 }

@@ -1,4 +1,4 @@
-// An experiment in a cluster for the dashboard, derived from its status. Pure.
+// Derives the dashboard's view of an experiment in a cluster from its status.
 
 import { type ExperimentStatus, endPhases } from '../../../api/cluster/status.ts'
 import { readTimetable, readTraffic } from '../../../api/cluster/status-texts.ts'
@@ -14,7 +14,10 @@ import {
 import { type TimelineEntry, type WatchedExperiment, watchedFault } from '../../watch/picture.ts'
 import { progressOf, type TargetsByFault, targetsOf } from './progress.ts'
 
-/** `nodes`: those of `testnet`, from which the sides of partitions follow. */
+/**
+ * Returns the experiment as the dashboard shows it. `nodes` are the nodes of `testnet`, from which the sides of
+ * partitions are computed.
+ */
 export function clusterExperiment(
   stored: StoredExperiment,
   nodes: readonly SelectableNode[],
@@ -35,7 +38,7 @@ export function clusterExperiment(
     faults: progress
       ? progress.faults.map(fault => ({
           ...watchedFault(fault),
-          targets: fault.targets.length || planned(status, fault.name),
+          targets: fault.targets.length || plannedTargetCount(status, fault.name),
         }))
       : readTimetable(status.plan).map(({ name, targets }) => ({
           name,
@@ -51,7 +54,10 @@ export function clusterExperiment(
   }
 }
 
-/** Returns the experiment as one of its testnets runs it, so that the faults on the others select none of its nodes. */
+/**
+ * Returns the experiment from the view of one of its testnets, so that faults on other testnets select none of its
+ * nodes.
+ */
 function asSeenFrom(testnet: string, { spec, ...rest }: ChaosExperiment, status: ExperimentStatus): ChaosExperiment {
   const faults = spec.faults.map(fault => {
     const owner = status.faults?.find(({ name }) => name === fault.name)?.testnet
@@ -60,10 +66,13 @@ function asSeenFrom(testnet: string, { spec, ...rest }: ChaosExperiment, status:
   return { ...rest, spec: { ...spec, testnet, faults } }
 }
 
-const planned = ({ plan, faults = [] }: ExperimentStatus, fault: string): number =>
+const plannedTargetCount = ({ plan, faults = [] }: ExperimentStatus, fault: string): number =>
   [...readTimetable(plan), ...faults].find(({ name, targets }) => name === fault && targets > 0)?.targets ?? 0
 
-/** Empty when they cannot be computed; faults are then shown without their nodes. */
+/**
+ * Computes the targets of the faults. If that is not possible, the map is empty, and the faults are shown without their
+ * nodes.
+ */
 function faultTargets(
   experiment: ChaosExperiment | undefined,
   { plan, faults }: ExperimentStatus,
@@ -73,7 +82,7 @@ function faultTargets(
   try {
     return targetsOf(experiment, plan.seed, nodes, faults)
   } catch {
-    // Its testnet has changed since the start.
+    // The testnet has changed since the experiment began.
     return new Map()
   }
 }
@@ -86,13 +95,14 @@ function timeline(created: unknown, status: ExperimentStatus): TimelineEntry[] {
   add(time(created), 'created')
   add(time(status.waitingSince), 'waits for its testnet')
   add(startedAt, 'the faults begin')
-  for (const { name, at, until } of startedAt === null ? [] : readTimetable(status.plan)) {
-    const from = startedAt! + milliseconds(at)
-    const to = startedAt! + milliseconds(until)
-    // After an abort the remaining faults did not happen.
-    if (endedAt === null || from <= endedAt) add(from, `${name} begins`)
-    if (endedAt === null || to <= endedAt) add(to, `${name} ends`)
-  }
+  if (startedAt !== null)
+    for (const { name, at, until } of readTimetable(status.plan)) {
+      const from = startedAt + milliseconds(at)
+      const to = startedAt + milliseconds(until)
+      // After an abort the remaining faults did not happen.
+      if (endedAt === null || from <= endedAt) add(from, `${name} begins`)
+      if (endedAt === null || to <= endedAt) add(to, `${name} ends`)
+    }
   add(
     endedAt,
     [status.phase ?? 'over', status.healTime && `one head after ${status.healTime}`].filter(Boolean).join(', '),

@@ -1,10 +1,11 @@
-// Feeds the dashboard from a cluster: objects and experiments from watches of the API server, nodes from the operator's stream.
+// Feeds the dashboard from a cluster. Testnets and experiments come from watches on the API server, and nodes from the
+// operator's stream.
 
 import { linkedTestnets } from '../../../api/testnet/several-testnets.ts'
 import { experiments, type StoredExperiment, testnetsOfRun } from '../../../operator/chaos/stored-experiment.ts'
 import { testnets } from '../../../operator/testnet/stored-testnet.ts'
 import { clusterReport } from '../../model/cluster-report.ts'
-import { clusterRow, inOrder } from '../../model/experiment-rows.ts'
+import { clusterRow, sortExperimentRows } from '../../model/experiment-rows.ts'
 import { createFeed, type Feed, type FeedSource, type OnFeed } from '../../watch/feed.ts'
 import { testnetNameOf } from '../../watch/state.ts'
 import type { Cluster } from '../connect.ts'
@@ -14,7 +15,10 @@ import { chooseClusterTestnet } from '../testnet-objects.ts'
 import { ClusterTestnet } from './testnet-feed.ts'
 import { WatchedObjects } from './watched-objects.ts'
 
-/** Shortest and longest time between two pictures. They are sent even without a change, because faults count down. */
+/**
+ * These are the shortest and the longest time between two pictures of a testnet. A picture is sent even if nothing has
+ * changed, because faults count down.
+ */
 const MIN_EMIT_MS = 250
 const EMIT_MS = 1_000
 const LOG_MS = 3_000
@@ -35,13 +39,13 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   const { namespace } = cluster
   const sessions = new Set<Session>()
   let timer: NodeJS.Timeout | undefined
-  const change = (): void => {
-    timer ??= setTimeout(turn, MIN_EMIT_MS)
+  const scheduleEmit = (): void => {
+    timer ??= setTimeout(emitPictures, MIN_EMIT_MS)
   }
-  const stored = new WatchedObjects(cluster, testnets, closed.signal, change)
-  const chaos = new WatchedObjects(cluster, experiments, closed.signal, change)
+  const stored = new WatchedObjects(cluster, testnets, closed.signal, scheduleEmit)
+  const chaos = new WatchedObjects(cluster, experiments, closed.signal, scheduleEmit)
 
-  function turn(): void {
+  function emitPictures(): void {
     timer = undefined
     const at = Date.now()
     const { broken, known } = stored
@@ -57,7 +61,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
     if (sessions.size === 0 && reason !== undefined) emit({ kind: 'lost', at, reason })
   }
 
-  /** `reason`: why the API server does not answer. */
+  /** Emits the picture of one testnet. `reason` is set while the API server does not answer, and says why. */
   function emitSession({ key, testnet, blockCount, emit }: Session, reason: string | undefined, at: number): void {
     const name = { namespace, name: testnetNameOf(key) }
     const object = stored.get(name)
@@ -77,7 +81,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 
   const source: FeedSource = {
     follow: ({ testnet: key, blocks: blockCount, ...scope }) => {
-      const options = { ...scope, cluster, operator, namespace, onChange: change }
+      const options = { ...scope, cluster, operator, namespace, onChange: scheduleEmit }
       if (!key) return
       const testnet = new ClusterTestnet({ ...options, name: testnetNameOf(key) })
       const session = { key, blockCount, testnet, emit: scope.emit }
@@ -93,11 +97,11 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
     logEveryMs: LOG_MS,
   }
   const feed = createFeed(source, emit)
-  const ticks = setInterval(change, EMIT_MS)
+  const ticks = setInterval(scheduleEmit, EMIT_MS)
   return {
     setFocus: next => {
       feed.setFocus(next)
-      change()
+      scheduleEmit()
     },
     close: () => {
       clearInterval(ticks)
@@ -108,8 +112,12 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   }
 }
 
-/** The experiments of a testnet, running ones first. */
+/** Returns the experiments of a testnet, the running ones first. */
 function ofTestnet(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
-  const own = new Map(all.filter(each => testnetsOfRun(each).includes(testnet)).map(each => [each.metadata.name, each]))
-  return inOrder([...own.values()].map(each => clusterRow(each, Date.now()))).flatMap(({ name }) => own.get(name) ?? [])
+  const byName = new Map(
+    all.filter(each => testnetsOfRun(each).includes(testnet)).map(each => [each.metadata.name, each]),
+  )
+  return sortExperimentRows([...byName.values()].map(each => clusterRow(each, Date.now()))).flatMap(
+    ({ name }) => byName.get(name) ?? [],
+  )
 }

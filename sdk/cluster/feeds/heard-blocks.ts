@@ -1,10 +1,11 @@
-// Blocks collected from events of nodes, for clusters, where the dashboard cannot ask nodes for their chains. Does no I/O.
+// Collects blocks from the events of nodes. The dashboard needs this in a cluster, where it cannot ask the nodes for
+// their chains.
 
 import type { NodeEvent } from '../../../api/observing/observation.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type HeadSummary, MAX_WATCHED_BLOCKS, type WatchedBlock } from '../../watch/picture.ts'
 
-/** Older ones are dropped. */
+/** Beyond this many blocks, the oldest are dropped. */
 export const MAX_HEARD_BLOCKS = 2_048
 
 type BlockEvent = Extract<NodeEvent, { readonly kind: 'block' }>
@@ -18,7 +19,7 @@ export class HeardBlocks {
     dropOldest(this.#blocks, MAX_HEARD_BLOCKS)
   }
 
-  /** The latest blocks of each head's chain, the highest first, back to the first unknown one. */
+  /** Returns the latest blocks of each head's chain, the highest first. A chain ends at its first unknown block. */
   chains(heads: readonly Pick<HeadSummary, 'hash'>[], finalized: number | null): WatchedBlock[] {
     const shown = new Map<string, WatchedBlock>()
     for (const { hash: head } of heads) {

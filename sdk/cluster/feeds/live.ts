@@ -1,4 +1,5 @@
-// The testnets of a namespace, for the dashboard and the page. Every request goes to the API server with the user's permissions.
+// Gives the dashboard and the page live access to the testnets of a namespace. Every request goes to the API server
+// with the user's permissions.
 
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { genesisIn, TESTNET_FILE } from '../../../operator/build/configuration.ts'
@@ -6,7 +7,7 @@ import { testnetObject } from '../../../operator/build/names.ts'
 import { testnetsOfRun } from '../../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
 import type { LiveDriver } from '../../driver.ts'
-import { library } from '../../watch/library.ts'
+import { listLibraryEntries } from '../../watch/library.ts'
 import { requestAbort, startInCluster } from '../../watch/start-experiment.ts'
 import { testnetNameOf } from '../../watch/state.ts'
 import type { Cluster } from '../connect.ts'
@@ -17,7 +18,7 @@ import type { ReadApiClient } from '../read-api.ts'
 import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from '../testnet-objects.ts'
 import { clusterFeed } from './feed.ts'
 
-/** How long the server may take to answer before the dashboard opens. */
+/** The API server has this long to answer before the dashboard opens. */
 const FIRST_ANSWER_MS = 30_000
 
 export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env: NodeJS.ProcessEnv): LiveDriver {
@@ -36,7 +37,9 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
       abort: (_testnet, experiment) => requestAbort(cluster, experiment),
       start: (testnet, file) => startInCluster(cluster, testnetNameOf(testnet), file),
       library: async testnet =>
-        library(await clusterTestnetUnderTest(cluster, testnetNameOf(testnet), AbortSignal.timeout(FIRST_ANSWER_MS))),
+        listLibraryEntries(
+          await clusterTestnetUnderTest(cluster, testnetNameOf(testnet), AbortSignal.timeout(FIRST_ANSWER_MS)),
+        ),
     },
     finishedRun: async (testnet, experiment, signal) => {
       const found = await findExperiment(cluster, experiment, signal)

@@ -1,4 +1,4 @@
-// A testnet as received from the operator's stream: first everything, then changes. Pure.
+// Keeps the state of a testnet from the operator's stream, which first sends everything and then only changes.
 
 import type { NodeView, TestnetView } from '../../../api/cluster/read-api.ts'
 import type { NodeEvent } from '../../../api/observing/observation.ts'
@@ -7,7 +7,7 @@ import { tryParseJson } from '../../../foundation/json/json.ts'
 
 export interface StreamedTestnet {
   readonly testnet: TestnetView | undefined
-  /** The nodes by name, in the order of the groups. */
+  /** Holds the nodes by name, in the order of the groups. */
   readonly nodes: ReadonlyMap<string, NodeView>
 }
 
@@ -20,7 +20,7 @@ export type StreamMessage =
   | { readonly kind: 'deleted' }
   | { readonly kind: 'node'; readonly node: string; readonly event: NodeEvent }
 
-/** Undefined for unknown or unreadable messages. */
+/** Parses a message of the stream. Returns undefined if it is unknown or unreadable. */
 export function frameOf(kind: string, data: string): StreamMessage | undefined {
   const value = tryParseJson(data)
   if (typeof value !== 'object' || value === null) return undefined
@@ -35,7 +35,7 @@ export function frameOf(kind: string, data: string): StreamMessage | undefined {
   return kind === 'gone' ? { kind, names: value as string[] } : undefined
 }
 
-/** `streamed` with the changes of the message. */
+/** Returns the state with the changes of one message applied. */
 export function withFrame(streamed: StreamedTestnet, frame: StreamMessage): StreamedTestnet {
   switch (frame.kind) {
     case 'testnet':

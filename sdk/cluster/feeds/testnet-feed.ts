@@ -1,4 +1,5 @@
-// Follows one testnet in a cluster, by the operator's stream or, without an operator, by its pods.
+// Follows one testnet in a cluster through the operator's stream. If the operator does not answer, it reads the pods
+// instead.
 
 import type { Branch } from '../../../api/observing/branch.ts'
 import { testnetDocument } from '../../../api/testnet/testnet.ts'
@@ -12,7 +13,7 @@ import { clusterReport } from '../../model/cluster-report.ts'
 import { type NodeRow, podRows } from '../../model/node-rows.ts'
 import { ChainFollower } from '../../watch/chain-progress.ts'
 import { MAX_FOLLOWED, type OnFeed } from '../../watch/feed.ts'
-import { fewest, type TestnetPicture, type WatchedBlock, type WatchedNode } from '../../watch/picture.ts'
+import { smallestMeshSize, type TestnetPicture, type WatchedBlock, type WatchedNode } from '../../watch/picture.ts'
 import type { Cluster } from '../connect.ts'
 import { clusterExperiment } from '../experiments/watched-experiment.ts'
 import { nodesFromPods, type PodsView } from '../nodes-from-pods.ts'
@@ -29,7 +30,7 @@ export interface ClusterTestnetOptions {
   readonly name: string
   readonly signal: AbortSignal
   readonly emit: OnFeed
-  /** Called when `picture` would return something new. */
+  /** This is called when `picture` would return something new. */
   readonly onChange: () => void
 }
 
@@ -41,10 +42,10 @@ export class ClusterTestnet {
   #heads: readonly Branch[] | undefined
   #followed: { readonly version: string; readonly follower: ChainFollower | undefined } | undefined
   #asking = false
-  /** Used until the operator has answered. */
+  /** This view is used until the operator has answered. */
   #fromPods: PodsView | undefined
   #heardAt: number | undefined
-  /** Why the operator does not answer. */
+  /** Says why the operator does not answer. */
   #silent: string | undefined
 
   constructor(options: ClusterTestnetOptions) {
@@ -52,12 +53,14 @@ export class ClusterTestnet {
     void this.#follow()
   }
 
-  /** Why the known data may be out of date; undefined while data arrives. */
+  /** Says why the known data may be out of date. It is undefined while data arrives. */
   get lost(): string | undefined {
     return this.#silent !== undefined && this.#heardAt !== undefined ? `the operator ${this.#silent}` : undefined
   }
 
-  /** Undefined until its nodes are known. `now`: milliseconds since the epoch. */
+  /**
+   * Returns the current picture of the testnet, or undefined until its nodes are known. `now` is in epoch milliseconds.
+   */
   picture(
     stored: StoredTestnet | undefined,
     experiments: readonly StoredExperiment[],
@@ -90,7 +93,7 @@ export class ClusterTestnet {
     return this.#followerOf(stored)?.withProgress(picture) ?? picture
   }
 
-  /** Returns a new one whenever the spec has changed. */
+  /** Returns the testnet's chain follower, and creates a new one whenever the spec has changed. */
   #followerOf(stored: StoredTestnet | undefined): ChainFollower | undefined {
     const version = `${stored?.metadata.uid} ${stored?.metadata.generation} ${stored?.status?.specDigest}`
     if (stored && version !== this.#followed?.version) {
@@ -100,7 +103,7 @@ export class ClusterTestnet {
     return this.#followed?.follower
   }
 
-  /** The blocks that events of nodes have announced. */
+  /** Returns the blocks that the nodes have announced in their events. */
   blocks(finalized: number | null): WatchedBlock[] {
     const blocks = this.#blocks.chains(this.#heads ?? [], finalized)
     return this.#followed?.follower?.withProducerNames(blocks) ?? blocks
@@ -126,11 +129,11 @@ export class ClusterTestnet {
     }
   }
 
-  /** Resolves when the operator ends the stream, or when the set of nodes changes. @throws OperatorSilent */
+  /** Reads the stream until the operator ends it, or until the set of nodes changes. @throws OperatorSilent */
   async #stream(names: readonly string[]): Promise<void> {
     const { operator, namespace, name, signal, emit, onChange } = this.#options
-    const others = new AbortController()
-    const until = AbortSignal.any([signal, others.signal])
+    const nodesChanged = new AbortController()
+    const until = AbortSignal.any([signal, nodesChanged.signal])
     let streamed = nothingStreamed
     const onEvent = (kind: string, data: string): void => {
       const frame = frameOf(kind, data)
@@ -146,7 +149,7 @@ export class ClusterTestnet {
       this.#streamed = streamed
       this.#silent = undefined
       const now = [...streamed.nodes.keys()].slice(0, MAX_FOLLOWED)
-      if (frame.kind !== 'testnet' && now.join() !== names.join()) others.abort()
+      if (frame.kind !== 'testnet' && now.join() !== names.join()) nodesChanged.abort()
       void this.#askHeads()
       onChange()
     }
@@ -154,11 +157,13 @@ export class ClusterTestnet {
       this.#heardAt = Date.now()
     }
     await operator.follow({ namespace, name }, names, until, { onEvent, onBytes }).catch(error => {
-      if (!others.signal.aborted || signal.aborted) throw error
+      if (!nodesChanged.signal.aborted || signal.aborted) throw error
     })
   }
 
-  /** The stream has each node's head, but not which nodes are on one chain. */
+  /**
+   * Asks the operator for the branches. The stream has each node's head, but does not say which nodes share a chain.
+   */
   async #askHeads(): Promise<void> {
     const { operator, namespace, name, signal, onChange } = this.#options
     if (this.#asking) return
@@ -185,10 +190,10 @@ export class ClusterTestnet {
   }
 }
 
-/** Fields that the read API lacks are null. */
+/** Converts a row for the dashboard. The fields that the read API lacks are null. */
 const watchedNode = (row: NodeRow): WatchedNode => ({
   ...row,
-  mesh: fewest(row.meshes),
+  mesh: smallestMeshSize(row.meshes),
   stack: null,
   version: null,
   justified: null,

@@ -7,7 +7,10 @@ export class WatchedObjects<T extends KubeObject> {
   readonly #informer: Informer<T>
   #broken: string | undefined
 
-  /** `onChange` is called when an object changed, or the connection was lost or restored. Runs until the signal. */
+  /**
+   * Watches until the signal aborts. It calls `onChange` when an object changes, and when the connection is lost or
+   * restored.
+   */
   constructor(cluster: Cluster, kind: ApiResource<T>, signal: AbortSignal, onChange: () => void) {
     this.#informer = new Informer(cluster.api, kind, {
       selection: { namespace: cluster.namespace },
@@ -25,7 +28,7 @@ export class WatchedObjects<T extends KubeObject> {
     return this.#informer.hasSynced
   }
 
-  /** Why there is no connection; undefined while there is one. The last known objects stay. */
+  /** Says why there is no connection, or is undefined while there is one. The last known objects stay available. */
   get broken(): string | undefined {
     return this.#broken === undefined ? undefined : (this.#informer.problem ?? this.#broken)
   }

@@ -1,4 +1,4 @@
-// Keeps the folder of a run in the store of results. The folder is the one that a run leaves in every world.
+// Uploads the folder of a run to the store of results. It is the same folder that a run writes in every world.
 
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -17,13 +17,16 @@ import { EvidenceKeeper } from '../../run-folder/keeper.ts'
 import { runSoak, type SoakWorld } from '../../soak.ts'
 import { type ResultPlace, ResultWriter } from '../result-writer.ts'
 
-/** The folder must still be stored within the time of the Job. */
+/** Collecting the stacks may take only this long, because the folder must still be stored before the Job's deadline. */
 const THREADS_WITHIN_MS = 15_000
 
-/** `place` is undefined in a cluster without a store, where a runner has no folder to write to. */
+/**
+ * Returns what a Job uses to keep its evidence. `place` is undefined in a cluster without a store, and the runner then
+ * writes no folder.
+ */
 export function jobEvidence(
   place: ResultPlace | undefined,
-  readLogs: (over: StoredExperiment, record: RunRecord, signal: AbortSignal) => Promise<readonly LogLine[]>,
+  readLogs: (finished: StoredExperiment, record: RunRecord, signal: AbortSignal) => Promise<readonly LogLine[]>,
 ): JobEvidence {
   const problems: string[] = []
   const progress = { update: () => {}, line: (text: string) => void problems.push(text) }
@@ -36,7 +39,7 @@ export function jobEvidence(
       const keeper = new EvidenceKeeper(root, request, progress)
       return {
         openJournal: (copy, more = []) => keeper.openJournal({ secrets: [...secrets, ...more] }, copy),
-        conclude: async ({ record, journal, threads, isVerdictOnly }, over, signal) => {
+        conclude: async ({ record, journal, threads, isVerdictOnly }, finished, signal) => {
           concluded = keeper
           needsFolder &&= !isVerdictOnly
           if (isVerdictOnly) problems.push('several runners ended while they were storing it')
@@ -44,7 +47,7 @@ export function jobEvidence(
             record,
             journal,
             secrets,
-            logs: () => readLogs(over, record, signal),
+            logs: () => readLogs(finished, record, signal),
             ...(threads && {
               threads: verdict => threads(verdict, AbortSignal.any([signal, AbortSignal.timeout(THREADS_WITHIN_MS)])),
             }),
@@ -77,14 +80,14 @@ export function jobEvidence(
         },
       }
     },
-    store: async (over, signal) => {
+    store: async (finished, signal) => {
       if (!place) return { problems: ['there is no store of results'] }
       // The logs and the report exist nowhere else, so only the signal ends the wait for a store that is down.
       const writer = new ResultWriter({ patienceMs: Number.POSITIVE_INFINITY, ...place })
       const folder = concluded?.folder
       if (!concluded) problems.push('the run has no folder')
       try {
-        await writer.putSummary(summaryOf(over), signal)
+        await writer.putSummary(summaryOf(finished), signal)
         const notLasting = whyNotLasting(await writer.facts(signal))
         if (folder) await writer.upload(folder, signal, runFiles.verdict)
         if (notLasting) problems.push(notLasting)
@@ -96,15 +99,15 @@ export function jobEvidence(
   }
 }
 
-function summaryOf(over: StoredExperiment): ResultSummary {
-  const { name, uid = '', creationTimestamp = '', labels, annotations } = over.metadata
+function summaryOf(finished: StoredExperiment): ResultSummary {
+  const { name, uid = '', creationTimestamp = '', labels, annotations } = finished.metadata
   return {
     name,
     uid,
-    testnet: testnetOf(over) ?? '',
+    testnet: testnetOf(finished) ?? '',
     series: labels?.[SERIES_LABEL],
     values: annotations?.[VALUES_ANNOTATION],
     createdAt: creationTimestamp,
-    status: over.status ?? {},
+    status: finished.status ?? {},
   }
 }

@@ -1,8 +1,8 @@
-// The process of an experiment's Job: `node runner.js --namespace NS --experiment NAME`. The testnet's Secret is mounted at
-// /etc/trellis-runner/testnet, or at the path of --secret. Logs JSON lines on stdout. On SIGTERM the runner lifts all
-// faults and judges the run so far. Exit
-// codes: 0 when the outcome is in the status, whatever it is; 1 on a defect; 3 when arguments or environment are invalid,
-// the API server cannot be reached, or another runner takes over.
+// The process of an experiment's Job: `node runner.js --namespace NS --experiment NAME`. The testnet's Secret is
+// mounted at /etc/trellis-runner/testnet, or at the path of --secret. The process logs JSON lines to stdout. On SIGTERM
+// it lifts all faults and judges the run so far.
+// The exit code is 0 if the outcome is in the experiment's status, whatever the outcome is. It is 1 for a defect. It is
+// 3 if the arguments or the environment are invalid, the API server cannot be reached, or another runner takes over.
 import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -26,21 +26,21 @@ const USAGE =
 const log = new Log({ write: line => process.stdout.write(line) })
 
 function fail(error: unknown): never {
-  const outside =
+  const isExternal =
     error instanceof StartError ||
     error instanceof HandOverError ||
     error instanceof ApiError ||
     error instanceof ConnectionError ||
     (error instanceof Error && 'syscall' in error)
-  if (outside) log.error('cannot run', { error: (error as Error).message })
+  if (isExternal) log.error('cannot run', { error: (error as Error).message })
   else log.error('defect', { error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
-  process.exit(outside ? 3 : 1)
+  process.exit(isExternal ? 3 : 1)
 }
 
-function options() {
+function parseOptions() {
   const text = { type: 'string' } as const
   try {
-    const known = {
+    const optionTypes = {
       namespace: text,
       experiment: text,
       secret: text,
@@ -59,7 +59,7 @@ function options() {
       'result-id': id,
       'agent-port': agent,
       'trust-script': trustsScript = false,
-    } = parseArgs({ options: known }).values
+    } = parseArgs({ options: optionTypes }).values
     if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
     if (agent !== undefined && !/^\d{1,5}$/.test(agent)) throw new Error(`--agent-port: ${agent} is not a port`)
     const agentPort = agent === undefined ? undefined : Number(agent)
@@ -80,7 +80,7 @@ function options() {
 }
 
 async function main(): Promise<void> {
-  const { namespace, experiment, secret, port, agentPort, trustsScript, result } = options()
+  const { namespace, experiment, secret, port, agentPort, trustsScript, result } = parseOptions()
   const config = credentials()
   const stop = new AbortController()
   const onSignal = (signal: string): void => {
@@ -120,7 +120,7 @@ async function main(): Promise<void> {
   process.exit(0)
 }
 
-/** A run continues without metrics when the port cannot be opened. */
+/** Serves the metrics. If the port cannot be opened, the run continues without them. */
 async function serveMetrics(port: number, meters: RunnerMeters): Promise<void> {
   const pages = { '/metrics': async () => metricsAnswer(await meters.scrape()) }
   await servePlain('0.0.0.0', port, pages).catch(error =>

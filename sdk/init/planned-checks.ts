@@ -1,4 +1,5 @@
-// Says which checks a run on the written Testnet will make, and what each of the others needs. Pure.
+// Tells the user of `init` which checks a run on the written Testnet will make, and what each of the other checks
+// needs.
 import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { fractionParts } from '../../api/values/units.ts'
 import { hasQuorum } from '../../chaos/model/chain/quorum.ts'
@@ -14,8 +15,8 @@ type Kind = NodeSelection['kind']
 
 const MAX_WORDS_CHARS = 200
 
-/** A row is `missing` if no run can pass before the user has acted. */
-export function coverageOf(draft: ChainDraft, { kind }: NodeSelection): CheckRow[] {
+/** Returns a row for each check. A row is `missing` if no run can pass until the user has acted. */
+export function plannedCheckRows(draft: ChainDraft, { kind }: NodeSelection): CheckRow[] {
   return [
     ...readingRows(draft),
     forksRow(draft),
@@ -40,7 +41,10 @@ export function failureRows(members: readonly ProbedMember[]): CheckRow[] {
   })
 }
 
-/** Returns a promise of the file, or else that of its API or preset, with a mark if it is a guess. */
+/**
+ * Returns a promise of the chain: the one in the file, or else that of its API or preset. `basis` names the source, and
+ * says if it is a guess.
+ */
 function promiseOf({ settings, api }: ChainDraft, field: 'finality' | 'survivesCrash') {
   const { value = promisesOfProtocol[api?.standard ?? 'exec'][field], note } = settings.get(`promises.${field}`) ?? {}
   const shown = api?.preset && !settings.has(`promises.${field}`) ? `the preset ${api.preset}` : `${field}: ${value}`
@@ -96,7 +100,10 @@ function durabilityRow(draft: ChainDraft, kind: Kind): CheckRow {
   )
 }
 
-/** Whether blocks need a quorum that the other validators lack without one of them. Unless all weights are known, they count as equal. */
+/**
+ * Tells whether the chain loses its quorum without any one validator. Unless all weights are known, they count as
+ * equal.
+ */
 function needsAllValidators(draft: ChainDraft): boolean {
   if (promiseOf(draft, 'finality').value !== 'instant') return false
   const known = draft.nodes.flatMap(({ name, weight = 0 }) => (draft.validators.value.includes(name) ? weight : []))
