@@ -268,7 +268,7 @@ function logLines(
     return [`  ${first}`, ...rest.map(line => `    ${line}`)]
   })
   const which = shown.length < kinds.length ? `${shown.length} of ${kinds.length} kinds` : plural(kinds.length, 'kind')
-  return ['', `New in the logs (${which} of lines)`, ...lines, '']
+  return ['', `New in the logs (${which} of ${kinds.length === 1 ? 'line' : 'lines'})`, ...lines, '']
 }
 
 function threadsText(dumps: readonly ThreadDump[]): string {
