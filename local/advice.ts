@@ -1,13 +1,14 @@
-// Advice about a testnet of this machine: commands to run, and which data they delete. Pure.
+// The advice that error messages give about a testnet on this machine: which command to run, and which data it deletes.
+// Pure.
 
-/** Always says which data `down` deletes. */
+/** Returns the advice to run `trellis down`, which always says whether that deletes data. */
 export const downAdvice = (testnet: string, isAttached = false): string =>
   `\`trellis down ${testnet}\` ${isAttached ? 'detaches, and deletes no node' : 'deletes it with its data'}`
 
 export const upAdvice = ({ file, name }: { readonly file: string; readonly name: string }): string =>
   `\`trellis up ${file} --name ${name}\` starts it again with its data`
 
-/** Whether another start cannot help, so that the node must restart without its data. */
+/** Returns whether a node that has failed for this reason can only start again without its data. */
 export const needsWipe = (reason: string): boolean =>
   /\bis damaged\b|\bthis build cannot read\b|\bholds the chain\b/.test(reason)
 

@@ -1,4 +1,5 @@
-// The chaos runner's ChaosTarget for a testnet of this machine.
+// Builds the `ChaosTarget` of a testnet on this machine, through which the runner reaches its nodes. It also chooses
+// how network faults are injected: by the kernel, by the user's commands or in userspace.
 
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
@@ -30,7 +31,10 @@ export interface LocalTarget {
   readonly note?: string
 }
 
-/** Returns the target for the testnet in `folder`, whose record this is. @throws PreflightFailed when no injector can make the faults */
+/**
+ * Returns the target for the testnet that has this folder and this record.
+ * @throws PreflightFailed if no injector can make the faults of the experiment.
+ */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const testnet = testnetAsItRuns(record)
   const expanded = expand(testnet)
@@ -82,7 +86,10 @@ function withScriptsBeside(file: string, facts: TestnetFacts): TestnetFacts {
   return releases && command ? { ...facts, releases: { ...releases, halt: { command } } } : facts
 }
 
-/** Says why the kernel does not inject faults that it could. @throws PreflightFailed when the experiment needs the kernel */
+/**
+ * Returns a note that says why the kernel does not inject the network faults, or undefined if none is needed.
+ * @throws PreflightFailed if the experiment needs the kernel.
+ */
 function noteWithoutKernel(
   { whyNoNamespaces: why }: TestnetRecord,
   experiment: Experiment,

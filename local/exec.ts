@@ -1,4 +1,5 @@
-// Runs a command of the user on this machine, so that none of its processes outlives it or this process.
+// Runs a command of the user on this machine, and makes sure that none of its processes outlives the command or
+// Trellis.
 import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Duplex } from 'node:stream'
@@ -7,9 +8,10 @@ import { RunningCommand } from '../foundation/process/running-command.ts'
 import { sendSignal } from '../foundation/process/signals.ts'
 
 /**
- * Starts a watchdog and then becomes the command. The watchdog waits until descriptor 3 is closed, which the kernel also does when
- * this process is killed. Then it kills the process group, and on Linux first the processes that have left the group, which it finds
- * by a variable that they inherit. It is no child of the command, which might wait for all its children.
+ * The shell script around each command. It starts a watchdog, and then becomes the command.
+ * The watchdog waits until descriptor 3 is closed, which the kernel also does when this process is killed. On Linux it
+ * then kills all processes that have inherited the variable TRELLIS_COMMAND_ID. Finally it kills the process group. The
+ * watchdog is not a child of the command, because the command might wait for all its children.
  */
 const WRAPPER = `mark=TRELLIS_COMMAND_ID=$1; shift
 ( (

@@ -1,4 +1,5 @@
-// The arguments that another build gives each client: those it would have if the testnet's file named that build.
+// Computes the arguments of each client for a fault that gives it another build. They are the arguments that it would
+// have if the Testnet named that build.
 
 import type { OtherBuild } from '../api/control/node-action.ts'
 import type { Testnet } from '../api/testnet/testnet.ts'

@@ -9,7 +9,10 @@ import { cannotRun } from './state/record.ts'
 import type { LocalTestnet } from './state/testnets.ts'
 import { askRecord, controlNode } from './supervisor/control-client.ts'
 
-/** Enough also for a node that has to synchronise, because that is ready before it has finished. */
+/**
+ * A node has at least this long to become ready. That is enough after a wipe too, because a node is ready before it has
+ * synced.
+ */
 const READY_WITHIN_MS = 60_000
 const POLL_EVERY_MS = 100
 

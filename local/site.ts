@@ -1,10 +1,11 @@
-// Where the nodes of a testnet on this machine run: as processes, or in the containers of an engine. The supervisor, the runner
-// and the commands are the same for both, because every site serves the ports of a node at the `address` of its record, and
-// writes its output to its log file.
+// A `NodeSite` is where the nodes of a testnet on this machine run: as processes, or in the containers of an engine.
+// The testnet supervisor, the runner and the commands work in the same way for all sites. That is possible because
+// every site serves a node's ports at the `address` of its record, and writes its output to its log file.
 
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { required } from '../foundation/required.ts'
 import type { ExpandedTestnet } from '../testnet/spec.ts'
 import type { AttachedNode, AttachedNodeOptions } from './attached/node.ts'
 import { Namespaces } from './network/namespaces.ts'
@@ -26,11 +27,14 @@ export interface NodeSite {
   handle(node: NodeRecord, reports: NodeReports): SupervisedHandle
   /** Returns a node that already runs, if the site knows more of it than its URL. */
   attach?(options: AttachedNodeOptions): AttachedNode
-  /** Passes on a call of a run about link rows. @throws Error with the reason */
+  /** Passes on a call of a run about link rules. @throws Error with the reason */
   links(call: keyof LinkCalls, request: unknown): Promise<unknown>
-  /** Takes the connections that the programs open to this address, until `close`. Absent where Trellis does not configure them. */
+  /**
+   * Passes to `take` each connection that a node opens to this address, until `close`. It is absent at sites whose
+   * nodes Trellis does not configure.
+   */
   accept?(at: SocketAddress, take: (connection: Duplex) => void): Promise<void>
-  /** Notes that nobody waits for the testnet to be ready any more. */
+  /** Tells the site that the start of the testnet is over. */
   markReady(): void
   /** Ends all that `open` has begun, also if that failed. The nodes were stopped before. */
   close(): Promise<void>
@@ -39,7 +43,7 @@ export interface NodeSite {
 export interface SiteOptions {
   readonly folder: string
   readonly record: TestnetRecord
-  /** Whether the data of the nodes outlives a supervisor that is killed. */
+  /** Returns whether the data of the nodes must outlive a testnet supervisor that is killed. */
   readonly keepsData: () => boolean
   readonly warn: (message: string) => void
   /** Ends the testnet, because something that all nodes need is gone. */
@@ -59,13 +63,13 @@ export function processSite({ folder, record, warn, onLost }: SiteOptions): Node
       await sidecars.start(record)
       void sidecars.ended.then(how => network?.isEnding || onLost(`the process of the sidecars ${how}`))
     },
-    handle(node, given) {
-      const reports = reportingPrograms(given, folder, record, node)
+    handle(node, nodeReports) {
+      const reports = reportingPrograms(nodeReports, folder, record, node)
       return hasSidecar(record, node)
         ? sidecars.handle(node, reports)
         : childHandle(node, reports, { folder, record, network, isStarting: () => isStarting })
     },
-    links: (call, request) => network!.call(call, request),
+    links: (call, request) => required(network, 'the network process').call(call, request),
     async accept(at, take) {
       const server = (await network?.listen(at)) ?? createServer().listen(at)
       servers.push(server.on('connection', socket => take(socket.setNoDelay())))

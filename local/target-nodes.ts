@@ -1,4 +1,4 @@
-// The nodes of a testnet on this machine, as a run reaches them: through the testnet's supervisor and the record that it keeps.
+// The nodes of a testnet on this machine as a run reaches them: through the testnet supervisor and its record.
 
 import type { SidecarConfig } from '../api/configs/sidecar-config.ts'
 import type { ActionOptions, OtherBuild } from '../api/control/node-action.ts'
@@ -26,12 +26,12 @@ interface RunningTestnet {
 
 /** Returns the nodes and the services of the testnet. */
 export function localNodes({ folder, record, readLatest, stopsWithinMs }: RunningTestnet): TargetNode[] {
-  // By the build of a fault, which is the same for all its targets.
+  // The arguments are cached by build, because a fault gives all its targets the same build.
   const allArguments = new Map<string, ReturnType<typeof otherArguments>>()
   const argumentsOf = (node: string, build: OtherBuild) =>
     allArguments.getOrInsertComputed(JSON.stringify(build), () => otherArguments(folder, record, build)).get(node)
 
-  /** Returns the options with their build in the form that the supervisor takes. */
+  /** Returns the options with their build in the form that the node's handle takes. */
   function forSupervisor({ name, releasePrograms }: NodeRecord, options: ActionOptions): ActionOptions {
     if (!options.build) return options
     const { release, image, args, keep } = options.build
@@ -70,7 +70,7 @@ const endpointOf = (folder: string, { name, address }: NodeRecord): NodeEndpoint
   adminToken: (readJson(nodeConfigFile(folder, name)) as SidecarConfig | undefined)?.adminToken,
 })
 
-/** An attached container has no supervisor, so its engine runs the command. */
+/** An attached container has no node supervisor, so its engine runs the command. */
 const execInAttached =
   (record: TestnetRecord, latest: () => NodeRecord): Exec =>
   async (words, request) => {

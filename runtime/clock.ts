@@ -1,14 +1,18 @@
-// The clocks of a node. Dates come from the wall clock, which may be set at any moment; waits, rates and scores use
-// `steadyNow`, which only runs forward. The chain reads `chainTime`: the wall clock and what faults add to it.
-// Events, logs and the ends of faults use the true time.
+// The three clocks of a node:
+// - The wall clock gives the true time for events, logs and the ends of faults. It may be set at any moment.
+// - `steadyNow` only runs forward, and is used for waits, rates and scores.
+// - `chainTime` is the wall clock plus what faults add to it. The chain reads this one.
 
 import type { HostFault } from '../api/control/host-faults.ts'
 import { aheadMsAt, type TimeJumps } from '../api/control/time-jumps.ts'
 
-/** Milliseconds since the epoch at the start of the process, counted on by a monotonic clock. */
+/** Returns milliseconds since the epoch. A monotonic clock counts them on from the start of the process. */
 export const steadyNow = (): number => performance.timeOrigin + performance.now()
 
-/** The true time `now` with the jumps and the offsets of the clock faults. It checks their times itself, because a timer may be late. */
+/**
+ * Returns the true time `now` plus the jumps and the offsets of the clock faults. It checks their times itself, because
+ * a timer may be late.
+ */
 export function chainTime(faults: readonly HostFault[], now: number, jumps?: TimeJumps): number {
   let time = now + aheadMsAt(jumps, now)
   for (const fault of faults) if (fault.kind === 'clock' && fault.endsAt > now) time += fault.offsetMs

@@ -7,9 +7,9 @@ import { CannotRunError } from '../foundation/cannot-run-error.ts'
 
 /** A node's configuration is at most this long, all files together; 4,096 validators and 65,536 accounts fit. */
 const MAX_CONFIG_BYTES = 16 * 1024 * 1024
-/** Files of one node; the supervisor or the operator writes at most one for each layer. */
+/** A node has at most this many files. The testnet supervisor or the operator writes at most one for each layer. */
 const MAX_CONFIG_FILES = 16
-/** Problems listed in one error. */
+/** One error lists at most this many problems. */
 const MAX_PROBLEMS = 8
 
 /** The configuration cannot be used; the message names the file, the field and the fix. */
@@ -56,8 +56,8 @@ function parseLayer(text: string, file: string): ConfigLayer {
 }
 
 /**
- * Merges the layers and checks them against a schema. @throws ConfigError which names the file of each bad field, or says that none
- * has it
+ * Merges the layers and checks them against a schema.
+ * @throws ConfigError, which names the file that sets each bad field, or says that no file sets it.
  */
 export function parseLayers<T>(schema: z.ZodType<T>, layers: readonly ConfigFile[]): T {
   const result = schema.safeParse(mergeLayers(...layers.map(({ layer }) => layer)))
@@ -72,7 +72,7 @@ export function parseLayers<T>(schema: z.ZodType<T>, layers: readonly ConfigFile
   throw new ConfigError(problems.slice(0, MAX_PROBLEMS).join('; ') + (more > 0 ? `; and ${more} more` : ''))
 }
 
-/** The last file that sets the field; all files when none does. */
+/** Returns the last file that sets the field, or names all files if none does. */
 function sourceOf(path: readonly PropertyKey[], layers: readonly ConfigFile[]): string {
   const [only] = layers
   if (only && layers.length === 1) return only.file

@@ -14,7 +14,7 @@ import { authorizer } from './http/authorization.ts'
 import { HttpError } from './http/errors.ts'
 import type { Log } from './observe/log.ts'
 
-/** A dormant twin does what it should, so no probe and no scrape may fail. */
+/** A dormant twin is working as intended, so these probes and scrapes must succeed. */
 const HEALTHY_PATHS = ['/healthz', '/readyz', '/metrics']
 /** The latest time that a Date can hold. */
 const MAX_DATE_MS = 8.64e15
@@ -46,7 +46,11 @@ export function dormantTwin({ adminToken }: Pick<NodeConfig, 'adminToken'>, log?
   return { handlers: { http, admin }, woken: woken.promise }
 }
 
-/** Serves the ports of a dormant twin, and resolves like `woken` once they are free. @throws the system's error */
+/**
+ * Serves the ports of a dormant twin until it is woken, and frees them. Resolves with the time until which the node may
+ * run.
+ * @throws The system's error.
+ */
 export async function stayDormant(config: Pick<NodeConfig, 'listen' | 'adminToken'>, log?: Log): Promise<number> {
   const { handlers, woken } = dormantTwin(config, log)
   const { host, http, admin } = config.listen

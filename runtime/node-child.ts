@@ -1,4 +1,5 @@
-// A program that runs in a node, for code that is given the means to start one.
+// A child process in a node. Code that starts programs uses this type, because a tracer or another container may start
+// them on its behalf.
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
@@ -15,11 +16,11 @@ export interface ChildOptions {
   readonly env: NodeJS.ProcessEnv
   /** Without it the child reads /dev/null, and `stdin` is null. */
   readonly hasInput?: boolean
-  /** The name of the client's process that it is. In a pod, that process may have a container of its own. */
+  /** The name of the client's process that this child is. In a pod, that process may have its own container. */
   readonly process?: string | undefined
   /** Whether it gets a process group of its own. */
   readonly detached?: boolean
-  /** Whether it is a process of the client, and no command that prepares or queries it. */
+  /** True for a process of the client, and not for a command that prepares or queries it. */
   readonly isClient?: boolean
 }
 

@@ -1,12 +1,12 @@
-// The processes of a node, as the code sees them that starts programs there and applies faults to them. For a built-in
-// node that is its own process, and for a client a `ProgramGroup`.
+// `NodeProcess` is the view of a node's processes for code that starts programs in the node and applies faults to them.
+// For a built-in node it is `thisProcess`, and for a client it is a `ProgramGroup`.
 
 import { NODE_PID_VARIABLE } from '../api/configs/sidecar-config.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
 import { type ChildOptions, type NodeChild, spawnChild } from './node-child.ts'
 
 export interface NodeProcess {
-  /** The number by which the machine, and so the faults that kill and pause, know the node. */
+  /** The pid by which the machine knows the node. The faults that kill and pause use it. */
   readonly pid: number
   /** The folder in /proc that shows the node's network. */
   readonly procFolder: string

@@ -8,17 +8,23 @@ const MAX_REASON_CHARS = 512
 const MIN_POLL_MS = 50
 const MAX_POLL_MS = 500
 
-/** `unable`: it runs but cannot work until it is restarted. `waitsFor` may be a mistake, but may also pass. */
+/**
+ * An `unable` node runs, but cannot work until it is restarted. `waitsFor` says what a starting node waits for, which
+ * may be a mistake in its settings or may resolve itself.
+ */
 export type Readiness =
   | { readonly state: 'ready' }
   | { readonly state: 'starting'; readonly waitsFor?: string }
   | { readonly state: 'unable'; readonly reason: string }
 
-/** The pause before a starting node is asked again. A slow start means a busy machine, which frequent requests would slow further. */
+/**
+ * Returns the pause before a starting node is asked again. It grows, because a slow start means a busy machine, which
+ * frequent requests would slow further.
+ */
 export const readyPollMs = (startingForMs: number): number =>
   Math.min(Math.max(MIN_POLL_MS, startingForMs / 10), MAX_POLL_MS)
 
-/** Undefined when it does not answer. */
+/** Requests the readiness of a node. Resolves with undefined if it does not answer. */
 export async function readinessOf(host: string, port: number): Promise<Readiness | undefined> {
   try {
     const { status, text } = await requestText({ host, port, path: '/readyz' }, limits)

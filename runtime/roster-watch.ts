@@ -1,5 +1,5 @@
-// Reads the roster again while the node runs: a testnet that grows gives its new nodes their links without a restart.
-// All other changes of the configuration are ignored.
+// Watches the *roster*, which is the list of the testnet's nodes and links in a node's configuration. So the links to
+// the new nodes of a growing testnet apply without a restart. All other changes of the configuration are ignored.
 import { stat } from 'node:fs/promises'
 import type { z } from 'zod'
 import type { Roster } from '../api/configs/node-config.ts'
@@ -14,7 +14,7 @@ export interface RosterWatchOptions<R extends Roster> {
   readonly files: readonly string[]
   /** What to read of the configuration. */
   readonly schema: z.ZodType<R>
-  /** As it was when the node started. */
+  /** The roster with which the node has started. */
   readonly current: Roster
   readonly everyMs?: number | undefined
   readonly onChange: (roster: R) => void
@@ -64,7 +64,10 @@ export class RosterWatch<R extends Roster> {
   }
 }
 
-/** Changes with the text. A missing file has a signature too, so that the error is logged once. */
+/**
+ * Returns a text that changes when the file does. A missing file has a signature too, so that the error is logged only
+ * once.
+ */
 async function signatureOf(file: string): Promise<string> {
   const found = await stat(file).catch(() => undefined)
   return found ? `${found.ino} ${found.size} ${found.mtimeMs}` : 'none'

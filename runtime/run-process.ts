@@ -12,7 +12,10 @@ import { Log } from './observe/log.ts'
 import { RosterWatch } from './roster-watch.ts'
 import { logFailure } from './start-errors.ts'
 
-/** The process exits after this even if it is not done: supervisors kill after their own grace period anyway. */
+/**
+ * The process exits this long after SIGTERM even if it is not done, because the node supervisor would soon kill it
+ * anyway.
+ */
 const STOP_WITHIN_MS = 4_000
 
 interface Runnable<R extends Roster> {
@@ -87,6 +90,6 @@ async function run<Config extends Common & Roster, R extends Roster>({
   }
   await running.start()
   watch.start()
-  // Otherwise Node keeps its copy of the cache until the process ends.
+  // Without this, Node.js keeps its copy of the compile cache in memory until the process ends.
   flushCompileCache()
 }

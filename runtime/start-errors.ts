@@ -11,7 +11,7 @@ const reasons: Readonly<Record<string, string>> = {
 /** Node's message, alone or in libp2p's list of the addresses it could not listen on. */
 const listenFailure = /listen (EADDRINUSE|EADDRNOTAVAIL|EACCES): .*?(\S+:\d+)/
 
-/** The sentence to print; undefined for a defect. */
+/** Returns the sentence to print for the error, or undefined if the error is a defect of Trellis. */
 export function startProblem(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   if (error instanceof CannotRunError) return error.message

@@ -1,4 +1,5 @@
-// Finds a node that is listed both by its address and by a name. Two names for one address may be virtual hosts of a proxy.
+// Finds an attached node that is listed twice: once by its IP address, and once by a host name. Two host names with the
+// same address are allowed, because they may be virtual hosts of a proxy.
 
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv6 } from 'node:net'
@@ -6,14 +7,17 @@ import { headRequestText } from '../../api/check/attached.ts'
 import type { TestnetGroup } from '../../api/testnet/testnet.ts'
 import { LocalError } from '../errors.ts'
 
-/** A node that a command reads may have a host that does not resolve. */
+/** Returns no addresses if the host does not resolve, which is allowed for a node that is read by a command. */
 const addressesOf = (host: string): Promise<string[]> =>
   lookup(host, { all: true }).then(
     found => found.map(({ address }) => address),
     () => [],
   )
 
-/** @throws LocalError when two listed nodes without an id would be read at the same place */
+/**
+ * Checks the listed nodes that have no peer id.
+ * @throws LocalError if the requests for two of them would go to the same address.
+ */
 export async function refuseAliases(groups: readonly TestnetGroup[], resolve = addressesOf): Promise<void> {
   const listed = groups.flatMap(group =>
     (group.nodes ?? []).flatMap((node, index) => {

@@ -1,4 +1,5 @@
-// Prepares a testnet that lists or selects its nodes: tells their observers how to read them, and asks each node who it is.
+// Prepares a testnet whose nodes Trellis does not configure: those that the Testnet lists by URL, or selects among
+// containers. It writes the configurations of their observers, and asks each node for its identity.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import { type ObserverPlaces, observerConfigs } from '../../clients/observer/listed/configs.ts'
 import { identifyNode, NotIdentified, refuseSameNode } from '../../clients/observer/listed/identify.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
+import { required } from '../../foundation/required.ts'
 import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
 import { LocalError } from '../errors.ts'
@@ -16,28 +18,36 @@ import type { TestnetRecord } from '../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, readJson } from '../state/state-folder.ts'
 import { refuseAliases } from './aliases.ts'
 
-/** The script that starts the nodes may have returned only a moment ago. */
+/** A node has this long to answer, because the script that starts the nodes may have returned only a moment ago. */
 const ANSWER_WITHIN_MS = 10_000
+
+const attachedOf = (node: NodeSpec) => required(node.attached, 'the attachment of node', node.name)
 
 const unidentifiedFile = (folder: string): string => join(folder, 'observers.json')
 
-/** Writes how to read the nodes into the testnet's folder. The site serves a selected node at the port `api` of its record. */
+/**
+ * Writes the observers' configurations into the testnet's folder, still without the identities of the nodes. The
+ * observer of a container reads it at the port `api` of the node's record, which the site forwards.
+ */
 export function writeObserverConfigs(
   folder: string,
   expanded: ExpandedTestnet,
   record: TestnetRecord,
   commandOf: ObserverPlaces['commandOf'],
 ): void {
-  // A fault must not find out that the command which ends it is missing.
-  for (const node of expanded.nodes) for (const words of Object.values(node.attached!.commands)) commandOf(node, words!)
+  // `commandOf` throws if a program is missing. That must show now, and not when a fault has to be undone.
+  for (const node of expanded.nodes) {
+    for (const words of Object.values(attachedOf(node).commands)) if (words) commandOf(node, words)
+  }
   const urlOf = ({ name }: NodeSpec): string | undefined => {
-    const { host, client } = record.nodes.find(node => node.name === name)!.address
+    const found = record.nodes.find(node => node.name === name)
+    const { host, client } = required(found, 'the record of node', name).address
     return client && `http://${host}:${client.api}`
   }
   const configs = observerConfigs(expanded, {
-    // The programs of a supervised node are in its image.
+    // A Compose node has a node supervisor, which finds a program without a path in the node's image.
     commandOf: (node, words) =>
-      node.attached!.isSupervised && !words.some(isPathWord) ? [...words] : commandOf(node, words),
+      attachedOf(node).isSupervised && !words.some(isPathWord) ? [...words] : commandOf(node, words),
     urlOf,
     dataDirOf: name => nodeDataFolder(folder, name),
   })
@@ -45,7 +55,9 @@ export function writeObserverConfigs(
   writeFileSync(unidentifiedFile(folder), JSON.stringify(configs), { mode: 0o600 })
 }
 
-/** Returns the function that reads the node's file of `containers.keyFiles`; undefined if it has none. */
+/**
+ * Returns a function that reads the file that `containers.keyFiles` names for the node, or undefined if it names none.
+ */
 function keyFileReader(name: string, { containers, nodes = [] }: TestnetGroup, record: TestnetRecord, site: NodeSite) {
   const id = record.nodes.find(node => node.name === name)?.container?.id
   const { readFile } = site
@@ -64,38 +76,47 @@ function keyFileReader(name: string, { containers, nodes = [] }: TestnetGroup, r
  * @throws LocalError when a node does not answer, is listed twice, or is not the validator that the file says
  */
 export async function identifyNodes(folder: string, record: TestnetRecord, site: NodeSite, signal: AbortSignal) {
-  const given = record.testnet as Testnet
+  const unidentified = record.testnet as Testnet
   const configs = readJson(unidentifiedFile(folder)) as ObservedNode[]
   const done = new AbortController()
-  const ask = async (config: ObservedNode) => {
+  const identify = async (config: ObservedNode) => {
     const saved = record.restored?.identities?.[config.name]
     if (saved) return [config.name, saved] as const
-    const group = given.spec.groups.find(({ name }) => name === config.group)!
+    const group = required(
+      unidentified.spec.groups.find(({ name }) => name === config.group),
+      'group',
+      config.group,
+    )
     const { client } = group
     const query = client?.exec?.status ?? client?.exec?.watch
-    // A program of the image cannot run here, and the cookie is in the container too.
+    // This machine can neither run a program of the node's image, nor read the cookie file in its container.
     const isOnlyInside = query?.some(isPathWord) === false || config.client.speaks?.cookieFile
-    if (given.spec.compose && isOnlyInside) return [config.name, {}] as const
+    if (unidentified.spec.compose && isOnlyInside) return [config.name, {}] as const
     const { startTimeoutMs, commandTimeoutMs = ANSWER_WITHIN_MS } = timeoutsOf(client?.exec)
-    const withinMs = given.spec.compose ? startTimeoutMs : commandTimeoutMs
+    const withinMs = unidentified.spec.compose ? startTimeoutMs : commandTimeoutMs
     const readKeyFile = keyFileReader(config.name, group, record, site)
     const ended = AbortSignal.any([signal, done.signal])
     return [config.name, await identifyNode(config, withinMs, ended, readKeyFile)] as const
   }
   try {
-    const found = new Map(await Promise.all(configs.map(ask)))
+    const found = new Map(await Promise.all(configs.map(identify)))
     refuseSameNode(found)
-    const groups = given.spec.groups.map(group => ({
+    const groups = unidentified.spec.groups.map(group => ({
       ...group,
-      nodes: group.nodes!.map(node => ({ ...node, ...found.get(node.name) })),
+      nodes: required(group.nodes, 'the nodes of group', group.name).map(node => ({
+        ...node,
+        ...found.get(node.name),
+      })),
     }))
     await refuseAliases(groups)
-    const testnet: Testnet = { ...given, spec: { ...given.spec, groups } }
+    const testnet: Testnet = { ...unidentified, spec: { ...unidentified.spec, groups } }
     const expanded = expand(testnet)
     const nodes = expanded.nodes.map(({ name, peerId, validator }) => ({ name, peerId, validator }))
-    for (const [index, { name, peerId, attached }] of expanded.nodes.entries()) {
+    for (const [index, node] of expanded.nodes.entries()) {
+      const { name, peerId } = node
       const config = { ...configs[index], peerId, nodes, genesis: expanded.genesis }
-      if (!attached!.isSupervised) writeFileSync(nodeConfigFile(folder, name), JSON.stringify(config), { mode: 0o600 })
+      if (!attachedOf(node).isSupervised)
+        writeFileSync(nodeConfigFile(folder, name), JSON.stringify(config), { mode: 0o600 })
     }
     return { testnet, expanded }
   } catch (error) {

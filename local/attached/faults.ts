@@ -1,4 +1,5 @@
-// Makes the faults of an experiment with the user's commands.
+// Injects faults into attached nodes with the commands that the user has written in the Testnet, such as `kill` and
+// `cut`.
 
 import { dirname } from 'node:path'
 import pLimit from 'p-limit'
@@ -10,6 +11,7 @@ import { cutsOneLink, type FaultCommand, type NodeCommands, undoCommands } from 
 import type { NodeStore, TargetNode } from '../../chaos/target/node.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
+import { required } from '../../foundation/required.ts'
 import { NodeHold } from '../../runtime/supervisor/hold.ts'
 import { attachedValues } from '../../testnet/attached.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
@@ -19,15 +21,21 @@ import { runUndoable, type Undoable } from './undoable.ts'
 
 type RunCommand = (command: FaultCommand, node: string, other?: string) => Undoable
 
-/** Returns the function that gives an attached node its actions and links. `file`: that of the testnet. */
+/**
+ * Returns a function that gives the actions and the store of link rules of an attached node. The commands run in the
+ * folder of `file`, which is the Testnet's file.
+ */
 export function commandFaults(folder: string, file: string, nodes: readonly NodeSpec[]) {
   const byName = new Map(nodes.map(node => [node.name, node]))
   const run: RunCommand = (command, name, other) => {
-    const node = byName.get(name)!
-    const values = { ...attachedValues(node), ...(other && attachedValues(byName.get(other)!, 'other.')) }
+    const node = required(byName.get(name), 'node', name)
+    const values = {
+      ...attachedValues(node),
+      ...(other && attachedValues(required(byName.get(other), 'node', other), 'other.')),
+    }
     const named = (name: keyof NodeCommands) => ({
       name,
-      words: withNode(fill(node.attached!.commands[name]!, values), process.env),
+      words: withNode(fill(required(node.attached?.commands[name], 'the command', name), values), process.env),
     })
     return runUndoable(named(command), named(undoCommands[command]), dirname(file), nodeLogFile(folder, name))
   }
@@ -67,9 +75,12 @@ function commandHold(folder: string, node: string, run: RunCommand): NodeHold {
   })
 }
 
-/** A link stays cut while any fault cuts it. The commands run in turn, as a firewall needs it. */
+/**
+ * Returns each node's store of link rules. A link stays cut while any fault cuts it. The commands run one at a time,
+ * because a firewall needs that.
+ */
 function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): (node: string) => NodeStore<LinkRow> {
-  // These leases need no time, because the shell of an `Undoable` notices when the runner dies.
+  // These leases need no expiry, because the shell of an `Undoable` undoes the cut when the runner dies.
   const cuts = new LeaseKeeper<Undoable & { readonly node: string; readonly ids: Set<string> }>({
     undo: cut => cut.undo(),
   })
@@ -77,8 +88,10 @@ function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): (no
 
   async function put(node: string, { id, classes }: LinkRow): Promise<void> {
     const others = [...new Set(classes.flatMap(({ peers }) => peers.map(({ name }) => name)))]
+    // A command that names no other node isolates the node, so it runs once, and only if all links are cut.
     const isolation = others.length === nodes.size - 1 ? [undefined] : []
-    for (const other of cutsOneLink(nodes.get(node)!.attached!.commands) ? others : isolation) {
+    const { commands } = required(nodes.get(node)?.attached, 'the attached node', node)
+    for (const other of cutsOneLink(commands) ? others : isolation) {
       const key = `${node} ${other}`
       const cut = cuts.get(key) ?? { ...run('cut', node, other), node, ids: new Set<string>() }
       cuts.keep(key, cut)

@@ -1,4 +1,5 @@
-// A node that already runs, in the place of a supervised one. Its observer runs in the supervisor's own process.
+// A node that somebody else has started. It takes the place of a `LocalNode`, but has no node supervisor and no
+// sidecar. Its observer runs in the process of the testnet supervisor.
 
 import type { ActionOptions, NodeAction, ProcessAct } from '../../api/control/node-action.ts'
 import { UNKNOWN_PID } from '../../api/observing/observation.ts'
@@ -48,18 +49,21 @@ export class AttachedNode {
     await this.#observing
   }
 
-  /** Confirms a kill or a pause that a command of the user has made. @throws Error when the node still answers */
+  /**
+   * Confirms a kill or a pause that a command of the user has made.
+   * @throws Error if the node still answers.
+   */
   async act(action: NodeAction, _options?: ActionOptions): Promise<ProcessAct> {
     if (await this.attached?.confirmSilence(action !== 'pause')) return { pid: UNKNOWN_PID }
     throw new Error('the node still answers')
   }
 
-  /** It has no log and no limits to check. */
+  /** Does nothing, because such a node has no log and no limits to check. */
   async poll(): Promise<void> {}
 
   protected onObserving(): void {}
 
-  /** Returns the state and its reason, where something else than the node's answers shows them. */
+  /** Lets a subclass report the state and its reason, if it knows them from another source than the node's answers. */
   protected knownState(): [NodeRecord['state'], (string | undefined)?] | undefined {
     return undefined
   }
@@ -70,7 +74,7 @@ export class AttachedNode {
   }
 
   async #observe(): Promise<void> {
-    // The supervisors of other testnets need none of these modules.
+    // These modules are loaded on demand, because other testnets do not need them.
     const { serveAttached } = await import('../../clients/observer/listed/serve.ts')
     const { name, address } = this.record
     const { signal } = this.#stopped

@@ -1,4 +1,5 @@
-// Runs a command of the user, and later the one that undoes it, even if this process is killed in between.
+// Runs a command of the user, and later the command that undoes it, even if this process is killed in between. Each
+// command has a shell, and the shell of the second one waits until its standard input is closed.
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync } from 'node:fs'
 import { endText } from '../../foundation/process/process-end.ts'
@@ -6,15 +7,15 @@ import { RunningCommand } from '../../foundation/process/running-command.ts'
 import { span } from '../../foundation/text/format.ts'
 import { boundLog, tailLog } from '../state/log-file.ts'
 
-/** `docker stop` and systemd wait for up to 90 s. */
+/** The time limit of a command. It is long, because `docker stop` and systemd wait for up to 90 s. */
 const COMMAND_WITHIN_MS = 120_000
 const SHOWN_LINES = 5
 
-/** As an argument, the command would make a `pkill -f` hit these shells too. So they get it in a variable. */
+/** The shells get the command in a variable. If it were an argument, a `pkill -f` in it would hit the shells too. */
 const PROLOGUE = `trap : HUP INT TERM PIPE; set -- "$TRELLIS_COMMAND"; unset TRELLIS_COMMAND`
-/** The second command begins when its input ends, which the kernel also brings about when this process dies. */
+/** The second command begins when its input is closed. The kernel also closes it when this process dies. */
 const UNDO = `${PROLOGUE}; read -r _; eval "exec $1" </dev/null`
-/** The shell of the first command keeps that input open as descriptor 3, so the two never overlap. */
+/** The shell of the first command keeps that input open as descriptor 3, so the two commands never overlap. */
 const DO = `${PROLOGUE}; (eval "exec $1") 3>&-; exit $?`
 
 interface NamedCommand {
@@ -31,13 +32,16 @@ export interface Undoable {
 
 const quoted = ({ words }: NamedCommand): string => words.map(word => `'${word.replaceAll("'", `'\\''`)}'`).join(' ')
 
-/** Starts the first command in the folder `cwd`. The output of both is appended to the file `log`, because a node that they start may keep writing. */
+/**
+ * Starts the first command in the folder `cwd`. Both commands append their output to the file `log`, because a node
+ * that they start may keep writing.
+ */
 export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: string, log: string): Undoable {
   boundLog(log)
   // The testnet's folder may be deleted before the second command, so the file is opened now.
   const output = openSync(log, 'a', 0o600)
   const logStart = fstatSync(output).size
-  // In a session of its own, so that no signal for this process reaches it.
+  // Each shell gets its own session, so that signals for this process do not reach it.
   const start = (script: string, command: NamedCommand, stdio: StdioOptions): ChildProcess =>
     spawn('/bin/sh', ['-c', script], {
       env: { ...process.env, TRELLIS_COMMAND: quoted(command) },
@@ -49,9 +53,9 @@ export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: stri
   const child = guard.pid === undefined ? undefined : start(DO, first, ['ignore', output, output, guard.stdin])
   closeSync(output)
   const timeoutMs = COMMAND_WITHIN_MS
-  // What a command leaves may be the node itself, and so may a second command that stays in the foreground.
+  // The second command is never killed. It may have started the node, or may stay in the foreground as the node.
   const undoing = new RunningCommand(guard, { timeoutMs, kill: () => guard.unref() })
-  // Nothing could undo the first command, so it does not run, and the fault fails with the reason.
+  // Without the second shell nothing could undo the first command. So it does not run, and the fault fails.
   if (!child) return { done: succeed(undoing, second), undo: async () => {} }
   const doing = new RunningCommand(child, { timeoutMs, keepsDaemons: true })
 

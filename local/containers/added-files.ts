@@ -1,4 +1,5 @@
-// A node may keep data outside its volumes. It must not lose them when its container is replaced or removed.
+// Copies the *added files* of a container: those that its programs have created outside its volumes. A node may keep
+// data there, and must not lose them when its container is replaced or removed.
 import { createReadStream, createWriteStream, mkdtempSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -7,7 +8,7 @@ import { readJson, writeFileWhole } from '../state/state-folder.ts'
 import { type Engine, unlessMissing } from './engine.ts'
 import { CONTAINER_CONFIG } from './images/container.ts'
 
-/** These are ours, or the engine's. */
+/** These paths belong to Trellis or to the engine, and not to the node. */
 const NOT_WRITTEN = /^\/(opt\/trellis[^/]*|etc\/(trellis|hosts|hostname|resolv\.conf|mtab)|dev|proc|sys|run)(\/|$)/
 
 /** Returns the topmost files and folders that the programs of a container have added to its image. */
@@ -19,12 +20,15 @@ export function addedPaths(changes: readonly { Path: string; Kind: number }[], m
   return [...added].filter(path => !added.has(dirname(path)))
 }
 
-/** Lists the paths in a store. The archive of each has its index as its name. */
+/**
+ * A *store* is a folder with one archive for each added path. This file lists the paths, and the archives are named by
+ * their index in it.
+ */
 const indexFile = (store: string): string => join(store, 'paths.json')
 
 export interface ArchiveTerms {
   readonly signal?: AbortSignal
-  /** Gets the size of each piece before it is written, and may throw to end the copy. */
+  /** Is called with the size of each chunk before it is written, and may throw to end the copy. */
   readonly onBytes?: (bytes: number) => void
 }
 
@@ -52,7 +56,7 @@ export async function storeAddedFiles(
   writeFileWhole(indexFile(store), JSON.stringify(paths))
 }
 
-/** Gives a container the files in such a folder, if that exists. */
+/** Copies the files that `storeAddedFiles` has stored into a container. Does nothing if the store does not exist. */
 export async function putAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
   const paths = (readJson(indexFile(store)) ?? []) as string[]
   for (const [at, path] of paths.entries())
@@ -61,7 +65,10 @@ export async function putAddedFiles(container: Dockerode.Container, store: strin
     )
 }
 
-/** `replace` gets the stopped container if it exists, and returns the id of a new one, which then receives its added files. */
+/**
+ * Replaces a container and carries its added files over. `replace` gets the stopped container, if it exists, and
+ * returns the id of the new one.
+ */
 export async function withAddedFiles(
   { engine: { docker }, folder }: { readonly engine: Engine; readonly folder: string },
   nameOrId: string,

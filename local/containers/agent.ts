@@ -1,4 +1,6 @@
-// The supervisor's side of the agent: the container through which Trellis reaches, breaks and cleans up the others (ADR 27).
+// The testnet supervisor's client of the *engine agent*. That is a helper container in Docker or Podman, whose program
+// is in agent/. It tunnels connections to the nodes, applies link rules, pauses and kills containers, and cleans up
+// when the testnet supervisor dies. See ADR 27.
 
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
@@ -7,6 +9,7 @@ import type { Duplex } from 'node:stream'
 import type Dockerode from 'dockerode'
 import { type Lacks, refusalsOf, refusalText } from '../../api/abilities.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import type { LinkedTestnet } from '../network/links.ts'
 import type { LinkCalls } from '../network/protocol.ts'
@@ -29,31 +32,38 @@ export interface EngineEventDetails {
   readonly [label: `${string}.${string}`]: string | undefined
   readonly signal?: string
   readonly exitCode?: string
-  /** By the engine's clock. */
+  /** The time of the event in nanoseconds, by the engine's clock. */
   readonly timeNano: number
 }
 
 export interface EngineAgentOptions extends AgentLaunch {
-  /** Reports that the agent has ended before `close`. */
+  /** Is called if the engine agent ends before `close`. */
   readonly onLost: (what: string) => void
-  /** With true, no node runs in a started container before `track` has resolved, so its rules never lapse. */
+  /**
+   * If true, a started container runs no node until `track` has resolved, so the node never runs without its link
+   * rules.
+   */
   readonly nodesAwaitRules?: boolean
-  /** The ports at which every node reaches `accept`, on its own loopback. */
+  /** The ports on each node's loopback interface whose connections go to `accept`. */
   readonly relayPorts?: readonly number[] | undefined
-  /** Gets what happens to any container of the engine. */
+  /** Is called for each event of any container in the engine. */
   readonly onEvent?: (id: string, action: string, details: EngineEventDetails) => void
 }
 
 interface Tracked {
   readonly id: string
   readonly gate: GateTerms | undefined
-  /** Resolves with the life of the container in whose network the agent is. */
+  /**
+   * Resolves with the `lifeOf` the container whose network the engine agent has entered, or undefined if there is none.
+   */
   readonly entered: Promise<string | undefined>
 }
 
+/** Returns a text that identifies the present start of a container, or undefined if the container is down. */
 const lifeOf = (info?: Dockerode.ContainerInspectInfo): string | undefined =>
   info && ['running', 'paused'].includes(info.State.Status) ? `${info.Id} ${info.State.StartedAt}` : undefined
 
+/** Returns why Trellis must not write rules in the container's network, or undefined if it may. */
 function refusalOf({
   HostConfig: { NetworkMode = '' },
   NetworkSettings,
@@ -68,7 +78,7 @@ export class EngineAgent {
   readonly #agent: LaunchedAgent
   readonly #tracked = new Map<string, Tracked>()
   readonly #held = new Map<string, HoldKind>()
-  /** The nodes that have had rules. */
+  /** The nodes that have ever had link rules. */
   readonly #linked = new Set<string>()
   readonly #ending = new AbortController()
   /** How far the engine's clock is ahead of ours. */
@@ -89,7 +99,10 @@ export class EngineAgent {
     })
   }
 
-  /** Once this resolves, all that has the owner's label is removed even if this process is killed. @throws LocalError */
+  /**
+   * Starts the engine agent. From then on, everything with the owner's label is removed even if this process is killed.
+   * @throws LocalError
+   */
   static async start(engine: Engine, options: EngineAgentOptions): Promise<EngineAgent> {
     const agent = new EngineAgent(engine, options, await launchAgent(engine, options))
     void agent.#followEvents().catch(error => agent.#closed ?? agent.#agent.rpc.close(error))
@@ -98,10 +111,13 @@ export class EngineAgent {
 
   /** The name of the volume with /opt/trellis. It exists only with the option `hasTools`. */
   get toolsVolume(): string {
-    return this.#agent.volume!
+    return required(this.#agent.volume, 'the volume of the tools')
   }
 
-  /** Follows the node's container, by its full id, through all its starts. If it runs, this resolves when the agent is in its network. */
+  /**
+   * Follows the node's container, given by its full id, through all its starts. If the container runs, this resolves
+   * when the engine agent has entered its network.
+   */
   async track(node: string, id: string, options: { readonly gate?: GateTerms | undefined } = {}): Promise<void> {
     const known = this.#tracked.get(node)
     const gate = options.gate ?? known?.gate
@@ -136,7 +152,7 @@ export class EngineAgent {
     return server
   }
 
-  /** Takes each connection that a node opens to one of the `relayPorts`. Resolves when the agent is gone. */
+  /** Passes to `take` each connection that a node opens to this relay port. Resolves when the engine agent is gone. */
   async accept(port: number, take: (connection: Duplex) => void): Promise<void> {
     for (;;) {
       const connection = await this.connect(ANY_NODE, port).catch(() => undefined)
@@ -154,7 +170,10 @@ export class EngineAgent {
     if (regionLinks) await this.#agent.rpc.call.linkRegions({ nodes, regionLinks })
   }
 
-  /** The agent finds the peers of a row by their names, and ignores their `host`. */
+  /**
+   * The calls for link rules, which convert times between the two clocks. The engine agent finds the peers of a rule by
+   * their names, and ignores their `host`.
+   */
   readonly links: LinkCalls = {
     begin: async request => {
       await Promise.all(this.#tracked.entries().map(([node, { id }]) => this.track(node, id)))
@@ -167,7 +186,7 @@ export class EngineAgent {
     },
     put: ({ node, row, startsAt }) => {
       this.#linked.add(node)
-      // The kernel waits for a whole second, and the row must be in force by ours.
+      // The kernel starts rules only at whole seconds. Rounding down puts the rule in force by the requested time.
       const start = startsAt && Math.floor((startsAt + this.#aheadMs) / 1_000) * 1_000
       return this.#agent.rpc.call.put({ node, row: { ...row, endsAt: row.endsAt + this.#aheadMs }, startsAt: start })
     },
@@ -195,7 +214,7 @@ export class EngineAgent {
     if (HostConfig.AutoRemove)
       return noEnd(`the engine would delete the container ${name} when it ends`, 'start it without --rm')
     const modes = [Id, name].map(each => `container:${each}`)
-    // Podman's list does not have the mode.
+    // Each container is inspected, because Podman's list lacks the network mode.
     const foreign = running.filter(({ Labels }) => !Labels?.[OWNER_LABEL])
     const others = await Promise.all(foreign.map(each => unlessMissing(docker.getContainer(each.Id).inspect())))
     const guest = others.find(each => modes.includes(each?.HostConfig.NetworkMode ?? ''))
@@ -206,10 +225,14 @@ export class EngineAgent {
     )
   }
 
-  /** Keeps a running container paused or down until `release`, or else until that time. A second call renews the lease. */
+  /**
+   * Keeps a running container paused or down until `release`, and at most until the time `until`. A second call renews
+   * the lease.
+   */
   async hold(id: string, how: HoldKind, until: number, stopTimeoutMs?: number): Promise<void> {
     const before = this.#held.get(id)
-    // Containers may have changed since the run began. That cannot rule out a pause, which need not wait for the check.
+    // The abilities are checked again, because containers may have changed since the run began. No such change can rule
+    // out a pause, so a pause does not wait for the check.
     const isSafe = before === how || (how === 'pause' && this.#agent.hasEngine)
     const [refusal] = isSafe ? [] : refusalsOf([how === 'halt' ? 'restart' : how], await this.lacksOf(id))
     if (refusal) throw new Error(refusalText(refusal))
@@ -226,7 +249,7 @@ export class EngineAgent {
     return wasHeld
   }
 
-  /** Undoes all holds and rules, and removes all that has the owner's label. */
+  /** Undoes all holds and link rules, and removes everything that has the owner's label. */
   close(keepVolumes = this.#options.keepVolumes ?? false): Promise<void> {
     this.#closed ??= this.#close(keepVolumes)
     return this.#closed
@@ -245,7 +268,7 @@ export class EngineAgent {
         await awaitEarlierAgent(engine, owner)
         if (!volume && this.#linked.size > 0) await this.#removeRules()
       }
-      // The agent goes last, so that it finishes the work if this process is killed.
+      // The engine agent is removed last, so that it can finish the work if this process is killed.
       await removeOwned(engine, owner, { keepVolumes, except: [container.id, volume ?? ''] })
       await removeOwned(engine, owner, { keepVolumes })
       if (volume) await unlessMissing(engine.docker.getVolume(volume).remove())
@@ -262,11 +285,12 @@ export class EngineAgent {
     return this.#undone
   }
 
-  /** Has a second agent remove the rules that a killed one has left. */
+  /** Starts a second engine agent, which removes the rules that a killed one has left. */
   async #removeRules(): Promise<void> {
     const second = await EngineAgent.start(this.#engine, this.#options)
     const nodes = [...this.#linked.intersection(this.#tracked)]
-    await Promise.allSettled(nodes.map(node => second.track(node, this.#tracked.get(node)!.id)))
+    const idOf = (node: string) => required(this.#tracked.get(node), 'the container of node', node).id
+    await Promise.allSettled(nodes.map(node => second.track(node, idOf(node))))
     await second.links.begin({ nodes }).finally(() => second.close())
   }
 
@@ -278,7 +302,7 @@ export class EngineAgent {
     for await (const line of createInterface({ input })) {
       const { Action, Actor, timeNano } = JSON.parse(line)
       this.#options.onEvent?.(Actor.ID, Action, { ...Actor.Attributes, timeNano })
-      // A node that runs and cannot be reached would look dead, so the testnet ends instead.
+      // If the engine agent cannot enter the new network, a running node would look dead. So the testnet ends instead.
       if (/^((re)?start|died?)$/.test(Action))
         this.#retrack(Actor.ID).catch(error => this.#closed ?? this.#agent.rpc.close(error))
     }
@@ -289,7 +313,10 @@ export class EngineAgent {
     await Promise.all([...this.#tracked].map(([node, each]) => each.id === id && this.track(node, id)))
   }
 
-  /** Starts a process that is in the container's network and that the agent can see. The agent opens its namespace and ends it. */
+  /**
+   * Lets the engine agent enter the container's network. A helper container joins both that network and the engine
+   * agent's process namespace. The engine agent opens the helper's network namespace, and then kills the helper.
+   */
   async #enter(node: string, id: string, gate: GateTerms | undefined, before?: string): Promise<string | undefined> {
     const { docker } = this.#engine
     const { rpc, image, labels, container } = this.#agent

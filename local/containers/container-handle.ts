@@ -1,5 +1,6 @@
-// The handle of a container whose first process is the supervisor of a pod. It also does what a kubelet would: it starts the
-// container again after an end, and replaces it for another image. Those times are on the record as interruptions.
+// The testnet supervisor's handle of a container whose first process is a node supervisor, as in a pod. The handle also
+// does what a kubelet would: it starts the container again when it ends, and replaces it to change the image. It
+// records those times as interruptions.
 
 import { once } from 'node:events'
 import { request } from 'node:http'
@@ -12,6 +13,7 @@ import { exitSchema } from '../../api/observing/node-exit.ts'
 import type { Interruption } from '../../chaos/journal/record.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readinessOf, readyPollMs } from '../../runtime/readiness.ts'
@@ -29,22 +31,28 @@ import { containerPlace, memoryLimitOf } from './inspected.ts'
 import { copyContainerLog } from './logs.ts'
 import { ensureImage, findImage } from './pull.ts'
 
-/** The last lines of a log arrive within this time, and somebody's `docker restart` gets it to start the container itself. */
+/**
+ * The wait after a container has ended. It lets the last lines of the log arrive, and lets somebody's `docker restart`
+ * start the container by itself.
+ */
 const SETTLES_MS = 500
 
 export interface ContainerHooks {
-  /** Replaces the stopped or removed container by one of this build, or of its own. Returns the id; it need not run yet. */
+  /**
+   * Replaces the stopped or removed container by one with this build, or with the node's own build. Returns the id of
+   * the new container, which need not run yet.
+   */
   recreate(build: OtherBuild | undefined, oldId: string): Promise<string>
-  /** Called after each start of the container. Returns the further containers that the node has. */
+  /** Is called after each start of the container. Returns the ids of the node's further containers. */
   prepare?(id: string): Promise<readonly string[]>
-  /** Called once, before a supervisor that waits starts its node. */
+  /** Is called once, before the node supervisor is told to start the node. */
   beforeStart?(id: string): Promise<void>
-  /** The port of its supervisor, if it is not the usual one. */
+  /** Returns the port of the node supervisor, if it is not the usual one. */
   port?(): number
 }
 
 export class ContainerHandle implements SupervisedHandle {
-  /** The user of its first container as `UID:GID`, who owns its data. */
+  /** The user of the node's first container, as `UID:GID`. This user owns the node's data. */
   user: string | undefined
   readonly #session: EngineSession
   readonly #node: NodeRecord
@@ -53,7 +61,7 @@ export class ContainerHandle implements SupervisedHandle {
   readonly #log: string
   #id = ''
   #rpc: RpcConnection<FollowerCalls> | undefined
-  /** Actions and repairs happen one at a time. */
+  /** The end of the queue in which actions and repairs run one at a time. */
   #turn: Promise<unknown> = Promise.resolve()
   #phase: 'unwanted' | 'wanted' | 'over' = 'unwanted'
   #isStarting = true
@@ -64,7 +72,7 @@ export class ContainerHandle implements SupervisedHandle {
   #interruptions: Interruption[] = []
   #programs: NodeRecord['programs']
   #builds: { other?: OtherBuild | undefined; kept?: OtherBuild | undefined } = {}
-  /** Ends another build. */
+  /** Restores the node's own build when the lease of another build expires. */
   readonly #leases = new LeaseKeeper({ undo: () => this.act('restore').catch(() => {}) })
 
   constructor(session: EngineSession, node: NodeRecord, reports: NodeReports, hooks: ContainerHooks) {
@@ -79,12 +87,15 @@ export class ContainerHandle implements SupervisedHandle {
     })
   }
 
-  /** The last report of its supervisor. */
+  /** The last status that the node supervisor has reported. */
   get status(): ProcessStatus {
     return this.#status
   }
 
-  /** Starts this container unless it runs, and connects to its supervisor. @throws Error with the reason */
+  /**
+   * Starts this container unless it runs, and connects to its node supervisor.
+   * @throws Error with the reason.
+   */
   async open(id: string): Promise<void> {
     const { engine, signal } = this.#session
     const container = engine.docker.getContainer(id)
@@ -119,7 +130,7 @@ export class ContainerHandle implements SupervisedHandle {
   start(): void {
     if (this.#phase === 'over') return
     this.#phase = 'wanted'
-    // It counts among the starting nodes immediately.
+    // The node must count as starting immediately, because the number of starting nodes is limited.
     this.#report(this.#status.state === 'stopped' ? { state: 'running' } : {})
     Promise.resolve(this.#hooks.beforeStart?.(this.#id)).then(
       () => this.#phase === 'wanted' && this.#rpc?.notify('start', true),
@@ -138,7 +149,8 @@ export class ContainerHandle implements SupervisedHandle {
     this.#leases.forget('build')
     const late = once(AbortSignal.timeout(SETTLES_MS + (force ? 0 : stopGraceMs([this.#node]))), 'abort')
     await Promise.race([this.#rpc?.call.stop(force).catch(() => {}), late])
-    // A replacement that is under way must not create a container after the removal.
+    // A replacement that is under way must end first, or it could create a container after the site has removed them
+    // all.
     this.#rpc?.close()
     await this.#turn
   }
@@ -151,11 +163,11 @@ export class ContainerHandle implements SupervisedHandle {
         return { pid: null }
       }
       if (!this.#rpc) await this.#reopen(false)
-      return await this.#rpc!.call.act(action, options)
+      return await required(this.#rpc, 'the connection to node', this.#node.name).call.act(action, options)
     })
   }
 
-  /** The engine applies the limit. */
+  /** Does nothing, because the engine applies the limit. */
   async limitMemory(): Promise<void> {}
 
   readiness() {
@@ -178,7 +190,7 @@ export class ContainerHandle implements SupervisedHandle {
     const before = this.#status.restarts + (this.#phase === 'wanted' ? 1 : 0)
     const reports: FollowerReports = {
       status: async ({ state, reason, restarts, hasCrashed }) => {
-        // The error of a node that cannot run quotes its log.
+        // A failure is reported after a short wait, because its error quotes the last lines of the log.
         const last = this.#status
         if (state === 'failed') await pause(SETTLES_MS)
         if (state === 'running' && last.state === 'waiting') this.#logStart = sizeOf(this.#log)
@@ -202,10 +214,16 @@ export class ContainerHandle implements SupervisedHandle {
       digest: Config.Image.split('@')[1] ?? (await findImage(engine, Image))?.digest ?? Image,
     }))
     this.#programs = withPresentPrograms(this.#programs, await Promise.all(images), Date.now())
-    this.#reports.container({ container: containerPlace(all[0]!), programs: this.#programs })
+    this.#reports.container({
+      container: containerPlace(required(all[0], 'the container of node', this.#node.name)),
+      programs: this.#programs,
+    })
   }
 
-  /** No fault ends the connection to a supervisor, so something else has ended the container. */
+  /**
+   * Handles the loss of the connection to the node supervisor, and starts the container again. No fault closes that
+   * connection, so something else has ended the container.
+   */
   #lose(): void {
     this.#rpc = undefined
     if (this.#phase === 'over' || this.#session.signal.aborted) return
@@ -227,7 +245,7 @@ export class ContainerHandle implements SupervisedHandle {
     }).catch(error => this.#report({ state: 'failed', reason: engineMessage(error) }))
   }
 
-  /** Records the end of the container as a crash or as an interruption, and returns the words for it. */
+  /** Records the end of the container as a crash or as an interruption, and returns a description of it. */
   #recordEnd(ended: ContainerInspectInfo | undefined, at: number): string {
     const kill = ended && memoryKillOf(ended.State)
     const exit = kill && memoryExit(at, { ...kill, ownLimit: memoryLimitOf(ended, SUPERVISOR_BYTES) })
@@ -244,16 +262,16 @@ export class ContainerHandle implements SupervisedHandle {
     await this.open(isNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept, this.#id) : this.#id)
   }
 
-  /** Gives the node this build, or its own again. */
+  /** Gives the node this build, or its own build again if `build` is undefined. */
   async #swap(build: OtherBuild | undefined, until: number | undefined): Promise<ProcessAct> {
     const { kept, other } = this.#builds
     if (!build && !other) return { pid: null }
-    // A script names its faults only while it runs. All other images were pulled before the run.
+    // A script names its images only while it runs, so they are pulled here. All others were pulled before the run.
     if (build?.image) await ensureImage(this.#session.engine, build.image)
     const rpc = this.#rpc
     const whole = build && { ...kept, ...build }
     const began = Date.now()
-    // The supervisor shuts the node down, so that its end is recorded as in any restart.
+    // The node supervisor shuts the node down, so that its exit is recorded as in any restart.
     const halted = await rpc?.call.act('halt', { until: began + stopGraceMs([this.#node]) + CONTAINER_START_MS })
     this.#leases.forget('build')
     this.#builds = build?.keep ? { kept: whole } : { kept, other: whole }
@@ -265,11 +283,11 @@ export class ContainerHandle implements SupervisedHandle {
       const container = this.#session.engine.docker.getContainer(this.#id)
       await Promise.allSettled([container.kill().then(() => container.wait())])
       await this.#reopen(true)
-      return { pid: halted?.pid ?? null, at: swap.to! }
+      return { pid: halted?.pid ?? null, at: required(swap.to, 'the end of the change of image') }
     } catch (error) {
       throw new Error(`the engine cannot start its container: ${engineMessage(error)}`)
     } finally {
-      // The fault begins when its last target has the other build.
+      // The lease is extended, because the fault begins only when its last target has the other build.
       if (until && this.#builds.other && this.#phase !== 'over')
         this.#leases.keep('build', undefined, until + 2 * (Date.now() - began))
     }

@@ -10,7 +10,7 @@ export const DOCKER_SOCKET = '/var/run/docker.sock'
 export interface EngineAddress {
   /** In the form of DOCKER_HOST. */
   readonly host: string
-  /** The setting that names it. A default socket has none. */
+  /** The setting that names this address. It is absent for a default socket. */
   readonly source?: string
   /** The folder with ca.pem, cert.pem and key.pem, if the engine uses TLS. */
   readonly tlsFolder?: string

@@ -1,8 +1,11 @@
-// What all sites of containers share: the engine with its events, the testnet's agent, and the nodes' ports on this machine.
+// The part that all container sites share: the connection to the engine, its events, the testnet's engine agent, and
+// the forwarding of the nodes' ports to this machine.
+
 import { EventEmitter, setMaxListeners } from 'node:events'
 import { mkdirSync } from 'node:fs'
 import type { NodeSite, SiteOptions } from '../site.ts'
 import type { NodeRecord } from '../state/record.ts'
+import { recordedEngine } from '../state/record.ts'
 import { engineFolder } from '../state/state-folder.ts'
 import type { GateTerms } from './agent/protocol.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
@@ -13,14 +16,14 @@ import { connectEngineOf, removeFromEngine } from './testnet-engine.ts'
 import { TestnetVolumes } from './volumes.ts'
 
 interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'nodesAwaitRules'> {
-  /** Whether Trellis creates the containers, which then need its tools, and whose data it keeps. */
+  /** Whether Trellis creates the containers. They then need the tools of Trellis, and their data are kept. */
   readonly ownsNodes?: boolean
-  /** Returns undefined for a node without a gate. */
+  /** Returns the gate that keeps peers from a starting node, or undefined if the node has none. */
   readonly gateOf?: (node: string) => GateTerms | undefined
 }
 
 export class EngineSession {
-  /** These three exist after `open`. */
+  /** `engine`, `agent` and `volumes` are set by `open`. */
   engine!: Engine
   agent!: EngineAgent
   volumes!: TestnetVolumes
@@ -40,11 +43,14 @@ export class EngineSession {
     this.#options = options
     this.#terms = terms
     this.folder = options.folder
-    this.labels = ownedLabels(options.record.engine!.owner, options.record.name)
+    this.labels = ownedLabels(recordedEngine(options.record).owner, options.record.name)
     setMaxListeners(0, this.events, this.signal)
   }
 
-  /** @throws LocalError, or the engine's error */
+  /**
+   * Connects to the engine, and starts the engine agent.
+   * @throws LocalError, or the engine's error.
+   */
   async open(): Promise<void> {
     const { record, warn, keepsData } = this.#options
     const { ownsNodes = false } = this.#terms
@@ -54,9 +60,9 @@ export class EngineSession {
     }
     this.engine = await connectEngineOf(record)
     this.volumes = new TestnetVolumes(this.engine, this.labels)
-    // An earlier supervisor may have died together with its agent.
+    // An earlier testnet supervisor may have died together with its engine agent, and left containers behind.
     if (ownsNodes) await removeFromEngine(record, true)
-    const terms = { ...this.#terms, owner: record.engine!.owner, testnet: record.name, progress: warn, onLost }
+    const terms = { ...this.#terms, owner: recordedEngine(record).owner, testnet: record.name, progress: warn, onLost }
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
       hasTools: ownsNodes,
@@ -68,7 +74,10 @@ export class EngineSession {
     if (record.restored) await importVolumes(this)
   }
 
-  /** Gives the new containers what those of an earlier start had outside their volumes. From now on, `close` keeps theirs. */
+  /**
+   * Gives the new containers the files that their predecessors had outside their volumes. From now on, `close` stores
+   * those files again.
+   */
   async returnAddedFiles(): Promise<void> {
     await returnAddedFiles(this)
     this.#hasAddedFiles = true
@@ -91,7 +100,10 @@ export class EngineSession {
 
   readonly links: NodeSite['links'] = (call, request) => this.agent.links[call](request as never)
 
-  /** Ends all faults, and removes what has the labels. The data of the nodes goes only with the testnet's folder. Never rejects. */
+  /**
+   * Ends all faults, and removes everything that has the testnet's labels, except for the volumes of the nodes. Never
+   * rejects.
+   */
   async close(): Promise<void> {
     const { keepsData, warn } = this.#options
     this.#closed.abort()

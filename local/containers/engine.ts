@@ -1,4 +1,4 @@
-// The connection to Docker or Podman (ADR 27).
+// Connects to the container *engine*, which is Docker or Podman, through the library Dockerode. See ADR 27.
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { Agent } from 'node:http'
@@ -16,15 +16,15 @@ const MAX_ANSWER_MS = 30_000
 
 export interface Engine {
   readonly docker: Dockerode
-  /** Such as `Docker 27.1.0`. */
+  /** The engine's name and version, such as `Docker 27.1.0`. */
   readonly name: string
-  /** In the form of DOCKER_HOST. */
+  /** The engine's address, in the form of DOCKER_HOST. */
   readonly host: string
   /** The user's environment, in which a program such as Compose reaches the same engine. */
   readonly env: NodeJS.ProcessEnv
   /** The path of the engine's socket on its own host, which a container can mount. */
   readonly socket: string
-  /** As images name it: `amd64` or `arm64`. */
+  /** The engine's architecture as images name it: `amd64` or `arm64`. */
   readonly architecture: string
   readonly isPodman: boolean
   readonly isRootless: boolean
@@ -53,7 +53,10 @@ function sshAgent({ host, username, pathname }: URL, env: NodeJS.ProcessEnv): Ag
   return Object.assign(new Agent(), { createConnection })
 }
 
-/** The library fills what is left out from the variables of this process, so each case names the host and the protocol. */
+/**
+ * Returns the options for Dockerode. It takes missing options from the environment of this process, so each case sets
+ * the host and the protocol.
+ */
 function optionsOf({ host, tlsFolder }: EngineAddress, env: NodeJS.ProcessEnv): object {
   if (host.startsWith('unix:')) return { protocol: 'http', host: '', socketPath: host.replace(/^unix:(\/\/)?/, '') }
   const url = new URL(host)

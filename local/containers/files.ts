@@ -1,14 +1,19 @@
 // Copies files into a container and its volumes, and reads small ones, through the engine's API. The container need not run.
+
 import { once } from 'node:events'
 import { createReadStream, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { Header, type HeaderData, Parser, Pax, type ReadEntry } from 'tar'
+import { required } from '../../foundation/required.ts'
 import type { Engine } from './engine.ts'
 
 const BLOCK_BYTES = 512
 
-/** With neither `content` nor `from` it is an empty folder. Root owns it by default. */
+/**
+ * A file or a folder to create in a container. With neither `content` nor `from`, it is an empty folder. Root owns it
+ * by default.
+ */
 export interface ContainerFile {
   readonly path: string
   readonly content?: string | Uint8Array
@@ -25,16 +30,17 @@ async function* blocksOf(file: ContainerFile): AsyncGenerator<Uint8Array> {
   const isFolder = stats?.isDirectory() ?? content === undefined
   if (stats && !isFolder && !stats.isFile()) return
   const path = file.path.replace(/^\/+/, '')
-  const size = isFolder ? 0 : (stats?.size ?? Buffer.byteLength(content!))
+  const size = isFolder ? 0 : (stats?.size ?? Buffer.byteLength(required(content, 'the content of', path)))
   const mode = (file.mode ?? stats?.mode ?? (isFolder ? 0o755 : 0o644)) & 0o7777
   const fields: HeaderData = { path, size, mode, uid, gid, mtime: new Date(), type: isFolder ? 'Directory' : 'File' }
   const header = new Header(fields)
   if (header.encode()) yield new Pax(fields).encode()
-  yield header.block!
-  if (size > 0) yield* from ? createReadStream(from, { end: size - 1 }) : [Buffer.from(content!)]
+  yield required(header.block, 'the tar header of', path)
+  if (size > 0)
+    yield* from ? createReadStream(from, { end: size - 1 }) : [Buffer.from(required(content, 'the content of', path))]
   if (size % BLOCK_BYTES > 0) yield Buffer.alloc(BLOCK_BYTES - (size % BLOCK_BYTES))
-  for (const name of from && isFolder ? readdirSync(from) : [])
-    yield* blocksOf({ ...file, path: join(path, name), from: join(from!, name) })
+  if (!from || !isFolder) return
+  for (const name of readdirSync(from)) yield* blocksOf({ ...file, path: join(path, name), from: join(from, name) })
 }
 
 /** Returns the files as a tar archive. */

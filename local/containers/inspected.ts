@@ -3,7 +3,7 @@ import { constants } from 'node:os'
 import type { ContainerInspectInfo } from 'dockerode'
 import { stopSignals } from '../../api/observing/node-exit.ts'
 
-/** The host is empty for a container without an address of its own. */
+/** Returns the container's id and IP address. `host` is empty if the container has no address of its own. */
 export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) => ({
   id: Id,
   host: Object.values(NetworkSettings.Networks ?? {})[0]?.IPAddress ?? '',

@@ -1,9 +1,9 @@
-// The data of a testnet in containers, be they of images or of a Compose project (ADR 27). A stopped testnet keeps its
+// Keeps, exports and imports the data of a testnet that runs from images or with Compose (ADR 27). A stopped testnet keeps its
 // volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the volumes in it:
 //   added/NODE/       the files that a container has added outside its volumes
 //   volumes/KEY       a volume as the engine's tar archive, which keeps modes and links; only in a copy
 //   owners.tar        the owners of the files in the volumes; only in a copy
-//   *.json            what a site must know to go on
+//   *.json            what a site needs to resume the testnet
 
 import { createReadStream } from 'node:fs'
 import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
@@ -11,6 +11,7 @@ import { join } from 'node:path'
 import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
 import { fromSystemError } from '../errors.ts'
 import type { TestnetRecord } from '../state/record.ts'
+import { recordedEngine } from '../state/record.ts'
 import { engineFolder, removalOptions } from '../state/state-folder.ts'
 import { type ArchiveTerms, putAddedFiles, storeAddedFiles, storeArchive } from './added-files.ts'
 import type { Engine } from './engine.ts'
@@ -18,7 +19,10 @@ import { NODE_OF_CONTAINER_LABEL, OWNER_LABEL, ownedLabels, removeContainer } fr
 import { connectEngineOf, engineFailure } from './testnet-engine.ts'
 import { fillVolume, readVolume, TestnetVolumes } from './volumes.ts'
 
-/** Podman's archives give all files to the user of the container, so a helper lists the true owners. */
+/**
+ * This script lists the true owners in a helper container, because Podman's archives give all files to the container's
+ * user.
+ */
 const LIST_OWNERS = `
   const files = fs.readdirSync('.')
   const owners = []
@@ -29,14 +33,16 @@ const LIST_OWNERS = `
   }
   fs.writeFileSync('/tmp/owners.json', JSON.stringify(owners))`
 
-/** An archive has no sockets, so some of those files are missing. */
+/** This script restores the owners. Some of the listed files may be missing, because an archive has no sockets. */
 const RESTORE_OWNERS = `
   for (const [file, uid, gid] of require('/tmp/owners.json')) {
     const stats = fs.lstatSync(file, { throwIfNoEntry: false })
     if (stats && (stats.uid !== uid || stats.gid !== gid)) fs.lchownSync(file, uid, gid)
   }`
 
-/** The tracer knows files by their inodes, and the faults were those of another testnet. */
+/**
+ * This script removes the tracer's state. That refers to files by their inodes, and to the faults of the saved testnet.
+ */
 const FORGET_HOST_FILES = `
   const portable = ${JSON.stringify(Object.values(PORTABLE_HOST_FILES))}
   for (const file of fs.globSync('{*,*/*}/${HOST_FOLDER}/*'))
@@ -78,7 +84,7 @@ export async function keepAddedFiles(
   }
 }
 
-/** Gives those files to the new containers, before their programs start. */
+/** Gives the files that `keepAddedFiles` has stored to the new containers. Call it before their programs start. */
 export async function returnAddedFiles(testnet: TestnetInEngine): Promise<void> {
   for (const { node, container } of await nodeContainers(testnet))
     await putAddedFiles(container, join(addedIn(engineFolder(testnet.folder)), node))
@@ -87,7 +93,7 @@ export async function returnAddedFiles(testnet: TestnetInEngine): Promise<void> 
 /** Copies all data of the containers into a new folder. No program may write meanwhile. @throws LocalError */
 export async function exportEngineData(folder: string, record: TestnetRecord, to: string, terms: ArchiveTerms) {
   const engine = await connectEngineOf(record)
-  const labels = ownedLabels(record.engine!.owner, record.name)
+  const labels = ownedLabels(recordedEngine(record).owner, record.name)
   const volumes = new TestnetVolumes(engine, labels)
   try {
     const kept = engineFolder(folder)
@@ -95,7 +101,7 @@ export async function exportEngineData(folder: string, record: TestnetRecord, to
     await keepAddedFiles({ engine, labels, folder }, to, terms)
     await mkdir(volumesIn(to))
     const keys = await volumes.list()
-    // A testnet has none if another one has started their Compose project.
+    // A testnet has no volumes if another testnet has started their shared Compose project.
     if (keys.length === 0) return
     await volumes.run(keys, LIST_OWNERS, { output: ownersIn(to) })
     const helper = await volumes.open(keys)
@@ -109,7 +115,11 @@ export async function exportEngineData(folder: string, record: TestnetRecord, to
   }
 }
 
-/** Moves the volumes of such a copy, which has become the testnet's folder engine/, into the engine. @throws the engine's error */
+/**
+ * Moves the volumes that `exportEngineData` has copied into the engine. The copy must have become the testnet's folder
+ * engine/.
+ * @throws The engine's error.
+ */
 export async function importVolumes({ engine, labels, folder }: TestnetInEngine): Promise<void> {
   const archives = volumesIn(engineFolder(folder))
   const keys = await readdir(archives)

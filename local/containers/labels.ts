@@ -1,4 +1,5 @@
-// The labels of all that Trellis creates in an engine. It removes nothing that lacks them.
+// The labels of everything that Trellis creates in an engine, and the removal by label. Trellis removes nothing that
+// lacks them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type Dockerode from 'dockerode'
 
@@ -9,7 +10,10 @@ export const NODE_OF_CONTAINER_LABEL = 'trellis.dev/node'
 const MAX_REMOVAL_ROUNDS = 40
 const REMOVAL_PAUSE_MS = 250
 
-/** `owner` differs between all testnets that may share an engine. The name of the testnet is for people. */
+/**
+ * Returns the labels of a testnet. `owner` is a random id that tells testnets in the same engine apart. The name of the
+ * testnet is only for people.
+ */
 export const ownedLabels = (owner: string, testnet: string): Record<string, string> => ({
   [OWNER_LABEL]: owner,
   [TESTNET_OF_OWNER_LABEL]: testnet,
@@ -23,8 +27,9 @@ export async function removeContainer(container: Dockerode.Container): Promise<v
 }
 
 /**
- * Removes the owner's containers, and then its networks and volumes. It retries, because the agent may remove the same.
- * `except` has the ids of containers and the names of volumes that stay. @throws the engine's error
+ * Removes the owner's containers, and then its networks and volumes. It retries, because the engine agent may be
+ * removing the same objects. `except` lists the ids of containers and the names of volumes that stay.
+ * @throws The engine's error.
  */
 export async function removeOwned(
   { docker }: { readonly docker: Dockerode },

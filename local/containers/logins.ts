@@ -1,13 +1,16 @@
-// The logins that `docker login` and `podman login` have stored. An engine has none: its client sends one with each pull.
+// Reads the logins that `docker login` and `podman login` have stored. The engine itself has no logins, so Trellis must
+// send one with each pull.
+
 import { execFile } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { required } from '../../foundation/required.ts'
 import { dockerFolder, readEngineSettings } from './engine-address.ts'
 
 const HUB = 'docker.io'
 const HUB_SERVER = 'https://index.docker.io/v1/'
-/** A helper may ask for the password of a keychain. */
+/** A credential helper gets this long, because it may ask for the password of a keychain. */
 const MAX_HELPER_MS = 60_000
 
 interface LoginFile {
@@ -21,11 +24,14 @@ const scopeOf = (key: string): string =>
   key.replace(/^https?:\/\/([^/]+).*/, '$1').replace(/^(index|registry-1)\.docker\.io/, HUB)
 const fullName = (image: string): string =>
   /^(localhost|[^/]*[.:][^/]*)\//.test(image) ? scopeOf(image) : `${HUB}/${image}`
-export const registryOfImage = (image: string): string => fullName(image).split('/')[0]!
+export const registryOfImage = (image: string): string =>
+  required(fullName(image).split('/')[0], 'the registry of image', image)
 
 async function askHelper(helper: string, serveraddress: string, env: NodeJS.ProcessEnv): Promise<object> {
   const run = promisify(execFile)(`docker-credential-${helper}`, ['get'], { env, timeout: MAX_HELPER_MS })
-  run.child.stdin!.on('error', () => {}).end(serveraddress)
+  required(run.child.stdin, 'the input of the credential helper')
+    .on('error', () => {})
+    .end(serveraddress)
   const { Username: username, Secret: password } = JSON.parse((await run).stdout)
   return { serveraddress, ...(username === '<token>' ? { identitytoken: password } : { username, password }) }
 }

@@ -10,16 +10,19 @@ import { type Engine, engineMessage } from './engine.ts'
 interface LogOptions {
   readonly isSupervised?: boolean
   readonly tail?: number
-  /** Seconds by the engine's clock. */
-  readonly since?: number
+  /**
+   * The time of the first line to copy, in seconds by the engine's clock. The default is the end of the previous start.
+   */
+  readonly since?: number | undefined
   readonly signal: AbortSignal
   /** Returns the function that also gets the lines of one output stream. */
   readonly lineReader?: () => (line: string) => void
 }
 
 /**
- * Copies the lines of the container's present start, and resolves when it has ended or the signal aborts. Never rejects.
- * A supervisor stamps its lines itself. Those of other containers get the time of their arrival, so `tail` should limit the older ones.
+ * Copies the lines of the container's present start, and resolves when the container has ended or the signal aborts.
+ * Never rejects. A node supervisor puts the time on its own lines. Other lines get the time of their arrival, so `tail`
+ * should limit the older ones.
  */
 export async function copyContainerLog(
   { docker }: Engine,

@@ -7,7 +7,7 @@ import { findLogin, registryOfImage } from './logins.ts'
 
 const PROGRESS_EVERY_MS = 2000
 
-/** `digest` is that of the registry, or the id of an image that never was in one. */
+/** An image in the engine. `digest` is its digest in the registry, or its id if it never was in a registry. */
 export type EngineImage = ImageInspectInfo & { readonly digest: string }
 
 /** Waits for the end of a pull, an import or a build, and reports what was downloaded. @throws Error with the engine's words */

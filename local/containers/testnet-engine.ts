@@ -1,15 +1,21 @@
-// The engine of a testnet that has a record. A later command may have another DOCKER_HOST or context than its `up` had.
+// Connects to the engine in which a testnet was started. A later command may have another DOCKER_HOST or Docker context
+// than `up` had.
 
 import { LocalError } from '../errors.ts'
 import type { TestnetRecord } from '../state/record.ts'
+import { recordedEngine } from '../state/record.ts'
 import { awaitEarlierAgent } from './agent/launch.ts'
 import { connectEngine, type Engine, engineMessage } from './engine.ts'
 import { engineAddresses } from './engine-address.ts'
 import { removeOwned } from './labels.ts'
 
-/** @throws LocalError */
-export function connectEngineOf({ engine }: TestnetRecord, env = process.env): Promise<Engine> {
-  return connectEngine(engineAddresses(env)[0]?.host === engine!.host ? env : { ...env, DOCKER_HOST: engine!.host })
+/**
+ * Connects to the engine that the record names.
+ * @throws LocalError
+ */
+export function connectEngineOf(record: TestnetRecord, env = process.env): Promise<Engine> {
+  const { host } = recordedEngine(record)
+  return connectEngine(engineAddresses(env)[0]?.host === host ? env : { ...env, DOCKER_HOST: host })
 }
 
 /** Throws an error of the engine as a LocalError, which says that it cannot do `what`. */
@@ -25,9 +31,14 @@ export const engineFailure =
     throw new LocalError('node-failed', message, fix)
   }
 
-/** Removes by labels, so it also works after the testnet's supervisor has died. @throws LocalError */
+/**
+ * Removes the testnet's containers and networks by their labels, which also works after the testnet supervisor has
+ * died.
+ * @throws LocalError
+ */
 export async function removeFromEngine(record: TestnetRecord, keepVolumes: boolean): Promise<void> {
   const engine = await connectEngineOf(record)
-  await awaitEarlierAgent(engine, record.engine!.owner)
-  await removeOwned(engine, record.engine!.owner, { keepVolumes }).catch(engineFailure(`remove ${record.name}`))
+  const { owner } = recordedEngine(record)
+  await awaitEarlierAgent(engine, owner)
+  await removeOwned(engine, owner, { keepVolumes }).catch(engineFailure(`remove ${record.name}`))
 }

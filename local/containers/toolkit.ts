@@ -1,4 +1,5 @@
-// The one image that Trellis brings into an engine (ADR 27). It has /opt/trellis as a pod has it, the agent, and the agent's programs.
+// Builds the *toolkit*, the only image that Trellis brings into an engine. It contains /opt/trellis as a pod has it,
+// the engine agent, and the programs that the engine agent runs, such as nft and tc. See ADR 27.
 
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs'
@@ -9,17 +10,18 @@ import { TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { NATIVE_PROGRAM } from '../../foundation/programs/native-program.ts'
 import { isLoader, kernelToolFiles, linkedLibraries } from '../../foundation/programs/program-files.ts'
+import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import { nativeTracer } from '../start/program.ts'
 import { type Engine, engineMessage } from './engine.ts'
 import { type ContainerFile, tarOf } from './files.ts'
 import { ensureImage, findImage, followImageJob } from './pull.ts'
 
-/** No registry is asked for a name below localhost. */
+/** An engine never asks a registry for a name below localhost. */
 const REPOSITORY = 'localhost/trellis-toolkit'
 const BUNDLES = /^(sidecar|execution|signature-worker|[a-z]+-agent|pod-main|throttle-child|keeper)(-part-.*)?\.js$/
 
-/** The node that runs beside an execution client needs these. */
+/** The built-in node that runs beside an execution client needs these native packages. */
 const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
 
 /** The modes do not depend on the umask of the installation, because any user runs these files. */
@@ -30,11 +32,15 @@ function tagOf(parts: readonly (string | Uint8Array)[]): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-/** Returns Node.js, the tracer and the agent's programs with their libraries, or why this machine has none for the engine. */
+/**
+ * Returns Node.js, the tracer and the kernel tools with their libraries. Returns a reason instead if this machine has
+ * none that fit the engine.
+ */
 function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
   const isSame = process.platform === 'linux' && architecture === process.arch.replace('x64', 'amd64')
   const libraries = isSame ? linkedLibraries(process.execPath) : []
-  if (!libraries.some(isLoader)) return `this machine is not Linux on ${architecture} with glibc`
+  const loader = libraries.find(isLoader)
+  if (!loader) return `this machine is not Linux on ${architecture} with glibc`
   const tracer = nativeTracer()
   if ('problem' in tracer) return 'this installation has no tracer'
   const tools = kernelToolFiles()
@@ -44,7 +50,7 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
     ...['/opt', TOOLS_FOLDER, `${TOOLS_FOLDER}/lib`].map(path => ({ path })),
     ...system.entries().map(([path, from]) => copyOf(from, path)),
     ...libraries.map(from => copyOf(from, `${TOOLS_FOLDER}/lib/${basename(from)}`)),
-    copyOf(libraries.find(isLoader)!, `${TOOLS_FOLDER}/loader`),
+    copyOf(loader, `${TOOLS_FOLDER}/loader`),
     copyOf(tracer.program, `${TOOLS_FOLDER}/${NATIVE_PROGRAM}`),
     copyOf(process.execPath, `${TOOLS_FOLDER}/node`),
   ]
@@ -53,7 +59,7 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
 const readManifest = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
 
 function packageFiles(name: string, parent: string): ContainerFile[] {
-  const folder = dirname(findPackageJSON(name, join(parent, 'package.json'))!)
+  const folder = dirname(required(findPackageJSON(name, join(parent, 'package.json')), 'package', name))
   const patterns = ['{.,lib/**}/*.{js,json}', `{prebuilds/linux-${process.arch},build/Release}/*.node`]
   // In an image of Alpine, sodium-native looks only for a build for musl, although it runs with our C library.
   const copy = (file: string) =>
@@ -101,7 +107,7 @@ export async function toolkitSource(engine: Engine) {
   return released
 }
 
-/** Returns the start of a Dockerfile. */
+/** Returns the start of a Dockerfile that takes the tools from the released images. */
 function fromRelease([node, agent]: readonly string[]): string {
   const install = JSON.stringify(['/usr/local/bin/node', '/app/execution.js', '--install', TOOLS_FOLDER])
   return `FROM ${node}\nUSER 0\nRUN ${install}\nFROM ${agent}\nENTRYPOINT []\nCOPY --from=0 ${TOOLS_FOLDER} ${TOOLS_FOLDER}`
@@ -120,7 +126,10 @@ function bundleFiles(): ContainerFile[] {
   ]
 }
 
-/** Returns the name of the image, which it makes if the engine does not have it yet. @throws LocalError */
+/**
+ * Returns the name of the toolkit image, and builds the image if the engine does not have it yet.
+ * @throws LocalError
+ */
 export async function toolkitImage(engine: Engine, progress: (line: string) => void = () => {}): Promise<string> {
   const runtime = await toolkitSource(engine)
   const isReleased = 'names' in runtime
@@ -130,16 +139,16 @@ export async function toolkitImage(engine: Engine, progress: (line: string) => v
       await ensureImage(engine, image, 'IfNotPresent', progress).catch(({ message }) =>
         Promise.reject(runtime.missing(message)),
       )
-      ids.push((await findImage(engine, image))!.Id)
+      ids.push(required(await findImage(engine, image), 'image', image).Id)
     }
-  // Hashing Node.js itself would slow down every start.
+  // Sizes and times stand in for the contents, because hashing Node.js itself would slow down every start.
   const stamp = ({ path, from }: ContainerFile) => `${path} ${from && [statSync(from).size, statSync(from).mtimeMs]}`
   const base = tagOf([
     readManifest(packageFolder()).version,
     ...NATIVE_PACKAGES,
     ...(isReleased ? ids : runtime.map(stamp)),
   ])
-  // They are read once, so that the image has what was hashed, even if a build replaces them meanwhile.
+  // The bundles are read only once, so that the image has what was hashed, even if a build replaces them meanwhile.
   const bundles = bundleFiles().map(({ from, ...file }) => (from ? { ...file, content: readFileSync(from) } : file))
   const name = `${REPOSITORY}:${tagOf([base, ...bundles.flatMap(({ path, content = '' }) => [path, content])])}`
   if (await findImage(engine, name)) return name

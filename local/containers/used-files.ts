@@ -50,9 +50,9 @@ const reportSchema = z.object({
   written: z.array(z.string()),
   /** The files and folders that the arguments and variables of a process name, and its working folder. */
   named: z.array(z.string()),
-  /** The folders among those. */
+  /** The paths in `named` that are folders. */
   folders: z.array(z.string()),
-  /** By their paths, the texts of the files that have nothing but a key or an address in hex. */
+  /** The texts of the files that contain only a key or an address in hex, by their paths. */
   keys: z.record(z.string(), z.string()),
 })
 
@@ -82,7 +82,10 @@ export async function mountsOf({ docker }: Engine, id: string): Promise<Containe
   }))
 }
 
-/** Looks into a container from a helper, which gets the labels. @throws the engine's error, also if the container has ended */
+/**
+ * Inspects a running container from a helper container, which gets the `labels`.
+ * @throws The engine's error, also if the container has ended.
+ */
 export async function findUsedFiles(engine: Engine, id: string, labels: Record<string, string>): Promise<UsedFiles> {
   const { docker } = engine
   const mounts = await mountsOf(engine, id)

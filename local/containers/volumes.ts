@@ -9,7 +9,7 @@ import type { Engine } from './engine.ts'
 import { OWNER_LABEL, removeContainer, TESTNET_OF_OWNER_LABEL } from './labels.ts'
 import { toolkitImage } from './toolkit.ts'
 
-/** A helper container has each volume in the folder of its key below this one. */
+/** A helper container mounts each volume at /volumes/KEY. */
 export const VOLUMES_FOLDER = '/volumes'
 
 export class TestnetVolumes {
@@ -51,8 +51,9 @@ export class TestnetVolumes {
   }
 
   /**
-   * Runs JavaScript as root in the folder with these volumes. The archive `input` is unpacked at / before, and `output`
-   * then gets the archive of the helper's /tmp. @throws Error if the script fails
+   * Runs JavaScript as root in a folder that contains these volumes. The tar file `input` is first unpacked at /.
+   * Afterwards, the helper's /tmp is written to the tar file `output`.
+   * @throws Error if the script fails.
    */
   async run(
     keys: readonly string[],
@@ -86,7 +87,7 @@ export class TestnetVolumes {
 export const readVolume = (helper: Dockerode.Container, key: string) =>
   helper.getArchive({ path: `${VOLUMES_FOLDER}/${key}` })
 
-/** Unpacks such an archive, with its owners and modes. */
+/** Unpacks an archive of `readVolume` into the helper's volumes, with its owners and modes. */
 export async function fillVolume(
   helper: Dockerode.Container,
   archive: NodeJS.ReadableStream,

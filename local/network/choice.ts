@@ -2,6 +2,7 @@
 
 import { hasListedNodes } from '../../api/testnet/attached.ts'
 import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import { namesImages } from '../../testnet/containers/images.ts'
 import { getsMemberAddresses, udpPortsOf, whyDirect } from '../../testnet/network/direct.ts'
 import { seedNodesOf } from '../../testnet/network/seeds.ts'
@@ -16,11 +17,14 @@ import { findObstacle, type Obstacle, OPT_OUT } from './support.ts'
 export interface NetworkChoice {
   /** Whether the nodes get namespaces. */
   readonly direct: boolean
-  /** Adds that to the record, or why they do not. */
+  /** Adds the nodes' namespaces to the record, or the reason why they have none. */
   readonly place: (record: TestnetRecord) => TestnetRecord
 }
 
-/** Reports to `progress` when this machine allows only relays. Throws LocalError when the clients cannot work through relays. */
+/**
+ * Chooses the network of a testnet, and tells `progress` if this machine allows only relays.
+ * @throws LocalError if the clients cannot work through relays.
+ */
 export async function chooseNetwork(
   { spec }: Testnet,
   expanded: ExpandedTestnet,
@@ -52,7 +56,9 @@ export const whyNoRelays = (testnet: Pick<Testnet, 'spec'>, expanded: ExpandedTe
 /** On one machine each node has relays at addresses of its own, so no address of a node is valid for all others. */
 function whySharedAddresses(expanded: ExpandedTestnet): string | undefined {
   if (seedNodesOf(expanded).length > 0) return 'seeds need direct connections'
-  const node = expanded.nodes.find(({ client }) => getsMemberAddresses(client!))
+  const node = expanded.nodes.find(({ name, client }) =>
+    getsMemberAddresses(required(client, 'the client of node', name)),
+  )
   return node && `the addresses in {members} of group ${node.group} need direct connections to be the same on all nodes`
 }
 
@@ -65,8 +71,8 @@ function withNamespaces(record: TestnetRecord, expanded: ExpandedTestnet): Testn
   const hasSeeds = seedNodesOf(expanded).length > 0
   const processes = processesIn(expanded)
   const nodes = record.nodes.map((node, index) => {
-    const names = udpPortsOf(processes[index]!.client!, hasSeeds)
-    const udpPorts = [...new Set(names.map(name => node.address.client![name]!))]
+    const names = udpPortsOf(required(processes[index]?.client, 'the client of node', node.name), hasSeeds)
+    const udpPorts = [...new Set(names.map(name => required(node.address.client?.[name], 'the port', name)))]
     return { ...node, inside: { host: hostAt(index), udpPorts } }
   })
   return withRegionLinks({ ...record, nodes }, expanded)

@@ -1,10 +1,15 @@
-// Forwards a port of this machine to a node. A socket stays in the namespace in which it was created, so the network process can
-// serve sockets that the supervisor has opened outside.
+// Forwards a port of this machine to a node. A socket stays in the namespace in which it was created. So the network
+// process can serve sockets that the testnet supervisor has opened outside the testnet's namespaces.
+
 import { createSocket, Socket as UdpSocket } from 'node:dgram'
 import type { Server } from 'node:net'
 import { forwardConnections } from '../../foundation/net/forward-connections.ts'
+import { required } from '../../foundation/required.ts'
 
-/** Senders of datagrams to one port whose answers find their way back; the one that was silent longest is forgotten first. */
+/**
+ * A UDP port remembers this many senders, so that answers reach them. The one that has been silent longest is forgotten
+ * first.
+ */
 const MAX_SENDERS = 64
 
 interface Destination {
@@ -14,7 +19,7 @@ interface Destination {
 
 const ignore = (): void => {}
 
-/** `listening`: a TCP server or a UDP socket. */
+/** Forwards all traffic of `listening`, which is a TCP server or a UDP socket. */
 export function forward(listening: unknown, to: Destination): void {
   if (listening instanceof UdpSocket) forwardDatagrams(listening, to)
   else forwardConnections(listening as Server, to)
@@ -32,7 +37,7 @@ function forwardDatagrams(outer: UdpSocket, { host, port }: Destination): void {
     senders.set(sender, inner)
     inner.send(datagram, port, host)
     if (senders.size <= MAX_SENDERS) return
-    const [oldest, socket] = senders.entries().next().value!
+    const [oldest, socket] = required(senders.entries().next().value, 'the oldest sender')
     senders.delete(oldest)
     socket.close()
   })

@@ -1,5 +1,6 @@
-// Connects the delay line (runtime/network/delay-line/delay-line.ts) to the hub, where a rule sends the packets of slow links into its tunnel.
-// Pods need a rule for outgoing packets instead, which would require Linux 5.16 here.
+// Connects the delay line (runtime/network/delay-line/) to the *hub*, the bridge between the nodes of a testnet. A rule
+// on the hub sends the packets of slow links into the tunnel of the delay line. Pods use a rule for outgoing packets
+// instead, which would require Linux 5.16 here.
 import { DelayLine, LINE, lineDevice } from '../../runtime/network/delay-line/delay-line.ts'
 import { runIp, toolsIn } from '../../runtime/network/kernel.ts'
 import { HUB_NAMESPACE, portAt } from './plan.ts'
@@ -8,7 +9,10 @@ const TABLE = 'netdev trellis_line'
 
 const nft = (script: string): Promise<string> => toolsIn(HUB_NAMESPACE)('nft', ['-f', '-'], script)
 
-/** @throws KernelRefused when the kernel lacks VXLAN, or rules for devices */
+/**
+ * Starts the delay line for a hub with this many nodes.
+ * @throws KernelRefused if the kernel lacks VXLAN or nftables rules for devices.
+ */
 export async function startHubLine(nodes: number): Promise<DelayLine> {
   await runIp(HUB_NAMESPACE, [
     `link add line ${lineDevice(1)}`,

@@ -1,10 +1,12 @@
-// Applies link rows in the network process or in an engine's agent: those of a run, and the permanent links between regions. A net agent for each node
-// writes the kernel's rules, and the delay line does what netem would.
+// Applies the link rules of a testnet: those of a run, and the permanent ones between regions. This code runs in the
+// network process or in the engine agent. Each node has its own `KernelLinks`, which writes the kernel's rules. If the
+// kernel lacks netem, the delay line takes its place.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'
 import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
 import { LeaseHistory } from '../../chaos/injector/lease-history.ts'
+import { required } from '../../foundation/required.ts'
 import { type DelayLine, overloadText } from '../../runtime/network/delay-line/delay-line.ts'
 import { LineDelays } from '../../runtime/network/delay-line/line-delays.ts'
 import { KernelRefused } from '../../runtime/network/kernel.ts'
@@ -18,29 +20,31 @@ import type { LinkCalls, LinkSupport } from './protocol.ts'
 /** Links between regions have a lease like all rules, which is renewed long before it ends. */
 const REGIONS = { id: 'regions', leaseMs: 3_600_000, renewMs: 600_000 }
 
-/** The renewal of a short fault adds only the time that its injection took. */
+/**
+ * The grace time of a lease is short, because the renewal of a short fault adds only the time that its injection took.
+ */
 const GRACE_MS = 2_000
 const REPORT_DROPS_MS = 10_000
 
 export type LinkedTestnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
-export type RowHolder = Pick<KernelLinks, 'hold' | 'end'>
+export type LinkRuleHolder = Pick<KernelLinks, 'hold' | 'end'>
 
 /** The network namespaces of the nodes. */
 export interface NodeNetworks {
   startLine(): Promise<DelayLine>
-  startAgent(node: string, options: KernelLinksOptions, line: DelayLine | undefined): Promise<RowHolder>
+  startKernelLinks(node: string, options: KernelLinksOptions, line: DelayLine | undefined): Promise<LinkRuleHolder>
 }
 
-/** A row of the present run. */
+/** A link rule of the present run. */
 interface Installed {
   readonly node: string
   readonly id: string
   readonly leases: LeaseHistory
-  /** What the delay line had dropped before the row began. */
+  /** How many packets the delay line had dropped before the rule began. */
   readonly droppedBefore: number
 }
 
-/** The testnet ends with this process at the latest. */
+/** Returns a claim without a time limit. None is needed, because the testnet ends with this process at the latest. */
 const claimOf = (experiment: string) => ({ experiment, notAfter: Number.MAX_SAFE_INTEGER })
 
 export class Links implements LinkCalls {
@@ -48,9 +52,9 @@ export class Links implements LinkCalls {
   readonly #networks: NodeNetworks
   readonly #primitives: readonly Primitive[]
   readonly #line: DelayLine | undefined
-  readonly #agents = new Map<string, Promise<RowHolder>>()
+  readonly #kernelLinks = new Map<string, Promise<LinkRuleHolder>>()
   readonly #installed = new Map<string, Installed>()
-  /** Agents refuse a row that has ended, so each run has names of its own. */
+  /** Counts the runs. Kernel links refuse the name of a rule that has ended, so the names contain this number. */
   #run = 0
 
   private constructor(
@@ -87,7 +91,7 @@ export class Links implements LinkCalls {
   async begin({ nodes }: Parameters<LinkCalls['begin']>[0]): Promise<LinkSupport> {
     await Promise.all([...this.#installed.values()].map(row => this.end(row)))
     this.#run++
-    await Promise.all(nodes.map(node => this.#agentOf(node)))
+    await Promise.all(nodes.map(node => this.#kernelLinksOf(node)))
     return { primitives: this.#primitives, hasDelayLine: this.#line !== undefined }
   }
 
@@ -106,12 +110,12 @@ export class Links implements LinkCalls {
     const key = `${node} ${id}`
     const failure = this.#failureOf(this.#installed.get(key), liftedAt)
     const name = this.#nameOf(id)
-    const report = await (await this.#agentOf(node)).end(claimOf(name))
+    const report = await (await this.#kernelLinksOf(node)).end(claimOf(name))
     this.#installed.delete(key)
     return { ...(faultStatus(id, report) ?? { id, endsAt: 0, links: [] }), ...(failure && { failure }) }
   }
 
-  /** Why a row has not done what it says until it was lifted. */
+  /** Returns why a link rule was not fully in force until it was lifted, or undefined if it was. */
   #failureOf(row: Installed | undefined, liftedAt: number): string | undefined {
     if (!row) return 'the kernel never got its rules'
     const dropped = (this.#line?.dropped ?? 0) - row.droppedBefore
@@ -123,7 +127,7 @@ export class Links implements LinkCalls {
   }
 
   async #apply(node: string, name: string, row: LinkRow, startsAt?: number): Promise<void> {
-    await (await this.#agentOf(node)).hold(claimOf(name), { until: row.endsAt, startsAt, rows: [row] })
+    await (await this.#kernelLinksOf(node)).hold(claimOf(name), { until: row.endsAt, startsAt, rows: [row] })
   }
 
   async #putRegions(): Promise<void> {
@@ -141,26 +145,29 @@ export class Links implements LinkCalls {
     )
   }
 
-  #agentOf(node: string): Promise<RowHolder> {
+  #kernelLinksOf(node: string): Promise<LinkRuleHolder> {
     const log: KernelLinksOptions['log'] = (text, fields) => console.error(node, text, fields)
     const options = { primitives: () => this.#primitives, maxLeaseMs: REGIONS.leaseMs, graceMs: GRACE_MS, log }
-    return this.#agents.getOrInsertComputed(node, () => this.#networks.startAgent(node, options, this.#line))
+    return this.#kernelLinks.getOrInsertComputed(node, () => this.#networks.startKernelLinks(node, options, this.#line))
   }
 }
 
 const ownNamespaces = ({ nodes }: LinkedTestnet): NodeNetworks => ({
   startLine: () => startHubLine(nodes.length),
-  startAgent(node, options, line) {
-    const { inside } = nodes.find(({ name }) => name === node)!
+  startKernelLinks(node, options, line) {
+    const inside = nodes.find(({ name }) => name === node)?.inside
     return KernelLinks.start({
       ...options,
       namespace: namespaceOf(node),
-      delays: line && new LineDelays(line, inside!.host),
+      delays: line && new LineDelays(line, required(inside, 'the namespace of node', node).host),
     })
   },
 })
 
-/** Links between regions have no verdict that would tell. The supervisor logs it. */
+/**
+ * Prints the packets that an overloaded delay line drops, for the log of the testnet supervisor. Outside a run, no
+ * verdict would report them.
+ */
 function reportDrops(line: DelayLine): void {
   let reported = 0
   setInterval(() => {

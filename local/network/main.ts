@@ -1,5 +1,5 @@
-// The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
-// network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
+// The *network process* of a testnet. The testnet supervisor starts it in new namespaces, in the testnet's folder. It
+// builds the network, forwards the ports of the nodes and applies link rules. When it ends, the kernel kills all nodes.
 
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -18,7 +18,10 @@ const run = promisify(execFile)
 let testnet: Parameters<NetworkCalls['build']>[0]
 let started: Promise<Links> | undefined
 
-/** Loaded on demand: a testnet without regions starts sooner, and many never get a fault. */
+/**
+ * Loads the code for link rules on demand, because a testnet without regions then starts sooner, and many never get a
+ * fault.
+ */
 function links(): Promise<Links> {
   started ??= import('./links.ts').then(({ Links }) => Links.start(testnet))
   return started
@@ -29,13 +32,16 @@ async function createNamespace(file: string): Promise<void> {
   await run('unshare', [`--net=${file}`, 'true'])
 }
 
-/** Sidecars list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
+/**
+ * Gives each new namespace small socket tables of its own. Sidecars list their sockets, and the kernel would otherwise
+ * search the large tables of the whole machine each time.
+ */
 function separateSocketTables(): void {
   try {
     writeFileSync('/proc/sys/net/ipv4/tcp_child_ehash_entries', '1024')
     writeFileSync('/proc/sys/net/ipv4/udp_child_hash_entries', '128')
   } catch {
-    // Linux before 6.2, or a container in which these are read-only.
+    // The settings are missing before Linux 6.2, and read-only in some containers.
   }
 }
 

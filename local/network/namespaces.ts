@@ -1,4 +1,5 @@
-// The supervisor's end of a testnet's network: starts the network process in new namespaces, and puts nodes into them.
+// The testnet supervisor's side of a testnet's network. It starts the network process (main.ts) in new namespaces, and
+// builds the commands that run nodes in them.
 
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
@@ -8,6 +9,7 @@ import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { NODE_PID_VARIABLE } from '../../api/configs/sidecar-config.ts'
 import { processTree } from '../../foundation/process/process-usage.ts'
+import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
 import { toolPath } from '../../runtime/network/kernel.ts'
@@ -19,16 +21,20 @@ import { gateRules, namespaceOf, sharedHostOf } from './plan.ts'
 import type { NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
 
-/** The kernel ends a PID namespace only when all its processes were reaped, which the init of a container may never do. */
+/**
+ * The network process is killed if it has not ended after this time. The kernel ends a PID namespace only when all its
+ * processes were reaped, which the init of a container may never do.
+ */
 const END_WITHIN_MS = 2_000
-const MAX_SAID_CHARS = 500
+const MAX_ERROR_CHARS = 500
 
 /** The first process of the namespace is a shell, because it reaps the orphans of clients and Node does not. */
 const INIT = '"$@"; exit'
 
 /**
- * Stands for a process outside of the PID namespace, which only its children enter: it passes on SIGTERM, and ends as that ends.
- * nsenter's own way to do that stays stopped after a pause. Arguments: folder, command.
+ * A shell script that stays outside the PID namespace and represents a process inside, because only its children can
+ * enter. It passes on SIGTERM, and ends in the same way as that process. nsenter can do this too, but then stays
+ * stopped after a pause. The arguments are a folder and a command.
  */
 const STAND_IN = `cd "$1" || exit; shift
 trap 'kill $!; wait $!; exit' TERM
@@ -37,7 +43,10 @@ wait $! 2>/dev/null; code=$?
 [ $code -le 128 ] || { trap - TERM; kill -$((code - 128)) $$; }
 exit $code`
 
-/** Arguments: PATH of the tools, rules of the gate, command. */
+/**
+ * A shell script that installs a node's gate and then runs a command. The arguments are the PATH of the tools, the
+ * rules of the gate and the command.
+ */
 const CLOSE_GATE = 'PATH=$1 nft "$2" && shift 2 && exec "$@"'
 const closeGate = (p2p: number): string[] => ['sh', '-c', CLOSE_GATE, 'trellis-gate', toolPath(), gateRules(p2p)]
 
@@ -64,28 +73,28 @@ export class Namespaces {
   constructor(folder: string, warn: (message: string) => void) {
     const [program = '', ...args] = [...inNewNamespaces(), 'sh', '-c', INIT, 'trellis-network', ...networkProgram()]
     const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, PATH: toolPath() }
-    // In a new session, so that Ctrl-C reaches only the supervisor.
+    // The process gets a new session, so that Ctrl-C reaches only the testnet supervisor.
     const child = spawn(program, args, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
     this.#child = child
     this.#folder = folder
-    let said = ''
-    child.stderr!.on('data', (chunk: Buffer) => {
-      said = String(chunk).trim().slice(0, MAX_SAID_CHARS)
-      warn(said)
+    let lastError = ''
+    required(child.stderr, 'the error output of the network process').on('data', (chunk: Buffer) => {
+      lastError = String(chunk).trim().slice(0, MAX_ERROR_CHARS)
+      warn(lastError)
     })
     this.ended = new Promise(resolve => {
       child.on('error', error => child.pid === undefined && resolve(error.message))
-      child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : said || `exit code ${code}`))
+      child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : lastError || `exit code ${code}`))
     })
     const lost = this.ended.then(reason => new Error(reason))
     const take = (port: number, server: Server): void => void this.#taken.set(port, server)
     this.#calls = connectRpc<NetworkCalls>(ipcChannel(child, lost), { take }).call
   }
 
-  /** Returns a server of this process that listens inside. The caller closes it. */
+  /** Returns a server of this process that listens inside the testnet's network. The caller must close it. */
   async listen(at: SocketAddress): Promise<Server> {
     await this.#calls.listen(at)
-    return this.#taken.get(at.port)!
+    return required(this.#taken.get(at.port), 'the server at port', at.port)
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
@@ -108,10 +117,11 @@ export class Namespaces {
     { address: { host, client = {}, http, admin, ...own }, inside }: NodeRecord,
     hasSidecar: boolean,
   ) {
-    const forward = (port: number) => (socket: SendHandle) => this.call('forward', { host: inside!.host, port }, socket)
+    const { host: innerHost, udpPorts } = required(inside, 'the namespace of the node at', host)
+    const forward = (port: number) => (socket: SendHandle) => this.call('forward', { host: innerHost, port }, socket)
     const tcp = [...Object.values(own), ...Object.values(client), ...(hasSidecar ? [] : [http, admin])]
     for (const port of new Set(tcp.flatMap(port => port ?? []))) await pass(listening(host, port), forward(port))
-    for (const port of inside!.udpPorts) await pass(createSocket('udp4').bind(port, host), forward(port))
+    for (const port of udpPorts) await pass(createSocket('udp4').bind(port, host), forward(port))
   }
 
   /** Opens the two ports of a sidecar on this machine, and passes them on, so that no request needs forwarding. */
@@ -120,15 +130,19 @@ export class Namespaces {
       await pass(listening(address.host, address[port]), server => take(port, server))
   }
 
-  /** @throws Error with the reason that the network process gives */
+  /**
+   * Calls the network process.
+   * @throws Error with the reason that the network process gives.
+   */
   async call(call: keyof NetworkCalls, request: unknown, socket?: SendHandle): Promise<unknown> {
     return await this.#calls[call](request as never, socket)
   }
 
   /** Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node has ended. */
   get isEnding(): boolean {
-    const [, init] = processTree([this.#child.pid!])
-    // A process that exits loses its link to its program first. Some kernels list no children.
+    const [, init] = processTree([required(this.#child.pid, 'the pid of the network process')])
+    // An exiting process first loses the link to its program. Some kernels do not list children, and the answer is then
+    // false.
     return existsSync('/proc/thread-self/children') && !existsSync(`/proc/${init}/exe`)
   }
 
@@ -145,7 +159,7 @@ export class Namespaces {
   /** Returns how a process beside the network process starts the programs of a client, and where it serves its ports. */
   placeOfClient({ name, address, inside }: NodeRecord) {
     const nsenter = ['nsenter', `--net=${join(this.#folder, namespaceOf(name))}`]
-    const host = sharedHostOf(inside!.host)
+    const host = sharedHostOf(required(inside, 'the namespace of node', name).host)
     return { host, enter: [...nsenter, ...asUser()], enterFirst: [...nsenter, ...closeGate(address.p2p), ...asUser()] }
   }
 

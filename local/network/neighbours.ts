@@ -1,24 +1,29 @@
-// The links between the testnets of one Compose project. Their containers dial each other directly, so the kernels apply the rows.
+// The links between the testnets of one Compose project. Their containers dial each other directly, so the link rules
+// go into the kernel and not into relays.
 
 import { dirname } from 'node:path'
 import type { Lacks } from '../../api/abilities.ts'
 import { neededTestnets, sharingProject } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
+import { required } from '../../foundation/required.ts'
 import { testnetFolder } from '../state/state-folder.ts'
 import type { RunLinks } from './run-links.ts'
 
-/** Returns the names of its nodes and services, which are unique in the project. */
+/** Returns the names of a testnet's nodes and services, which are unique in the project. */
 export const memberNames = ({ spec }: Testnet): string[] =>
-  [...spec.groups.flatMap(({ nodes }) => nodes!), ...spec.compose!.others!].map(({ name }) => name)
+  [
+    ...spec.groups.flatMap(({ name, nodes }) => required(nodes, 'the nodes of group', name)),
+    ...required(spec.compose?.others, 'spec.compose.others'),
+  ].map(({ name }) => name)
 
-/** Returns the other testnets of the project that it uses, or that use it. */
+/** Returns the other testnets of the project that this testnet uses, or that use it. */
 export const neighboursOf = (own: Testnet): Testnet[] =>
   sharingProject(own).filter(
     other => neededTestnets(own).includes(other.metadata.name) || neededTestnets(other).includes(own.metadata.name),
   )
 
-/** Returns what the nodes lack if not all containers at both ends of a link can get rules. */
+/** Returns the ability `testnetLink` as lacking if a container at either end of such a link cannot get rules. */
 export function lacksInProject(own: Testnet): Lacks {
   const ends = neighboursOf(own).flatMap(other => [own, other])
   const sharing = ends.flatMap(({ spec }) => spec.compose?.others ?? []).find(it => it.sharesNetwork)
@@ -31,13 +36,15 @@ export function lacksInProject(own: Testnet): Lacks {
   }
 }
 
-/** Returns the store for rows that name a testnet as their peer. */
+/** Returns the store for link rules that name a testnet as their peer. */
 export function neighbourRows(
   own: Testnet,
   folder: string,
   linksAt: RunLinks['linksAt'],
 ): ChaosTarget['linksToOthers'] {
-  /** A kernel delays only what it sends, so the containers at both ends get a row. */
+  /**
+   * Returns the stores at one end. A kernel delays only what it sends, so the containers at both ends get a link rule.
+   */
   const endsOf = (from: Testnet, to: Testnet) =>
     memberNames(from).map(node => ({
       store: linksAt(testnetFolder(dirname(folder), from.metadata.name), node),
@@ -46,12 +53,17 @@ export function neighbourRows(
   const installed = new Map<string, ReturnType<typeof endsOf>>()
   return {
     async put(_, row, options) {
-      const other = neighboursOf(own).find(({ metadata }) => metadata.name === row.classes[0]!.peers[0]!.name)!
+      const otherName = row.classes[0]?.peers[0]?.name
+      const other = required(
+        neighboursOf(own).find(({ metadata }) => metadata.name === otherName),
+        'testnet',
+        otherName,
+      )
       const classes = row.classes.filter(({ direction, link }) => direction === 'out' || link.drop)
       const puts = installed
         .getOrInsert(row.id, [...endsOf(own, other), ...endsOf(other, own)])
         .map(({ store, peers }) => store.put({ ...row, classes: classes.map(it => ({ ...it, peers })) }, options))
-      // No row may arrive after the removal that follows a failure.
+      // After a failure, the other calls must settle too. Otherwise a link rule could arrive after the clean-up.
       await Promise.all(puts).finally(() => Promise.allSettled(puts))
       return undefined
     },

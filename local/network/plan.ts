@@ -2,17 +2,20 @@
 
 /** Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for tests, 198.18.0.0/15. */
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
-/** The network process, from which forwarded connections come. */
+/** The address of the network process, from which forwarded connections come. */
 export const GATEWAY = '10.99.0.254'
-/** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
+/**
+ * Returns the address at which the process of the sidecars serves the ports of the node with this host. The address is
+ * in the gateway's namespace.
+ */
 export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
 
-/** Empty files on which the namespaces are mounted, visible only inside. */
+/** Each namespace is mounted on an empty file. The mounts are visible only inside the testnet. */
 export const HUB_NAMESPACE = './hub.netns'
 export const namespaceOf = (node: string): string => `./nodes/${node}/netns`
 
 export const portAt = (index: number): string => `port${index + 1}`
-/** A locally administered address. */
+/** Returns a node's MAC address, which is a locally administered one. */
 const macAt = (index: number): string => `02:00:00:00:00:${(index + 1).toString(16).padStart(2, '0')}`
 
 /** Returns the commands for `ip` in the namespace of the network process. */
@@ -33,8 +36,9 @@ export const hubCommands = (nodes: readonly string[]): string[] => [
 ]
 
 /**
- * For one of `count` nodes. It has no IPv6 address, which would bypass the rules of faults. Its neighbours are permanent, because
- * the kernel learns only 1,024 for all namespaces together (`gc_thresh3`), which 33 nodes exceed.
+ * Returns the commands for `ip` in the namespace of one of `count` nodes. The node gets no IPv6 address, because that
+ * would bypass the rules of faults. Its ARP entries are permanent, because the kernel learns only 1,024 entries for all
+ * namespaces together (`gc_thresh3`), which 33 nodes exceed.
  */
 export const nodeCommands = (index: number, count: number, hasIpv6: boolean): string[] => [
   `address add ${hostAt(index)}/24 dev eth0`,
@@ -48,9 +52,10 @@ export const nodeCommands = (index: number, count: number, hasIpv6: boolean): st
 ]
 
 /**
- * Rules for `nft` that keep the packets of peers from a starting client (clients/sidecar/network/peer-hold.ts), until its sidecar sends a datagram to the node's `p2p`
- * port (clients/sidecar/network/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
- * passes, because it belongs to a node of Trellis.
+ * Returns the nft rules of a node's *gate*, which keeps the packets of peers from a starting client
+ * (clients/sidecar/network/peer-hold.ts). The sidecar opens the gate with a datagram to the node's `p2p` port
+ * (clients/sidecar/network/direct.ts). Peers can connect meanwhile, and TCP later sends their first bytes again. TCP
+ * traffic of the `p2p` port always passes, because it belongs to a built-in node.
  */
 export const gateRules = (p2p: number): string => `add table ip trellis_gate
 delete table ip trellis_gate

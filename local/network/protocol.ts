@@ -1,4 +1,4 @@
-// What the supervisor asks of the network process, over the channel of `child_process`.
+// The calls that the testnet supervisor makes to the network process, over the IPC channel of `child_process`.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'
@@ -6,18 +6,18 @@ import type { Primitive } from '../../runtime/network/preflight.ts'
 import type { SocketAddress, TestnetRecord } from '../state/record.ts'
 
 export interface LinkSupport {
-  /** What the delay line does in the place of netem counts as present. */
+  /** The features of the kernel. Those that the delay line provides in place of netem count as present. */
   readonly primitives: readonly Primitive[]
   readonly hasDelayLine: boolean
 }
 
-/** The calls of a run, which the supervisor passes on. */
+/** The calls of a run, which the testnet supervisor passes on to the network process or to the engine agent. */
 export interface LinkCalls {
-  /** Ends the rows of earlier runs, and prepares these nodes for rows. */
+  /** Ends the link rules of earlier runs, and prepares these nodes for link rules. */
   begin(request: { readonly nodes: readonly string[] }): Promise<LinkSupport>
-  /** Resolves when the row is installed. `startsAt`: as in runtime/network/protocol.ts. */
+  /** Resolves when the link rule is installed. `startsAt` is explained in runtime/network/protocol.ts. */
   put(request: { readonly node: string; readonly row: LinkRow; readonly startsAt?: number | undefined }): Promise<void>
-  /** `liftedAt`: until when the row had to be in force; by default until now. */
+  /** Ends a link rule, and reports on it. `liftedAt` is the time until which it had to be in force, by default now. */
   end(request: {
     readonly node: string
     readonly id: string
@@ -29,6 +29,6 @@ export interface NetworkCalls extends LinkCalls {
   build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks'>): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
-  /** Opens a port inside, and passes its socket to the supervisor's `take`. */
+  /** Opens a port inside the testnet's network, and passes its socket to the call `take` of the testnet supervisor. */
   listen(at: SocketAddress): Promise<void>
 }

@@ -1,4 +1,5 @@
-// The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
+// The runner's side of link rules that the kernel applies. It sends them to the testnet supervisor, which passes them
+// to the network process or to the engine agent.
 
 import { can } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/control/link.ts'
@@ -16,13 +17,17 @@ import { OPT_OUT } from './support.ts'
 const USE_RELAYS = `start the testnet with ${OPT_OUT} in its spec, so that relays inject the faults`
 
 export interface RunLinks {
-  /** Returns the store of a node of the testnet in this folder. The rows of all such stores start together. */
+  /** Returns the store of a node of the testnet in this folder. The link rules of all such stores start together. */
   readonly linksAt: (folder: string, node: string) => NodeStore<LinkRow>
   /** Whether a fault of the experiment needs the delay line. */
   readonly usesDelayLine: boolean
 }
 
-/** The caller must hold the claim on the testnet. @throws PreflightFailed when the faults cannot be injected, LocalError */
+/**
+ * Checks that the kernel can inject the experiment's network faults, and prepares the nodes. The caller must hold the
+ * claim on the testnet.
+ * @throws PreflightFailed if the faults cannot be injected, or LocalError.
+ */
 export async function runLinks(folder: string, experiment: Experiment, facts: TestnetFacts): Promise<RunLinks> {
   const otherwise = can(facts, 'members') ? USE_RELAYS : 'choose other faults'
   if (experiment.injector === 'userspace')

@@ -41,7 +41,7 @@ export const inNewNamespaces = (): string[] => [
  */
 export async function tryInNamespaces(command: readonly string[], withinMs = TRY_WITHIN_MS): Promise<string> {
   const [program = '', ...args] = [...inNewNamespaces(), ...command]
-  // unshare ignores SIGTERM.
+  // The timeout uses SIGKILL, because unshare ignores SIGTERM.
   const options = {
     timeout: withinMs,
     killSignal: 'SIGKILL',
@@ -57,7 +57,10 @@ export async function tryInNamespaces(command: readonly string[], withinMs = TRY
   }
 }
 
-/** Inside, runs the command that follows with the user's own ids again, so that it finds its home and cannot change the network. */
+/**
+ * Returns the words that run a command inside the namespaces with the user's own ids again. The command then finds its
+ * home folder, and cannot change the network.
+ */
 export const asUser = (): string[] =>
   needsUserNamespace() ? ['unshare', `--map-user=${process.geteuid?.()}`, `--map-group=${process.getegid?.()}`] : []
 

@@ -1,4 +1,5 @@
-// The relays to other testnets on this machine. They run in the supervisor, which is outside of every testnet's own network.
+// Plans the relays through which a testnet reaches other testnets on this machine. They run in the testnet supervisor,
+// which is outside the network of every testnet.
 
 import type { UsedProcess } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'

@@ -9,13 +9,14 @@ import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
 import { Parser, type ReadEntry, Unpack } from 'tar'
+import { required } from '../../foundation/required.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { packFiles } from '../pack-files.ts'
 import { manifestSchema, type SavedFile } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
 const MAX_MANIFEST_BYTES = 16 * 2 ** 20
-/** A database has some thousand files. */
+/** The limit on the files in an archive. It is generous, because a database has a few thousand. */
 const MAX_ENTRIES = 1_000_000
 
 /** Returns the place of a node's data in the folder that is packed or unpacked. */
@@ -60,7 +61,10 @@ export async function openSaved(path: string): Promise<SavedFile> {
   try {
     const ended = feed(path, parser, read.signal).then(() => Promise.reject(new Error('it is empty')))
     const parsed = manifestSchema.safeParse(JSON.parse(String(await Promise.race([promise, ended]))))
-    if (!parsed.success) throw new Error(`${MANIFEST} has an invalid \`${parsed.error.issues[0]!.path.join('.')}\``)
+    if (!parsed.success)
+      throw new Error(
+        `${MANIFEST} has an invalid \`${required(parsed.error.issues[0], 'the first issue').path.join('.')}\``,
+      )
     return { path, manifest: parsed.data }
   } catch (error) {
     throw unreadable(path, error)
@@ -79,7 +83,7 @@ export async function unpackArchive({ path, manifest, other }: SavedFile, stagin
     cwd: staging,
     strict: true,
     preserveOwner: false,
-    // What is left out here is missed by the checksums.
+    // If the filter leaves out a file of a node, the checksum below fails.
     filter: (name, entry) => {
       if (name.startsWith('others/') ? name.split('/')[1] !== other : other) return false
       left.bytes -= entry.size

@@ -4,17 +4,18 @@ import { join } from 'node:path'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import type { TestnetRecord } from '../state/record.ts'
 import { askRecord } from '../supervisor/control-client.ts'
 import { measureFolder, packArchive, stagedData } from './archive.ts'
 import { type TestnetData, testnetData } from './data.ts'
 import type { SaveManifest } from './manifest.ts'
 
-/** If this process dies, the supervisor lets the nodes go on so long after the last renewal. */
+/** The lease of a hold on the nodes. If this process dies, the nodes continue this long after the last renewal. */
 export const HOLD_LASTS_MS = 15_000
 const RENEW_HOLD_MS = 3_000
 
-/** One testnet of the file. */
+/** A saved file may contain several testnets, and this is one of them. */
 export interface SavedPart {
   readonly folder: string
   readonly record: TestnetRecord
@@ -26,7 +27,10 @@ export interface SavedPart {
 /** Returns the folder in which the copies are collected. */
 export const stagingOf = (folder: string): string => join(folder, 'saving')
 
-/** Returns the part of a testnet that runs. The first of a file has the index 0. @throws LocalError */
+/**
+ * Returns the part for a running testnet. `index` is its position in the file.
+ * @throws LocalError
+ */
 export async function openPart(folder: string, index: number, staging: string): Promise<SavedPart> {
   const record = await askRecord(folder)
   const staged = (node: string): string => stagedData(staging, node, index > 0 ? record.name : undefined)
@@ -54,13 +58,13 @@ export async function packParts(
 ): Promise<void> {
   const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
     version: 1 as const,
-    testnet: testnetsIn(record.testnet as Testnet)[0]!,
+    testnet: required(testnetsIn(record.testnet as Testnet)[0], 'testnet', record.name),
     file: record.file,
     height,
     block,
     timeJumps: record.timeJumps,
     nodes: await Array.fromAsync(data.names, async node => ({ name: node, ...(await measureFolder(staged(node))) })),
   }))
-  const manifest: SaveManifest = { ...first!, ...(others.length > 0 && { others }) }
+  const manifest: SaveManifest = { ...required(first, 'the first testnet'), ...(others.length > 0 && { others }) }
   await packArchive(staging, { path, manifest }, signal)
 }

@@ -12,9 +12,9 @@ import { ENGINE_DATA } from './manifest.ts'
 
 interface CopyTerms {
   readonly signal: AbortSignal
-  /** Gets the size of each file or piece before it is written, and may throw to end the copy. */
+  /** Is called with the size of each file or chunk before it is written, and may throw to end the copy. */
   readonly onBytes?: (bytes: number) => void
-  /** Gets each symbolic link in the folder of a process, which is left out. It may throw too. */
+  /** Is called for each symbolic link in a node's folder, and may throw too. Links are not copied. */
   readonly onLink: (path: string) => void
 }
 
@@ -29,7 +29,8 @@ export interface TestnetData {
 
 /** Returns the data from which another testnet can continue the chain of this one. */
 export function testnetData(folder: string, record: TestnetRecord): TestnetData {
-  // The outputs of a service name what the chain has, so its `prepare` must not run again.
+  // A service with outputs is copied too. Its outputs refer to what is on the chain, so its `prepare` must not run
+  // again.
   const owners = record.nodes.filter(node =>
     isService(node)
       ? existsSync(join(nodeDataFolder(folder, node.name), OUTPUTS_FILE))

@@ -21,8 +21,8 @@ export interface FailureTerms {
 }
 
 /**
- * Writes a new file with the testnets in these folders, which the caller has claimed. The nodes then go on.
- * @throws LocalError `too-large`, any other LocalError or the system's error, and may then leave a part of the file
+ * Writes a new file with the testnets in these folders, which the caller has claimed. The nodes continue afterwards.
+ * @throws LocalError, such as `too-large`, or the system's error. A part of the file may then be left.
  */
 export async function saveFailure(
   folders: readonly [string, ...string[]],

@@ -1,4 +1,5 @@
-// What the file of a saved testnet says about itself, and which testnets it fits. Pure.
+// The *manifest* of a saved testnet, which describes the content of the file, and the checks of whether a Testnet fits
+// it. Pure.
 
 import { z } from 'zod'
 import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
@@ -19,13 +20,13 @@ export const ENGINE_DATA = '_engine'
 const partSchema = z.object({
   version: z.literal(1),
   testnet: testnetSchema,
-  /** Relative paths in the testnet begin at this file. */
+  /** The Testnet's original file, to which its relative paths refer. */
   file: z.string(),
   /** The height of the head that all nodes had when they were asked to stop. A failure has neither this nor `block`. */
   height: z.int().min(1).optional(),
   /** A block that no reorg should replace. Every restored node must serve it. */
   block: z.object({ height: z.int().min(1), hash: z.string() }).optional(),
-  /** The saved chain must not see its time go back. */
+  /** The jumps of the chain's time. They are restored, because the time of a chain must not go back. */
   timeJumps: timeJumpsSchema.optional(),
   nodes: z
     .array(
@@ -40,7 +41,7 @@ const partSchema = z.object({
     )
     .max(MAX_SAVED_NODES),
 })
-/** `others`: the further testnets of its file, which were saved at the same moment. */
+/** `others` lists the further testnets of the same YAML file, which were saved at the same moment. */
 export const manifestSchema = partSchema.extend({ others: z.array(partSchema).max(MAX_TESTNETS).optional() })
 export type SaveManifest = z.infer<typeof manifestSchema>
 
@@ -51,7 +52,7 @@ export interface SavedFile {
   readonly other?: string | undefined
 }
 
-/** Returns where the saved chain goes on, such as `height 12 of chain.tgz`. `path` is that of the file, as it is to be shown. */
+/** Returns where the saved chain continues, such as `height 12 of chain.tgz`. `path` is shown as it is given. */
 export const savedPlaceText = ({ height }: SaveManifest, path: string): string =>
   `${height === undefined ? 'the failure in' : `height ${height} of`} ${path}`
 
@@ -67,7 +68,10 @@ export const savedIdentities = ({ testnet }: SaveManifest) =>
       .map(({ name, peerId, validator, weight }) => [name, { peerId, validator, weight }]),
   )
 
-/** Returns what was saved of this testnet. One that has no others may have another name now. @throws LocalError when the file lacks it */
+/**
+ * Returns the part of the saved file that belongs to this testnet. A single testnet may have been renamed since.
+ * @throws LocalError if the file lacks the testnet.
+ */
 export function savedPart(saved: SavedFile, { metadata: { name }, others }: Testnet): SavedFile {
   if (!others || saved.manifest.testnet.metadata.name === name) return saved
   const manifest = saved.manifest.others?.find(({ testnet }) => testnet.metadata.name === name)
@@ -79,7 +83,7 @@ export function savedPart(saved: SavedFile, { metadata: { name }, others }: Test
 /** Returns the testnet with the chain id and the keys of the saved one, which would otherwise follow from its name. */
 export function continuing(testnet: Testnet, saved: Testnet): Testnet {
   const { metadata, spec } = testnet
-  // A Compose project has its own in its data.
+  // A Compose project has its chain id and its keys in its own data.
   if (spec.compose) return testnet
   return {
     ...testnet,
@@ -88,14 +92,14 @@ export function continuing(testnet: Testnet, saved: Testnet): Testnet {
   }
 }
 
-/** Returns the words for what keeps a testnet from using the data of an earlier one; undefined when they fit. */
+/** Describes what keeps a testnet from using the data of an earlier one. Returns undefined if the data fit. */
 export function dataDifference(testnet: Testnet, earlier: Testnet): string | undefined {
   const site = siteOf(testnet.spec, 'local')
   const earlierSite = siteOf(earlier.spec, 'local')
   const areProcesses = [site, earlierSite].every(each => each === 'builtIn' || each === 'process')
   if (site !== earlierSite && !areProcesses)
     return `the site of its nodes (${siteTexts[earlierSite].title}, not ${siteTexts[site].title})`
-  // Only its images show all mounts of a Compose project, so its start compares them.
+  // Not all mounts of a Compose project are known without its images, so they are compared when it starts.
   return site === 'compose' ? undefined : chainDifference(testnet, earlier)
 }
 

@@ -6,6 +6,7 @@ import { MOVED_FILE } from '../../api/control/wipe.ts'
 import { followsChain } from '../../api/testnet/roles.ts'
 import { NodeClient } from '../../chaos/target/node-client.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import { tailLog } from '../state/log-file.ts'
 import type { TestnetRecord } from '../state/record.ts'
@@ -13,12 +14,15 @@ import { engineFolder, nodeDataFolder, nodeFolder, nodeLogFile, removalOptions }
 import { stagedData, unpackArchive } from './archive.ts'
 import { ENGINE_DATA, type SavedFile } from './manifest.ts'
 
-/** A client may answer before it has read its chain. */
+/** The nodes have this long to show the saved chain, because a client may answer before it has read its data. */
 const READ_WITHIN_MS = 10_000
 const POLL_EVERY_MS = 200
 const LOG_LINES = 10
 
-/** Call it on a new folder. A node that was not saved starts empty. @throws LocalError when the file is damaged */
+/**
+ * Unpacks the saved data into the folder of a new testnet. A node that was not saved starts empty.
+ * @throws LocalError if the file is damaged.
+ */
 export async function restoreData(
   saved: SavedFile,
   folder: string,
@@ -27,7 +31,7 @@ export async function restoreData(
   const staging = join(folder, 'restoring')
   await mkdir(staging)
   await unpackArchive(saved, staging)
-  for (const name of restored!.nodes) {
+  for (const name of required(restored, 'the record of the restore').nodes) {
     await mkdir(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
     await rename(stagedData(staging, name, saved.other), nodeDataFolder(folder, name))
     await writeFile(join(nodeDataFolder(folder, name), MOVED_FILE), '')
@@ -42,14 +46,14 @@ export async function checkRestored(
   { nodes, restored }: TestnetRecord,
   signal: AbortSignal,
 ): Promise<void> {
-  const { block, path, nodes: names } = restored!
+  const { block, path, nodes: names } = required(restored, 'the record of the restore')
   // The nodes of a failure need not agree on any block.
   if (!block) return
   const whyNot = async (client: NodeClient): Promise<string | undefined> => {
     const { head } = await client.status({ signal })
     if (head.height < block.height) return `it is at height ${head.height}, below the saved ${block.height}`
     const [served] = await client.blocks(block.height, 1, { signal })
-    // It may have pruned the block.
+    // The node may have pruned the block.
     return served && served.hash !== block.hash ? `it has another block at height ${block.height}` : undefined
   }
   const deadline = Date.now() + READ_WITHIN_MS

@@ -8,6 +8,7 @@ import type { BlockRef, NodeStatus } from '../../api/observing/observation.ts'
 import { mayForgetBlocks } from '../../api/testnet/promises.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { chainPromises } from '../../testnet/experiments/promises.ts'
@@ -24,12 +25,13 @@ import { HOLD_LASTS_MS, openPart, packParts, stagingOf, whileRenewing } from './
 
 const ONE_HEAD_WITHIN_MS = 30_000
 const POLL_EVERY_MS = 50
-/** Without finality, a block counts as settled below so many others. */
+/** On a chain without finality, a block counts as settled when this many blocks are on top of it. */
 const SETTLED_DEPTH = 6
 
 /**
- * Writes a new file, and resolves with the height of its head when the nodes are ready again. `testnets`: one, or all of a file
- * in the order in which they stop. @throws LocalError, and then leaves no file
+ * Writes a new file, and resolves with the height of its head when the nodes are ready again. `testnets` is one
+ * testnet, or all testnets of a YAML file in the order in which they stop.
+ * @throws LocalError, and then leaves no file.
  */
 export async function saveTestnets(
   testnets: readonly LocalTestnet[],
@@ -38,8 +40,8 @@ export async function saveTestnets(
   signal: AbortSignal,
 ): Promise<number> {
   for (const testnet of testnets) await checkSave(testnet, path)
-  // A run claims all testnets of a file, so one claim keeps it away.
-  const { name, folder } = testnets.at(-1)!
+  // A run claims all testnets of a file, so a claim on one of them is enough to keep runs away.
+  const { name, folder } = required(testnets.at(-1), 'the last testnet')
   const claim = claimTestnet(folder, 'save')
   if (!('release' in claim))
     throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
@@ -50,15 +52,21 @@ export async function saveTestnets(
     progress('waiting for one head on all nodes')
     const parts = await Array.fromAsync(testnets.toReversed(), async (testnet, index) => {
       const part = await openPart(testnet.folder, index, staging)
-      const statuses = await oneHead(part.record, signal)
-      return { ...part, testnet, height: statuses[0]!.head.height, block: settledBlock(statuses) }
+      const statuses = await awaitCommonHead(part.record, signal)
+      return {
+        ...part,
+        testnet,
+        height: required(statuses[0], 'the first status').head.height,
+        block: settledBlock(statuses),
+      }
     })
-    const { height } = parts[0]!
+    const { height } = required(parts[0], 'the first testnet')
     progress(`stopping the nodes at height ${height}, to copy their data`)
     const copyAll = async (): Promise<void> => {
       for (const { data, staged } of parts) await data.copy(staged, { signal, onLink: refuseLink })
     }
-    // No chain may know a block that the copy of another one lacks.
+    // The halts are nested, so that all testnets are down during the copy. No chain may know a block that the copy of
+    // another chain lacks.
     const halts = parts
       .toReversed()
       .flatMap(({ testnet, record, data }) => stopOrder(record, data.writers).map(names => ({ testnet, names })))
@@ -126,7 +134,10 @@ function refuseLink(path: string): never {
 const isTaken = (path: string): LocalError =>
   new LocalError('refused', `${path} exists`, 'name another file, or delete that one')
 
-/** The nodes have started again from the very data that were copied. A client that was too slow to stop has been killed. */
+/**
+ * Checks that the nodes still have the block after they have started again from the data that were copied. A client
+ * that was too slow to stop was killed, and may have lost it.
+ */
 async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> {
   for (const [name, status] of (await askNodes(record, { states: ['ready', 'starting'] })).nodes) {
     const { height } = status?.startedWith?.head ?? block
@@ -140,12 +151,13 @@ async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> 
 }
 
 /** Returns the statuses of a moment at which all nodes have the same head. */
-async function oneHead(record: TestnetRecord, signal: AbortSignal): Promise<NodeStatus[]> {
+async function awaitCommonHead(record: TestnetRecord, signal: AbortSignal): Promise<NodeStatus[]> {
   for (const deadline = Date.now() + ONE_HEAD_WITHIN_MS; ; await pause(POLL_EVERY_MS)) {
     signal.throwIfAborted()
     const { nodes } = await askNodes(record, { states: ['ready', 'starting'] })
     const statuses = [...nodes.values()]
-    if (statuses.every((each): each is NodeStatus => !!each?.head.height && each.head.hash === statuses[0]!.head.hash))
+    const firstHash = statuses[0]?.head.hash
+    if (statuses.every((each): each is NodeStatus => !!each?.head.height && each.head.hash === firstHash))
       return statuses
     if (Date.now() < deadline) continue
     const heads = listed(
@@ -161,7 +173,7 @@ async function oneHead(record: TestnetRecord, signal: AbortSignal): Promise<Node
 
 function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
   const final = statuses.map(({ finalized }) => finalized).reduce((a, b) => (b.height < a.height ? b : a))
-  const { recent, head } = statuses[0]!
+  const { recent, head } = required(statuses[0], 'the first status')
   const deep = recent.filter(({ height }) => height >= Math.max(1, head.height - SETTLED_DEPTH))
   const { height, hash } = final.height > 0 ? final : deep.reduce((a, b) => (b.height < a.height ? b : a), head)
   return { height, hash }
@@ -175,7 +187,7 @@ async function whileHalted(folder: string, nodes: readonly string[], work: () =>
     await halt(HOLD_LASTS_MS + stopGraceMs(readRecord(folder)?.nodes))
     await halt()
     await whileRenewing(async () => {
-      // Its files have then changed during the copy.
+      // If a renewal has to end a process, the node was running, and its files may have changed during the copy.
       if ((await halt()).some(({ pid }) => pid !== null))
         throw new LocalError('refused', 'a node was started while its data were copied', 'run it again')
     }, work)

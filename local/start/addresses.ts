@@ -1,27 +1,33 @@
 // Addresses of a testnet's nodes on this machine. On Linux all of 127.0.0.0/8 is loopback, so each testnet gets its own
-// range and each node its own host, with the same ports everywhere. Limits per host and link rows then work as on a real
+// range and each node its own host, with the same ports everywhere. Limits per host and link rules then work as on a real
 // network. On other systems only 127.0.0.1 exists, and every node gets free ports of it.
 import { createServer, type Server } from 'node:net'
 import { LocalError } from '../errors.ts'
 import type { NodeAddress } from '../state/record.ts'
 
-/** Hosts .1 to .250 of each 127.x.y.0/24. */
+/** Each range 127.x.y.0/24 has the hosts .1 to .250. */
 export const HOSTS_PER_RANGE = 250
 const FIRST_X = 16
 const LAST_X = 239
 const TOTAL_RANGES = (LAST_X - FIRST_X + 1) * 256
-/** Ranges tried before giving up. */
+/** The search gives up after this many ranges. */
 const MAX_ATTEMPTS = 64
 const portNames = ['p2p', 'websocket', 'http', 'admin'] as const
 /** First port of each node. The next base is used when a program occupies one of the ports on all addresses. */
-const PORT_BASES = [17_400, 18_400, 19_400, 27_400]
-/** A lower port needs root, and a higher one could not move with the base. Both get a number from the end of Trellis' own range. */
+const PORT_BASES = [17_400, 18_400, 19_400, 27_400] as const
+/**
+ * The client ports that can move with the base. A lower port needs root, and a higher one would leave the valid range.
+ * Such a port is replaced by one that counts down from `LAST_OWN_PORT`.
+ */
 const MOVABLE = { least: 1_024, most: 50_000 }
 const LAST_OWN_PORT = 17_999
-/** Concurrently open sockets while ports are probed. */
+/** At most this many sockets are open while ports are probed. */
 const PROBE_PARALLEL = 64
 
-/** The range at which the search begins: a hash (FNV-1a), so that testnets of different state folders seldom collide. */
+/**
+ * Returns the range at which the search begins. It is a hash (FNV-1a), so that testnets of different state folders
+ * seldom collide.
+ */
 export function firstRange(key: string): number {
   let hash = 0x811c9dc5
   for (const char of key) hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 0x01000193)
@@ -32,16 +38,14 @@ export function firstRange(key: string): number {
 export type PortsOf = (node: string) => Readonly<Record<string, number>> | undefined
 const none: PortsOf = () => undefined
 
-/**
- * Addresses for `names`: hosts from the range `range` on, with ports from `portBase` on. Further ports move with the base.
- */
+/** Returns an address for each name, with hosts that begin in `range` and ports that begin at `portBase`. */
 export function addressesIn(
   range: number,
   portBase: number,
   names: readonly string[],
   portsOf: PortsOf = none,
 ): Map<string, NodeAddress> {
-  const moved = (port: number): number => port + portBase - PORT_BASES[0]!
+  const moved = (port: number): number => port + portBase - PORT_BASES[0]
   const addresses = new Map<string, NodeAddress>()
   names.forEach((name, index) => {
     const block = (range + Math.floor(index / HOSTS_PER_RANGE)) % TOTAL_RANGES
@@ -63,7 +67,10 @@ export function addressesIn(
 const mapPorts = (ports: ReturnType<PortsOf>, to: (port: number) => number): Record<string, number> | undefined =>
   ports && Object.fromEntries(Object.entries(ports).map(([purpose, port]) => [purpose, to(port)]))
 
-/** Free addresses: none of the `used` hosts, and every port could be bound. Throws LocalError. */
+/**
+ * Returns an address for each name that is not among the `used` hosts and whose ports are all free.
+ * @throws LocalError if it finds none.
+ */
 export async function planAddresses(
   names: readonly string[],
   key: string,
@@ -105,7 +112,7 @@ async function firstBusy(addresses: Iterable<NodeAddress>): Promise<string | und
 async function freePorts(names: readonly string[], portsOf: PortsOf): Promise<Map<string, NodeAddress>> {
   const servers: Server[] = []
   try {
-    // All stay bound until the last is found, so that none is chosen twice.
+    // All ports stay bound until the last is found, so that none is chosen twice.
     const addresses = new Map<string, NodeAddress>()
     for (const name of names) {
       const ports: number[] = []
@@ -127,7 +134,7 @@ async function freePorts(names: readonly string[], portsOf: PortsOf): Promise<Ma
   }
 }
 
-/** A listening server, or the error as text. */
+/** Resolves with a listening server, or with the error as text. */
 function bind(host: string, port: number): Promise<Server | string> {
   return new Promise(resolve => {
     const server = createServer()

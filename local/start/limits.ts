@@ -1,4 +1,5 @@
-// `resources.limits` on this machine. A node limits its CPU time itself (runtime/host/throttle.ts), and its supervisor watches its memory.
+// Checks that this machine can apply `resources.limits`. A node limits its own CPU time (runtime/host/throttle.ts), and
+// its node supervisor watches its memory.
 
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { limitsOf, processGroupsOf } from '../../testnet/services.ts'

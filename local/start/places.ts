@@ -1,5 +1,6 @@
 // Where the nodes of a testnet on this machine listen and keep their data, as their configurations say it.
 
+import { required } from '../../foundation/required.ts'
 import type { SidecarPlaces } from '../../testnet/configs/sidecar-config.ts'
 import { sharedHostOf } from '../network/plan.ts'
 import { hasNamespaces, type TestnetRecord } from '../state/record.ts'
@@ -17,7 +18,9 @@ export function placesOf(folder: string, record: TestnetRecord): Omit<SidecarPla
               ...address,
               host: inside.host,
               outerHost: address.host,
-              ...(hasSidecar(record, nodes[index]!) && { statusHost: sharedHostOf(inside.host) }),
+              ...(hasSidecar(record, required(nodes[index], 'node', name)) && {
+                statusHost: sharedHostOf(inside.host),
+              }),
             }
           : address,
       ]),

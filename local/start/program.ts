@@ -1,5 +1,6 @@
-// The program of node processes, and of sidecars where the nodes are clients of other projects: the bundle for a bundled
-// command, the source for a command that runs from source. So nodes are always from the same build as the command.
+// Finds the programs that a testnet on this machine runs: the built-in node, the sidecar, the network process and the
+// tracer. A bundled `trellis` uses the bundles, and one that runs from source uses the sources. So all of them come
+// from the same build.
 
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -17,7 +18,7 @@ import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../../testnet/pr
 import { LocalError } from '../errors.ts'
 import { hasNamespaces, type NodeRecord, type TestnetRecord } from '../state/record.ts'
 
-/** The network process is idle unless its delay line has work. */
+/** The network process gets a small heap, because it is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
 /** The environment of a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the start (3 MiB). */
@@ -31,8 +32,8 @@ const sources = {
 }
 
 /**
- * Program and first arguments of a node process, or of a sidecar. TRELLIS_NODE_PROGRAM names another script, for nodes under
- * test.
+ * Returns the program and the first arguments of a built-in node or a sidecar. TRELLIS_NODE_PROGRAM may name another
+ * script for the built-in node, to test a changed one.
  */
 export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: string = import.meta.dirname): string[] {
   const name = spec ? bundleOf(spec) : 'node'
@@ -49,7 +50,10 @@ export function nativeTracer(): FoundTracer {
   return found
 }
 
-/** The faults that need the native tracer, if this machine has none. Before a run, each node adds what its kernel forbids. */
+/**
+ * Returns the faults that are unsupported because this machine has no tracer. Before a run, each node adds the faults
+ * that its kernel forbids.
+ */
 export function unsupportedHere(spec: Testnet['spec']): UnsupportedFaults {
   // Containers get the tracer of their engine's platform.
   if (usesEngine(spec) || spec.compose) return {}
@@ -66,7 +70,7 @@ export const hasSidecar = ({ testnet }: TestnetRecord, node: NodeRecord): boolea
 export const niceOf = (record: TestnetRecord): number =>
   hasNamespaces(record) ? niceValue(record.nodes.length, availableParallelism()) : 0
 
-/** Program and arguments of the network process of a testnet with namespaces. */
+/** Returns the program and the arguments of the network process. */
 export const networkProgram = (): string[] => [
   process.execPath,
   ...networkFlags,

@@ -1,4 +1,5 @@
-// Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
+// Prepares a testnet's folder before the testnet supervisor starts: it claims the name, chooses the addresses and
+// writes the configurations.
 
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -15,6 +16,7 @@ import { milliCores } from '../../api/values/quantity.ts'
 import { milliseconds } from '../../api/values/units.ts'
 import { findGenesisFile } from '../../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
+import { required } from '../../foundation/required.ts'
 import { selectedPorts } from '../../testnet/attached.ts'
 import { withBuild } from '../../testnet/configs/client-arguments.ts'
 import { CHAIN_ID_ANNOTATION } from '../../testnet/configs/genesis.ts'
@@ -60,17 +62,17 @@ const ADDRESSES_WITHIN_MS = 120_000
 export interface ProvisionOptions {
   readonly root: string
   readonly testnet: Testnet
-  /** The file it was read from, for people. */
+  /** The file from which the Testnet was read. */
   readonly file: string
   /** Program and first arguments of a node process. */
   readonly program: readonly string[]
-  /** A command of a client of another project with absolute paths. Throws when its program is missing. */
+  /** Returns a client's command with absolute paths. Throws if its program is missing. */
   readonly clientCommand: (node: ProcessSpec, command: readonly string[]) => string[]
   /** The saved testnet whose data the nodes begin with. */
   readonly from?: SavedFile | undefined
-  /** What it uses of other testnets, which run. */
+  /** The nodes and services of other running testnets that this testnet uses. */
   readonly used?: readonly UsedProcess[] | undefined
-  /** It chooses the container engine. */
+  /** The environment, which chooses the container engine. */
   readonly env?: NodeJS.ProcessEnv
   /** Ends the setup of the clients. */
   readonly signal?: AbortSignal
@@ -84,20 +86,20 @@ export interface ProvisionedTestnet {
 }
 
 /**
- * Throws LocalError, and then leaves nothing behind and data of an earlier run untouched. Ends processes that an earlier
- * run left, and reports that to `progress`.
+ * Prepares the folder. It also ends the processes that an earlier start has left, and reports that to `progress`.
+ * @throws LocalError, and then leaves nothing new behind and earlier data untouched.
  */
 export async function provision(
-  { root, testnet: given, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
+  { root, testnet: written, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
-  const stopped = findTestnet(root, given.metadata.name)?.record?.testnet as Testnet | undefined
-  const attaching = hasListedNodes(given.spec) ? await import('../attached/configs.ts') : undefined
-  const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(given, 'local'))
+  const stopped = findTestnet(root, written.metadata.name)?.record?.testnet as Testnet | undefined
+  const attaching = hasListedNodes(written.spec) ? await import('../attached/configs.ts') : undefined
+  const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(written, 'local'))
   if (refusal) throw new LocalError('refused', refusal.message, `leave out --from, or ${refusal.fix}`)
-  const testnet = isAttached(given.spec)
-    ? given
-    : withSavedIdentity(root, withGenesisHash(given, file, from?.manifest.testnet ?? stopped), from)
+  const testnet = isAttached(written.spec)
+    ? written
+    : withSavedIdentity(root, withGenesisHash(written, file, from?.manifest.testnet ?? stopped), from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
     throw new LocalError(
@@ -118,18 +120,18 @@ export async function provision(
   const engine = usesEngine(testnet.spec)
     ? await (await import('../containers/engine.ts')).connectEngine(env)
     : undefined
-  await images?.pullImages(engine!, testnet, progress, signal)
+  await images?.pullImages(required(engine, 'the container engine'), testnet, progress, signal)
   makeRoot(root)
-  const before = usable(root, testnet, engine?.host)
+  const before = findResumable(root, testnet, engine?.host)
   if (before?.standing === 'dead') await endOrphans(before, progress)
   const folder = testnetFolder(root, name)
   const { resumed, kept, record } = await withAddressLock(root, async () => {
     const resumed = !claimFolder(root, name)
     if (resumed && from) throw hasData(name, from)
-    // Checked again, because another `up` may have been first.
-    const kept = resumed ? usable(root, testnet, engine?.host)?.record : undefined
+    // The check is repeated under the lock, because another `up` may have been first.
+    const kept = resumed ? findResumable(root, testnet, engine?.host)?.record : undefined
     if (resumed) keepFromNowOn(folder)
-    const record = await orAsBefore(folder, kept, async () => {
+    const record = await withRollback(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
       const portsOf = attaching
         ? (name: string) => selectedPorts(expanded.nodes.find(node => node.name === name))
@@ -141,7 +143,8 @@ export async function provision(
       for (const node of chosen.nodes) node.releasePrograms = releasePrograms?.get(node.name)
       const owner = kept?.engine?.owner ?? randomBytes(6).toString('hex')
       if (engine) chosen.engine = { host: engine.host, owner, appliesLinks: direct || attaching !== undefined }
-      if (used[0]) Object.assign(chosen, planRelays(chosen, used, addresses.get(RELAYS)!))
+      if (used[0])
+        Object.assign(chosen, planRelays(chosen, used, required(addresses.get(RELAYS), 'the address of the relays')))
       if (from) {
         const { nodes, block, timeJumps } = from.manifest
         chosen.timeJumps = timeJumps
@@ -159,7 +162,7 @@ export async function provision(
     })
     return { resumed, kept, record }
   })
-  return await orAsBefore(folder, kept, async () => {
+  return await withRollback(folder, kept, async () => {
     if (from) await (await import('../saved/restore.ts')).restoreData(from, folder, record)
     if (attaching) attaching.writeObserverConfigs(folder, expanded, record, clientCommand)
     else if (!images) {
@@ -193,14 +196,17 @@ function withGenesisHash(testnet: Testnet, file: string, earlier: Testnet | unde
   try {
     content = hash('sha256', readFileSync(resolve(dirname(file), path)))
   } catch {
-    // The setup reports it if the file is needed.
+    // If the file is missing and needed, the setup reports that.
   }
   if (content === undefined) return testnet
   const annotations = { ...metadata.annotations, [GENESIS_FILE_ANNOTATION]: content }
   return { ...testnet, metadata: { ...metadata, annotations } }
 }
 
-/** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */
+/**
+ * Returns the testnet with the chain id and the keys of the saved chain from which it starts, or has started earlier.
+ * @throws LocalError
+ */
 function withSavedIdentity(root: string, testnet: Testnet, from: SavedFile | undefined): Testnet {
   const found = findTestnet(root, testnet.metadata.name)
   if (!from) {
@@ -223,8 +229,8 @@ const hasData = (name: string, { path }: SavedFile): LocalError =>
     `${downAdvice(name)}; --name NAME starts this one under another name`,
   )
 
-/** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
-async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, work: () => Promise<T>): Promise<T> {
+/** Runs `work`. If that fails, it writes the record `kept` back, or removes the folder if it is new. */
+async function withRollback<T>(folder: string, kept: TestnetRecord | undefined, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
@@ -235,10 +241,10 @@ async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, wo
 }
 
 /**
- * The stopped testnet of this name, whose data `up` uses; undefined when there is none. Throws LocalError when it is
- * running or the spec does not fit its data.
+ * Returns the stopped testnet of this name, whose data `up` will use, or undefined if there is none.
+ * @throws LocalError if it is running, or if the spec does not fit its data.
  */
-function usable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
+function findResumable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
   const { name } = testnet.metadata
   const found = findTestnet(root, name)
   const record = found?.record
@@ -252,7 +258,7 @@ function usable(root: string, testnet: Testnet, engine: string | undefined): Loc
   }
   if (!record) return found
   const kept = testnetSchema.safeParse(testnetsIn(record.testnet as Testnet)[0]).data
-  // Such a folder keeps no chain.
+  // The folder of an attached testnet has no chain data, so any attached testnet may reuse it.
   if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
   if (record.engine?.host !== engine)
     throw new LocalError(
@@ -297,7 +303,7 @@ function recordOf(
     chain: chainTermsOf(expanded),
     phase: 'starting',
     program: [...program],
-    // The preparing process, until the supervisor replaces it.
+    // This process holds the place until the testnet supervisor writes its own pid.
     supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
     nodes: processesIn(expanded).map(({ name, group, role, region, peerId, joins, client, attached }) => ({
       name,
@@ -305,7 +311,7 @@ function recordOf(
       role,
       region,
       peerId,
-      address: addresses.get(name)!,
+      address: required(addresses.get(name), 'the address of node', name),
       ...(attached && !attached.isSupervised && { origin: new URL(attached.url).origin }),
       ...(isService({ role }) && { program: nodeProgram({}, SERVICE_PROGRAM) }),
       limits: limitsOf(testnet, group),
@@ -325,7 +331,7 @@ function writeConfigs(
   commandOf: ProvisionOptions['clientCommand'],
 ): ReturnType<typeof processConfigs> {
   const places = placesOf(folder, record)
-  // An administration port runs commands, and other users can reach it even on loopback.
+  // The admin ports need a token, because they run commands, and other users can reach them even on loopback.
   const adminToken = randomBytes(32).toString('hex')
   const configs = processConfigs(expanded, { ...places, commandOf })
   for (const config of configs) {
@@ -337,7 +343,7 @@ function writeConfigs(
   return configs
 }
 
-/** What a node needs to be installed. */
+/** Returns the programs that must be installed for a node. */
 const programsOf = ({ client }: ProcessSpec): string[] =>
   client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
 
@@ -356,7 +362,7 @@ function releaseProgramsOf(testnet: Testnet, commandOf: ProvisionOptions['client
   )
 }
 
-/** Hosts of other testnets that may be running. */
+/** Returns the hosts of the other testnets that may be running. */
 export function usedHosts(root: string, except: string): Set<string> {
   const others = listTestnets(root).filter(testnet => testnet.name !== except && testnet.standing !== 'stopped')
   return new Set(others.flatMap(testnet => testnet.record?.nodes.map(node => node.address.host) ?? []))

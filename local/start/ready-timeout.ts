@@ -2,10 +2,13 @@ import { timeoutsOf, USUAL_COMMAND_TIMEOUT_MS, USUAL_START_TIMEOUT_MS } from '..
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { type ProcessGroup, processGroupsOf } from '../../testnet/services.ts'
 
-/** The time for a sidecar to start, and to say why its client did not. */
+/** The extra time in which a sidecar starts, and reports why its client did not. */
 const REPORT_MS = 5_000
 
-/** Returns how long all nodes of a testnet may take to be ready: it grows with their number, as they share the machine's cores. */
+/**
+ * Returns how long the nodes of a testnet may take to become ready. The time grows with their number, because they
+ * share the machine's cores.
+ */
 export function readyTimeoutMs({ spec }: Pick<Testnet, 'spec'>): number {
   const groups = processGroupsOf(spec)
   const startMs = ({ client }: ProcessGroup): number => {

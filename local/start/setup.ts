@@ -6,6 +6,7 @@ import { readSetupArchive, writeSetupArchive } from '../../clients/setup/archive
 import { SetupError } from '../../clients/setup/error.ts'
 import { identitiesIn } from '../../clients/setup/identities.ts'
 import { runSetup } from '../../clients/setup/run.ts'
+import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import { nodeDataFolder } from '../state/state-folder.ts'
 
@@ -15,10 +16,16 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
   if (!maker) return
   const { client, dataDir, nodes } = maker
   try {
-    // The node of the setup may be new in a testnet whose data were kept.
+    // All nodes are searched, because the node that runs the setup may be new in a testnet whose data were kept.
     const kept = configs.values().map(config => readSetupArchive(config.dataDir))
     const archive =
-      kept.find(Boolean) ?? (await runSetup(client.setup!.steps!, { ...client, nodes, below: dataDir, signal }))
+      kept.find(Boolean) ??
+      (await runSetup(required(client.setup?.steps, 'the steps of the setup'), {
+        ...client,
+        nodes,
+        below: dataDir,
+        signal,
+      }))
     for (const config of configs) writeSetupArchive(config.dataDir, archive)
   } catch (error) {
     if (signal?.aborted) throw new LocalError('interrupted', 'interrupted during the setup', 'run it again')

@@ -13,7 +13,7 @@ import type { NodeRecord } from '../state/record.ts'
 /** Of a long output, the first lines often have the complaint about a flag, and the last ones the error with its stack. */
 const SHOWN_LINES = { first: 10, last: 40 }
 const MAX_LINE_CHARS = 1_000
-/** Different states that one message lists. */
+/** One message lists at most this many different states. */
 const MAX_STATES = 5
 /** How programs say that they cannot reach another machine, or a service of this one. */
 const UNREACHABLE =
@@ -21,16 +21,16 @@ const UNREACHABLE =
 
 type StartingNode = Pick<NodeRecord, 'name' | 'state' | 'reason' | 'exits' | 'inside'>
 
-/** Returns the error for a node that cannot run. `printed`: what its program has printed since its last start. */
+/** Returns the error for a node that cannot run. `printed` is the output of its program since its last start. */
 export function cannotRunError(testnet: string, node: StartingNode, printed: readonly string[]): LocalError {
   const output = withoutUsage(printed).map(line => abridged(line, MAX_LINE_CHARS))
   const { name, reason = 'no reason given' } = node
   const crash = reason.startsWith(CRASHED_AT_START) ? crashesOf(node).at(-1) : undefined
   const cause = crash ? `${name} ${CRASHED_AT_START}: ${crashText(crash)}` : `${name} cannot run: ${reason}`
   const shown = output.every(line => cause.includes(line.trim())) ? [] : shortened(output)
-  // The last words are left out where they follow anyway.
+  // The message leaves out the program's last lines if they are shown below it anyway.
   const [, how, words] = /^(.*?exit code \d+): (.+)$/.exec(cause) ?? []
-  const message = how && shown.some(line => words!.split('…').every(part => line.includes(part))) ? how : cause
+  const message = how && words && shown.some(line => words.split('…').every(part => line.includes(part))) ? how : cause
   const fix = needsWipe(reason) ? downAdvice(testnet) : 'correct that and run it again'
   const hint = `(Clients run in namespaces, without the internet and the programs of this machine. ${OPT_OUT} in the spec turns that off.)`
   const mayMissNetwork = node.inside !== undefined && output.some(line => UNREACHABLE.test(line))
@@ -61,7 +61,7 @@ function shortened(lines: readonly string[]): readonly string[] {
   return left <= 1 ? lines : [...lines.slice(0, first), `… ${left} more lines …`, ...lines.slice(-last)]
 }
 
-/** `miner-0 is starting; miner-1, miner-2 are waiting (port 7 is taken)` */
+/** Returns a text such as `miner-0 is starting; miner-1, miner-2 are waiting (port 7 is taken)`. */
 function stateText(nodes: readonly StartingNode[]): string {
   const byState = Map.groupBy(nodes, ({ state, reason }) => (reason ? `${state} (${reason})` : state))
   return [...byState]

@@ -11,7 +11,7 @@ export function testnetAsItRuns(
     readonly nodes: readonly Pick<NodeRecord, 'name' | 'group' | 'release'>[]
   },
 ): Testnet {
-  // Safe, because `up` of the same version wrote it from a checked document.
+  // The cast is safe, because `up` of the same version wrote the record from a checked document.
   const testnet = record.testnet as Testnet
   if (!testnet.spec.releases) return testnet
   const kept = new Map<string, ReleaseName>()

@@ -9,7 +9,10 @@ import { identityOf, isAlive, signalProcess } from './process-identity.ts'
 import { experimentFile } from './state-folder.ts'
 
 const POLL_MS = 250
-/** Attempts when a claim is being released, or is incomplete because the disk was full. */
+/**
+ * A claim is tried this often, because the old file may be in the middle of its release, or incomplete after a full
+ * disk.
+ */
 const MAX_ATTEMPTS = 8
 
 const claim = z.object({
@@ -21,7 +24,7 @@ const claim = z.object({
 })
 export type ExperimentClaim = z.infer<typeof claim>
 
-/** The claim of the experiment that runs on the testnet; undefined when none does. */
+/** Returns the claim of the experiment that runs on the testnet, or undefined if none does. */
 export function claimed(folder: string): ExperimentClaim | undefined {
   const found = read(experimentFile(folder))
   return found && isAlive(found) ? found : undefined
@@ -63,8 +66,8 @@ export function claimTestnet(
 }
 
 /**
- * Waits until the testnet is free and claims it. Calls `onWait` once for each claim it waits for. Undefined when the signal
- * aborts first.
+ * Waits until the testnet is free, claims it, and returns the function that releases it. Calls `onWait` once for each
+ * claim that it waits for. Returns undefined if the signal aborts first.
  */
 export async function queueForTestnet(
   folder: string,
@@ -111,7 +114,7 @@ function read(file: string): ExperimentClaim | undefined {
   try {
     return claim.parse(JSON.parse(readFileSync(file, 'utf8')))
   } catch {
-    // There is none, or it is invalid, so it does not block.
+    // A file that is missing or invalid blocks nobody.
     return undefined
   }
 }

@@ -1,5 +1,5 @@
-// Log files of node processes. The node writes to its file directly, in append mode, so that a slow or dead supervisor
-// cannot block it. The supervisor limits the size by copying the file and truncating it, which works in append mode.
+// The log files of nodes. A node appends to its file directly, so that a slow or dead testnet supervisor cannot block
+// it. The testnet supervisor limits the size by copying the file and truncating it, which works in append mode.
 import {
   appendFileSync,
   closeSync,
@@ -15,7 +15,7 @@ import { asWritten, logStamp, printable } from '../../api/observing/log-line.ts'
 
 /** The file is truncated beyond this size. One older copy is kept, so a node's logs take about twice this. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024
-/** So much of the very first copy stays, because it shows the start of the node. */
+/** This much of the very first copy is kept, because it shows the start of the node. */
 const BEGINNING_BYTES = 1024 * 1024
 const TAIL_BYTES = 64 * 1024
 
@@ -23,8 +23,8 @@ const TAIL_BYTES = 64 * 1024
 export const logCopies = (path: string) => ({ beginning: `${path}.0`, older: `${path}.1` })
 
 /**
- * Truncates the file when it is too large. Lines written between copying and truncating may be lost. True when it was
- * truncated.
+ * Truncates the file if it is too large, and returns whether it did. Lines that are written between the copy and the
+ * truncation may be lost.
  */
 export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolean {
   if (sizeOf(path) <= maxBytes) return false
@@ -42,7 +42,7 @@ export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolea
   return true
 }
 
-/** Adds a line of the supervisor, below an unfinished one if there is one. */
+/** Appends a line of Trellis itself. If the node has left its last line unfinished, this starts a new one. */
 export function appendToLog(path: string, at: number, text: string): void {
   const last = readAt(path, Math.max(0, sizeOf(path) - 1), 1).toString()
   try {
@@ -54,7 +54,10 @@ export function appendToLog(path: string, at: number, text: string): void {
   }
 }
 
-/** Returns the last complete lines that the node wrote, oldest first; none without a log. `from`: an earlier size, to skip what it had then. */
+/**
+ * Returns the last complete lines that the node wrote, oldest first, or none if there is no log. `from` is an earlier
+ * size of the file, and the lines before it are skipped.
+ */
 export function tailLog(path: string, lines: number, from = 0): string[] {
   const size = sizeOf(path)
   // A smaller file has been truncated since.

@@ -7,12 +7,12 @@ import type { ProcessRef } from './record.ts'
 
 let bootId: string | undefined
 
-/** Boot and start time of a live process; undefined when it does not exist or is a zombie. */
+/** Returns the boot id and the start time of a live process, or undefined if it does not exist or is a zombie. */
 export function identityOf(pid: number): string | undefined {
   return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid)
 }
 
-/** True while exactly the recorded process lives. */
+/** Returns whether the recorded process still lives. Another process with the same pid does not count. */
 export function isAlive(ref: ProcessRef | null): ref is ProcessRef {
   return ref !== null && identityOf(ref.pid) === ref.identity
 }
@@ -21,7 +21,10 @@ export function isAlive(ref: ProcessRef | null): ref is ProcessRef {
 export const signalProcess = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
   isAlive(ref) && sendSignal(ref.pid, signal)
 
-/** The same for all processes of the group that it leads, if it does: a sidecar and its client are one node. */
+/**
+ * Sends the signal like `signalProcess`, but to the whole group if the process leads one. A sidecar and its client are
+ * such a group.
+ */
 export const signalGroup = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
   isAlive(ref) && sendToGroup(ref.pid, signal)
 
@@ -30,7 +33,10 @@ export function continueNode(ref: ProcessRef | null): void {
   if (isAlive(ref)) thaw(ref.pid)
 }
 
-/** Live processes with an argument for which `isWanted` is true. Finds nodes that are in no record. */
+/**
+ * Returns the live processes that have an argument for which `isWanted` is true. This finds nodes that are in no
+ * record.
+ */
 export function findByArgument(isWanted: (argument: string) => boolean): ProcessRef[] {
   const found: ProcessRef[] = []
   for (const [pid, args] of processTable()) {

@@ -1,4 +1,5 @@
-// Which programs the processes of a node ran. They are hashed at each start, because a team rebuilds them under a running testnet.
+// Records which programs the processes of a node have run. They are hashed at each start, because a team may rebuild
+// them while the testnet runs.
 
 import { isAbsolute } from 'node:path'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
@@ -6,6 +7,7 @@ import type { OtherBuild } from '../../api/control/node-action.ts'
 import { type RanImage, UNREADABLE } from '../../api/results/ran-images.ts'
 import { SCRIPT_NAME } from '../../api/testnet/scripts.ts'
 import { fileDigest } from '../../foundation/programs/file-digest.ts'
+import { required } from '../../foundation/required.ts'
 import { withOtherBuild } from '../../runtime/supervisor/command-line.ts'
 import { hasSidecar } from '../start/program.ts'
 import type { NodeReports } from '../supervisor/node-handle.ts'
@@ -14,7 +16,7 @@ import { nodeConfigFile, readJson } from './state-folder.ts'
 
 /** Returns the paths of the programs and scripts that start a node in this build. */
 function programPaths(folder: string, record: TestnetRecord, node: NodeRecord, build: OtherBuild | undefined) {
-  const own = record.program.at(-1)!
+  const own = required(record.program.at(-1), 'the program of the nodes')
   if (!node.address.client) return [build?.command ?? own]
   const { client } = readJson(nodeConfigFile(folder, node.name)) as SidecarConfig
   const commands = [withOtherBuild(client.command, build), ...client.processes.map(({ command }) => command)]
@@ -30,7 +32,7 @@ export function withPresentPrograms(programs: Programs = [], present: Programs, 
   return [...others.map(old => ({ until: at, ...old })), ...present].slice(-MAX_RECORDED_PROGRAMS)
 }
 
-/** Returns the same reports, which now also get the programs of each start. */
+/** Wraps the reports, so that each start of the node also reports the digests of its programs. */
 export function reportingPrograms(
   reports: NodeReports,
   folder: string,

@@ -1,4 +1,5 @@
-// testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
+// The *record* of a testnet on this machine, in the file testnet.json. The testnet supervisor writes it, and all other
+// commands read it. It is not the record of a run, from which the verdict is computed.
 
 import { statSync } from 'node:fs'
 import { z } from 'zod'
@@ -12,18 +13,22 @@ import { releaseName } from '../../api/testnet/releases.ts'
 import { isService } from '../../api/testnet/roles.ts'
 import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../../api/testnet/several-testnets.ts'
 import { interruptionSchema } from '../../chaos/journal/record.ts'
+import { required } from '../../foundation/required.ts'
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { LocalError } from '../errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
 
 const MAX_RECORDED_NODES = 10_000
-/** More than the ends of all processes in the crashes after which a node is given up, so that the first one is still there. */
+/**
+ * A node's record keeps this many exits. That covers all its processes in all the crashes after which it is given up,
+ * so the first exit is still there.
+ */
 export const MAX_RECORDED_EXITS = 64
 
 /** Enough for several builds of a node with the most processes. */
 export const MAX_RECORDED_PROGRAMS = 64
 
-/** An engine has this long to start a container, until the supervisor in it answers. */
+/** An engine has this long to start a container, until the node supervisor in it answers. */
 export const CONTAINER_START_MS = 120_000
 
 const process = z.object({
@@ -34,9 +39,14 @@ const process = z.object({
 export type ProcessRef = z.infer<typeof process>
 
 /**
- * not-joined: its group joins later. unable: runs, but cannot work until it is restarted, for example because its disk was
- * full. waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more.
- * silent: an attached node does not answer. finished: a one-off service has succeeded.
+ * The states of a node. The less obvious ones are:
+ * - `not-joined`: its group joins later.
+ * - `unable`: it runs but cannot work until it is restarted, for example because its disk was full.
+ * - `silent`: it is attached and does not answer.
+ * - `waiting`: it has crashed and will be restarted.
+ * - `killed`: it was ended on request and is left down.
+ * - `failed`: it is no longer restarted.
+ * - `finished`: it is a one-off service that has succeeded.
  */
 const nodeStates = [
   'not-joined',
@@ -61,7 +71,7 @@ const address = z.object({
   websocket: z.int().optional(),
   http: z.int(),
   admin: z.int(),
-  /** Further ports, of a client of another project, by purpose. */
+  /** The ports of the node's client, by purpose. */
   client: z.record(z.string(), z.int()).optional(),
 })
 export type NodeAddress = z.infer<typeof address>
@@ -73,14 +83,17 @@ const node = z.object({
   region: z.string(),
   peerId: z.string(),
   address,
-  /** Present for a node that already runs: its URL without the path and the credentials. `address` is that of its observer. */
+  /**
+   * The URL of an attached node, without the path and the credentials. For such a node, `address` is the address of its
+   * observer.
+   */
   origin: z.string().optional(),
   /**
-   * Present when it runs in the namespaces of its testnet (network/). `host`: at which it listens and its peers reach it. The ports
-   * of `address` lead to the same ports there, and these also over UDP.
+   * Present if the node runs in the namespaces of its testnet (network/). It listens at `host`, where its peers reach
+   * it. The ports of `address` are forwarded to the same ports there, and `udpPorts` also over UDP.
    */
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
-  /** Present once its container is known. `host`: the address at which its peers reach it. */
+  /** Present once the node's container is known. Its peers reach it at `host`. */
   container: z.object({ id: z.string(), host: z.string() }).optional(),
   /** The abilities that the settings of an attached container rule out. */
   lacks: lacksSchema.optional(),
@@ -98,7 +111,7 @@ const node = z.object({
   stopTimeoutMs: z.number().optional(),
   state: z.enum(nodeStates),
   process: process.nullable(),
-  /** Restarts by the supervisor, on request or after a crash. */
+  /** How often the node supervisor has restarted it, on request or after a crash. */
   restarts: z.int(),
   /** The last restarts by `trellis restart`; absent without any. `to` is null while the node shuts down. */
   manualRestarts: z
@@ -119,11 +132,11 @@ const node = z.object({
 })
 export type NodeRecord = z.infer<typeof node>
 
-/** Returns the time after SIGTERM at which the slowest of the nodes is killed. */
+/** Returns how long after SIGTERM the slowest of the nodes is killed, in milliseconds. */
 export const stopGraceMs = (nodes: readonly NodeRecord[] = []): number =>
   STOP_GRACE_MS + Math.max(0, ...nodes.map(({ stopTimeoutMs = 0 }) => stopTimeoutMs))
 
-/** Join times of the groups that have not joined yet, by name. */
+/** Returns the join times of the groups that have not joined yet, by name. */
 export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
   new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
 
@@ -143,7 +156,10 @@ const record = z.object({
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */
   endsAt: z.number().optional(),
-  /** These nodes have just got their data from the file of a saved testnet, and must have its block. A failure has none. */
+  /**
+   * Present if the nodes have just got their data from a saved file. They must then have its `block`, which the file of
+   * a failure lacks.
+   */
   restored: z
     .object({
       path: z.string(),
@@ -164,7 +180,7 @@ const record = z.object({
     emptyBlocks: z.boolean().optional(),
     isIntervalMeasured: z.boolean().optional(),
   }),
-  /** starting: not all nodes were ready yet. stopped: nothing runs, data was kept. */
+  /** The phase is `starting` until all nodes have been ready, and `stopped` if nothing runs and the data were kept. */
   phase: z.enum(['starting', 'running', 'stopping', 'stopped', 'failed']),
   reason: z.string().optional(),
   /** Program and first arguments of a node process. */
@@ -176,10 +192,14 @@ const record = z.object({
   /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */
   regionLinks: z.array(z.object({ from: z.string(), to: z.string(), link: linkSchema })).optional(),
   supervisor: process.nullable(),
-  /** The services follow the nodes, with a role of their own. */
+  /** The nodes, followed by the services, which have a role of their own. */
   nodes: z.array(node).max(MAX_RECORDED_NODES),
 })
 export type TestnetRecord = z.infer<typeof record>
+
+/** Returns the engine of a testnet whose nodes are containers. Throws for any other testnet. */
+export const recordedEngine = ({ engine, name }: TestnetRecord) =>
+  required(engine, 'the container engine of testnet', name)
 
 export const hasAttachedNodes = (record: Pick<TestnetRecord, 'nodes'> | undefined): boolean =>
   record?.nodes[0]?.origin !== undefined
@@ -190,13 +210,19 @@ export function requiredNodes({ testnet, nodes }: TestnetRecord): NodeRecord[] {
   return nodes.filter(node => !node.joins && !(hasCompose && isService(node)))
 }
 
-/** Whether it starts from the data of a failure. It then runs even with nodes that do not, because those are to be examined. */
+/**
+ * Returns whether the testnet starts from the data of a failure. It then keeps running even if some nodes do not,
+ * because the user wants to examine those.
+ */
 export const restoresFailure = ({ restored }: Pick<TestnetRecord, 'restored'>): boolean =>
   restored !== undefined && restored.block === undefined
 
 export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
 
-/** The record in a folder; undefined when there is none. Throws LocalError when it is invalid. */
+/**
+ * Returns the record in a folder, or undefined if there is none.
+ * @throws LocalError if it is invalid.
+ */
 export function readRecord(folder: string): TestnetRecord | undefined {
   const value = readJson(recordFile(folder))
   if (value === undefined) return undefined
@@ -220,7 +246,10 @@ export function recordReader(folder: string): () => TestnetRecord | undefined {
   }
 }
 
-/** Throws LocalError (disk full, no permission). */
+/**
+ * Writes the record atomically.
+ * @throws LocalError if the disk is full or the folder is not writable.
+ */
 export function writeRecord(folder: string, value: TestnetRecord): void {
   writeFileWhole(recordFile(folder), `${JSON.stringify(value, null, 2)}\n`)
 }

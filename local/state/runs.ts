@@ -16,7 +16,7 @@ const PIECE_BYTES = 1_024 * 1_024
 
 const pathsSchema = z.object({ journal: z.string(), verdict: z.string() })
 export type RunPaths = z.infer<typeof pathsSchema>
-/** The other fields are those of the run's claim. */
+/** A line of the list has the run's paths and the fields of its claim. */
 const listedSchema = pathsSchema.extend({ experiment: z.string(), pid: z.int(), since: z.number() })
 
 /** Lists the run that has claimed the testnet. */
@@ -37,7 +37,10 @@ export class ListedRuns {
     this.#folder = folder
   }
 
-  /** Returns the claim, its run once that has a journal, and the earlier runs that still have theirs, oldest first. */
+  /**
+   * Returns the present claim, the run that holds it (once that has a journal), and the earlier runs whose journals
+   * still exist, oldest first.
+   */
   read(): { claim: ExperimentClaim | undefined; running: FollowedRun | undefined; ended: FollowedRun[] } {
     const known = this.#byLine
     this.#byLine = new Map()
@@ -45,7 +48,8 @@ export class ListedRuns {
       const { data } = listedSchema.safeParse(tryParseJson(line))
       if (data && existsSync(data.journal)) this.#byLine.set(line, known.get(line) ?? new FollowedRun(data))
     }
-    // A run claims the testnet before it is listed. In this order, a listed one without the claim has ended.
+    // The claim is read after the list. A run claims the testnet before it is listed, so a listed run without the claim
+    // has ended.
     const claim = claimed(this.#folder)
     const runs = [...this.#byLine.values()]
     const running = runs.findLast(({ listed }) => listed.pid === claim?.pid && listed.since === claim.since)

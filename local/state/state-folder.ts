@@ -1,11 +1,11 @@
 // The state of local testnets: one folder for each, with these files.
 //   <root>/<testnet>/testnet.json       the record (record.ts), 0600: it holds the seed of the keys
-//   <root>/<testnet>/control.json       address and token of the supervisor's control endpoint, 0600
+//   <root>/<testnet>/control.json       address and token of the testnet supervisor's control endpoint, 0600
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
 //   <root>/<testnet>/runs.jsonl         where each experiment has its journal and its verdict (runs.ts)
 //   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
-//   <root>/<testnet>/supervisor.log     output of the supervisor
+//   <root>/<testnet>/supervisor.log     output of the testnet supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces netns (network/)
 //   <root>/<testnet>/engine/            what containers need besides their volumes to go on (containers/kept-data.ts)
@@ -24,7 +24,7 @@ export const removalOptions = { recursive: true, force: true, maxRetries: 3, ret
 /** Larger state files are refused. */
 const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024
 
-/** The state root: TRELLIS_HOME, else XDG_STATE_HOME/trellis, else ~/.local/state/trellis. */
+/** Returns the state root: TRELLIS_HOME, or else XDG_STATE_HOME/trellis, or else ~/.local/state/trellis. */
 export function rootOfStateFolders(env: NodeJS.ProcessEnv): string {
   if (env.TRELLIS_HOME) return resolve(env.TRELLIS_HOME)
   if (env.XDG_STATE_HOME) return join(resolve(env.XDG_STATE_HOME), 'trellis')
@@ -66,7 +66,10 @@ export function claimFolder(root: string, testnet: string): boolean {
   }
 }
 
-/** Throws LocalError. */
+/**
+ * Creates the state root unless it exists.
+ * @throws LocalError
+ */
 export function makeRoot(root: string): void {
   try {
     mkdirSync(root, { recursive: true, mode: 0o700 })
@@ -75,7 +78,7 @@ export function makeRoot(root: string): void {
   }
 }
 
-/** Sorted names of all folders in the root; empty when there is no root. */
+/** Returns the sorted names of the testnets' folders, or none if the root does not exist. */
 export function listFolders(root: string): string[] {
   try {
     return readdirSync(root, { withFileTypes: true })
@@ -99,7 +102,10 @@ export function keepFromNowOn(folder: string): void {
 
 export const isUnused = (folder: string): boolean => existsSync(unusedFile(folder))
 
-/** Removes the folder of a testnet of which no node was ever ready. False when it may contain a chain. */
+/**
+ * Removes the folder of a testnet in which no node was ever ready. Returns false, and removes nothing, if it may
+ * contain a chain.
+ */
 export function discardUnused(folder: string): boolean {
   if (!isUnused(folder)) return false
   rmSync(folder, removalOptions)
@@ -118,7 +124,10 @@ export function writeFileWhole(path: string, text: string): void {
   }
 }
 
-/** The parsed JSON of a state file; undefined when there is none. Throws LocalError when it cannot be read. */
+/**
+ * Returns the parsed JSON of a state file, or undefined if there is none.
+ * @throws LocalError if it cannot be read.
+ */
 export function readJson(path: string): unknown {
   const stat = statSync(path, { throwIfNoEntry: false })
   if (stat === undefined) return undefined

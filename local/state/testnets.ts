@@ -5,7 +5,10 @@ import { isAlive } from './process-identity.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
 import { listFolders, testnetFolder } from './state-folder.ts'
 
-/** running: its supervisor lives. stopped: only its data is left. dead: the supervisor died, nodes may still run. */
+/**
+ * A testnet is `running` while its testnet supervisor lives, and `stopped` if only its data are left. It is `dead` if
+ * the testnet supervisor has died, and its nodes may then still run.
+ */
 export type LocalState = 'running' | 'stopped' | 'dead'
 
 export interface LocalTestnet {
@@ -16,7 +19,10 @@ export interface LocalTestnet {
   readonly standing: LocalState
 }
 
-/** The testnet of this name; undefined when it has no folder. Throws LocalError when its record cannot be read. */
+/**
+ * Returns the testnet of this name, or undefined if it has no folder.
+ * @throws LocalError if its record cannot be read.
+ */
 export function findTestnet(root: string, name: string): LocalTestnet | undefined {
   if (!listFolders(root).includes(name)) return undefined
   const folder = testnetFolder(root, name)
@@ -24,7 +30,7 @@ export function findTestnet(root: string, name: string): LocalTestnet | undefine
   return { name, folder, record, standing: standingOf(record) }
 }
 
-/** All testnets, except for those with unreadable records. */
+/** Returns all testnets, except for those with unreadable records. */
 export function listTestnets(root: string): LocalTestnet[] {
   return listFolders(root).flatMap(name => {
     try {
@@ -35,7 +41,10 @@ export function listTestnets(root: string): LocalTestnet[] {
   })
 }
 
-/** The named testnet, or without a name the only running one. Throws LocalError `not-found` or `ambiguous`. */
+/**
+ * Returns the named testnet, or without a name the only running one.
+ * @throws LocalError `not-found` or `ambiguous`.
+ */
 export function chooseTestnet(root: string, name: string | undefined): LocalTestnet {
   if (name !== undefined) {
     const found = findTestnet(root, name)

@@ -7,7 +7,10 @@ import { fromSystemError } from '../errors.ts'
 import type { TestnetRecord } from '../state/record.ts'
 import { removalOptions } from '../state/state-folder.ts'
 
-/** No process of the testnet may run any more. Throws LocalError when the folder cannot be deleted. */
+/**
+ * Deletes the testnet's folder. Its processes must have ended.
+ * @throws LocalError if the folder cannot be deleted.
+ */
 export function deleteTestnet(folder: string): void {
   try {
     rmSync(folder, removalOptions)

@@ -1,4 +1,4 @@
-// Stops a testnet from another process than its supervisor, also when the supervisor has died. Its data stays.
+// Stops a testnet from outside its testnet supervisor, also if that has died. The data are kept.
 
 import { sep } from 'node:path'
 import { pause } from '../../foundation/async/pause.ts'
@@ -19,14 +19,18 @@ import type { LocalTestnet } from '../state/testnets.ts'
 import { askStop } from '../supervisor/control-client.ts'
 import { emptyTargets } from '../supervisor/targets-file.ts'
 
-/** Returns the time for a supervisor to end: the grace period of its nodes and some more, most of all for an engine. */
+/**
+ * Returns how long a testnet supervisor may take to end: the grace period of its nodes plus a margin, which is larger
+ * with containers.
+ */
 export const supervisorGraceMs = (record: TestnetRecord | undefined): number =>
   stopGraceMs(record?.nodes) + (record?.engine ? 60_000 : 5_000)
 const POLL_MS = 25
 
 /**
- * Resolves when no process of the testnet is left, with the number of nodes that had lost their supervisor. Throws
- * LocalError.
+ * Stops the testnet, and resolves when none of its processes is left. Returns the number of nodes that had lost their
+ * testnet supervisor.
+ * @throws LocalError
  */
 export async function stopTestnet(testnet: LocalTestnet, progress: (text: string) => void): Promise<number> {
   const { folder, name } = testnet
@@ -61,11 +65,13 @@ export function leaveStopped(folder: string, record: TestnetRecord): void {
   try {
     writeRecord(folder, { ...record, phase: 'stopped', supervisor: null, nodes })
   } catch {
-    // See above.
+    // The old record stays, from which `up` can resume too.
   }
 }
 
-/** Live node processes of a testnet: those in its record, and those whose configuration is in its folder. */
+/**
+ * Returns the live node processes of a testnet: those in its record, and those whose configuration is in its folder.
+ */
 export function liveNodes(testnet: LocalTestnet): ProcessRef[] {
   const recorded = (testnet.record?.nodes ?? []).flatMap(node => (isAlive(node.process) ? [node.process] : []))
   const prefix = `${nodeFolder(testnet.folder, '')}${sep}`
@@ -74,7 +80,10 @@ export function liveNodes(testnet: LocalTestnet): ProcessRef[] {
   return [...recorded, ...byArgument.filter(ref => !known.has(ref.pid))]
 }
 
-/** Ends node processes without a supervisor; resolves with their number. Throws LocalError. */
+/**
+ * Ends the node processes whose testnet supervisor is gone, and resolves with their number.
+ * @throws LocalError if one survives SIGKILL.
+ */
 export async function endOrphans(testnet: LocalTestnet, progress: (text: string) => void): Promise<number> {
   const orphans = liveNodes(testnet)
   if (orphans.length > 0) progress(`ending node processes without a supervisor: ${orphans.length}`)

@@ -5,7 +5,10 @@ import type { LocalTestnet } from '../state/testnets.ts'
 import { clearEngine, deleteTestnet } from './delete-testnet.ts'
 import { stopTestnet } from './stop-testnet.ts'
 
-/** Resolves with the number of node processes that had lost their supervisor. Throws LocalError. */
+/**
+ * Takes the testnet down, and resolves with the number of node processes that had lost their testnet supervisor.
+ * @throws LocalError
+ */
 export async function takeDown(
   testnet: LocalTestnet,
   keepData: boolean,

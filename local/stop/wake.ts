@@ -1,9 +1,9 @@
-// Resumes a paused node even if its supervisor has died in the meantime.
+// Resumes a paused node even if the testnet supervisor has died in the meantime.
 
 import { spawn } from 'node:child_process'
 import { sendSignal } from '../../foundation/process/signals.ts'
 
-/** Delay that lets the supervisor resume it first. */
+/** The signal is sent this much later, so that the node supervisor normally resumes the node first. */
 const LATE_MS = 500
 /** A pause that lasts longer is not ended this way. */
 const MAX_WAIT_MS = 24 * 3_600_000
@@ -15,7 +15,7 @@ const MAX_WAIT_MS = 24 * 3_600_000
 export function wakeAt(pid: number, until: number): () => void {
   const waitMs = Math.max(0, until - Date.now()) + LATE_MS
   if (waitMs > MAX_WAIT_MS) return () => {}
-  // SIGCONT is harmless if other processes have the number by then.
+  // SIGCONT is harmless if another process group has the same id by then.
   const child = spawn(
     'sh',
     ['-c', 'sleep "$1"; kill -s CONT -- "-$2"', 'trellis-wake', (waitMs / 1_000).toFixed(3), String(pid)],

@@ -14,12 +14,15 @@ export interface AskNodesOptions {
   readonly states?: readonly NodeState[]
   /** The time limit for all nodes together; no limit by default. */
   readonly withinMs?: number
-  /** Chooses other processes than the nodes that follow the chain. */
+  /** Chooses the processes to ask. By default these are the nodes that follow the chain. */
   readonly among?: typeof followsChain
   readonly watcher?: NodeWatcher
 }
 
-/** The status of every node that has joined, except twins and services; null when it did not answer in time or was not asked. */
+/**
+ * Returns the status of every node that has joined, except twins and services. A status is null if the node did not
+ * answer in time or was not asked.
+ */
 export async function askNodes(
   { name: testnet, nodes }: Pick<TestnetRecord, 'name' | 'nodes'>,
   {

@@ -1,5 +1,6 @@
-// Runs a supervisor in a process and a session of its own, so that no signal to its owner keeps it from ending the nodes. The
-// channel between the two closes when the owner ends, however it does, and the supervisor then stops the testnet.
+// Runs the testnet supervisor as a background process. The process that starts it is the testnet's *owner*. The testnet
+// supervisor has its own session, so a signal to the owner cannot keep it from ending the nodes. The channel between
+// the two closes when the owner ends in any way, and the testnet's `Lifetime` says what happens then.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, rmSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -13,8 +14,11 @@ import { removalOptions, supervisorLog, testnetFolder } from '../state/state-fol
 import { type EndCause, supervise } from './supervise.ts'
 
 /**
- * What happens to a testnet when its owner, the process that started it, ends. detached: it runs on. foreground: it stops and keeps its
- * data. temporary: it is deleted. private: the same, and it has a state root of its own, so that its name cannot collide with another.
+ * What happens to a testnet when its owner ends:
+ * - `detached`: it keeps running.
+ * - `foreground`: it stops and keeps its data.
+ * - `temporary`: it is deleted.
+ * - `private`: it is deleted too. It has its own state root, so that its name cannot collide with another.
  */
 export type Lifetime = 'detached' | 'foreground' | 'temporary' | 'private'
 
@@ -38,14 +42,17 @@ interface OwnerCalls {
   onEnd(end: { readonly cause: EndCause } | Failure): void
 }
 
-/** An owner that is suspended does not confirm the last report, and reads it later. */
+/**
+ * The testnet supervisor waits only this long for the owner to confirm a report. A suspended owner reads the report
+ * later.
+ */
 const CONFIRMS_WITHIN_MS = 1_000
 
-/** The owner's end. */
+/** The owner's handle of a testnet supervisor. */
 export class BackgroundTestnet {
   readonly #child: ChildProcess
   readonly #rpc: RpcConnection<Record<OwnerOrder, () => void>>
-  /** Resolves when the nodes are ready. It stays pending if the supervisor ends first. */
+  /** Resolves when the nodes are ready. It stays pending if the testnet supervisor ends first. */
   readonly ready: Promise<TestnetRecord>
   /** Resolves when the process has ended, with the cause or the error. */
   readonly ended: Promise<EndCause | LocalError>
@@ -80,9 +87,9 @@ export class BackgroundTestnet {
     this.#rpc = connectRpc(ipcChannel(child, lost), calls)
   }
 
-  /** Asks the supervisor to stop the testnet, and kills the supervisor if it does not end in time. */
+  /** Asks the testnet supervisor to stop the testnet, and kills it if it does not end in time. */
   stop(withinMs: number): void {
-    // It may be detached already, when another testnet of its file fails to start.
+    // The testnet may already be detached, if another testnet of its file has failed to start.
     for (const handle of [this.#child, this.#child.channel]) handle?.ref()
     this.#child.kill('SIGTERM')
     setTimeout(() => this.#child.kill('SIGKILL'), withinMs).unref()
@@ -94,7 +101,10 @@ export class BackgroundTestnet {
   }
 }
 
-/** The supervisor's end: supervises the testnet of the argument, and resolves with the exit code. It never throws. */
+/**
+ * The main function of the background process. It supervises the testnet that `argument` describes, and resolves with
+ * the exit code. It never throws.
+ */
 export async function serveOwner(
   argument: string,
   signals: { readonly stop: AbortSignal; readonly force: AbortSignal },

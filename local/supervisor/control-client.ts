@@ -1,4 +1,4 @@
-// The client of a supervisor's control endpoint (control.ts).
+// The client of a testnet supervisor's control endpoint (control.ts).
 
 import { connect } from 'node:net'
 import { z } from 'zod'
@@ -15,7 +15,7 @@ import { CONTAINER_START_MS, readRecord, stopGraceMs, type TestnetRecord } from 
 import { controlFile, readJson } from '../state/state-folder.ts'
 
 const REQUEST_TIMEOUT_MS = 15_000
-/** As for the file of the record. */
+/** The limit is that of the record's file, because a message may contain the record. */
 export const MAX_MESSAGE_CHARS = 64 * 1_024 * 1_024
 const control = z.object({ port: z.int(), token: z.string() })
 
@@ -29,21 +29,24 @@ export interface ControlCalls {
 }
 
 /**
- * Resolves when the supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it does not
+ * Resolves when the testnet supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it does not
  * answer.
  */
 export async function askStop(folder: string): Promise<void> {
   await ask(folder, calls => calls.stop())
 }
 
-/** The supervisor's present record; the file may be slightly older. Throws LocalError `supervisor-gone`. */
+/**
+ * Returns the present record of the testnet supervisor. The file may be slightly older.
+ * @throws LocalError `supervisor-gone`.
+ */
 export async function askRecord(folder: string): Promise<TestnetRecord> {
   return await ask(folder, calls => calls.record())
 }
 
 /**
  * Resolves when the action is done, with the process that it ended or paused. Throws LocalError, `refused` when the
- * supervisor could not do it.
+ * testnet supervisor could not do it.
  */
 export async function controlNode(
   folder: string,
@@ -58,7 +61,10 @@ export async function controlNode(
   return await ask(folder, calls => calls.act(node, action, options), stopMs)
 }
 
-/** Passes a call to the network process of the testnet. Throws LocalError, `refused` when that could not do it. */
+/**
+ * Passes a call about link rules to the testnet's network process or engine agent.
+ * @throws LocalError, with the code `refused` if the call failed there.
+ */
 export async function askNetwork<Call extends keyof LinkCalls>(
   folder: string,
   call: Call,
@@ -67,13 +73,13 @@ export async function askNetwork<Call extends keyof LinkCalls>(
   return (await ask(folder, calls => calls.links(call, request))) as Awaited<ReturnType<LinkCalls[Call]>>
 }
 
-/** Returns the rows of the supervisor's relays to other testnets. */
+/** Returns the store for the link rules of the relays to other testnets. */
 export const relayRows = (folder: string): NonNullable<ChaosTarget['linksToOthers']> => ({
   put: async (_, row) => void (await ask(folder, calls => calls.putRelayRow(row))),
   end: (_, id) => ask(folder, calls => calls.endRelayRow(id)),
 })
 
-/** `workMs`: how long the supervisor may wait for a node before it answers. */
+/** Connects to the testnet supervisor for one call. `workMs` is how long that may wait for a node before it answers. */
 async function ask<T>(folder: string, use: (calls: RemoteCalls<ControlCalls>) => Promise<T>, workMs = 0): Promise<T> {
   const parsed = control.safeParse(readJson(controlFile(folder)))
   if (!parsed.success) throw gone(folder, 'it has no control endpoint of this version of Trellis')

@@ -1,5 +1,6 @@
-// The supervisor's control endpoint: calls over TCP on loopback, after a token that only this user can read
-// (control.json, 0600). Not a Unix socket, because its path is limited to about 100 bytes.
+// The control endpoint of the testnet supervisor. It takes calls over TCP on loopback, after a token that only this
+// user can read (control.json, mode 0600). It is not a Unix socket, because the path of one is limited to about 100
+// bytes.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
@@ -10,7 +11,7 @@ import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 import { controlFile, writeFileWhole } from '../state/state-folder.ts'
 import { type ControlCalls, MAX_MESSAGE_CHARS } from './control-client.ts'
 
-/** A run sends the rows of all nodes at the same time. */
+/** The limit is high, because a run sends the link rules of all nodes at the same time. */
 const MAX_CONNECTIONS = 1_024
 const TOKEN_WITHIN_MS = 15_000
 

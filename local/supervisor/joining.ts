@@ -6,7 +6,7 @@ import { askNodes } from './ask-nodes.ts'
 import type { TestnetSupervisor } from './testnet-supervisor.ts'
 
 const POLL_MS = 500
-/** Limits the requests to 200 a second. */
+/** Each node adds this much to the interval, which limits the requests to 200 a second. */
 const POLL_MS_A_NODE = 5
 
 /** Resolves when all have joined or the signal aborts. */

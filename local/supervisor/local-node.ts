@@ -15,11 +15,14 @@ import { MAX_RECORDED_EXITS, type NodeRecord } from '../state/record.ts'
 import { nodeDataFolder, nodeLogFile } from '../state/state-folder.ts'
 import type { NodeReports, SupervisedHandle } from './node-handle.ts'
 
-/** A sound client answers within this time of opening its first port, so an earlier reason is not worth showing. */
+/** The record shows what a starting node waits for only after this time, because a healthy client answers sooner. */
 const USUAL_WAIT_MS = 3_000
-/** Last lines of the log in which the output of a start is searched. */
+/** The output of a start is looked for in this many last lines of the log. */
 const OUTPUT_LINES = 2_000
-/** A status file from before a crash makes a client look ready until its next one, so after a crash it must stay ready for so long. */
+/**
+ * After a crash, a node must stay ready for this long. An old status file can make a client look ready until its next
+ * crash.
+ */
 const RECOVERED_AFTER_MS = 3_000
 
 export interface LocalNodeOptions {
@@ -37,11 +40,11 @@ export class LocalNode {
   readonly #options: LocalNodeOptions
   #record: NodeRecord
   readonly #process: SupervisedHandle
-  /** The last report of its supervisor. An answer to a request from before it is out of date. */
+  /** The last report of the node supervisor. The answer to a request that was sent before it is out of date. */
   #status: ProcessStatus | undefined
   /** When it last became ready. */
   #readyAt = 0
-  /** Size of the log when the process started: what is before it was written by others. */
+  /** The size of the log when the process started. Earlier lines are from earlier processes. */
   #logStart = 0
 
   constructor(options: LocalNodeOptions) {
@@ -88,7 +91,7 @@ export class LocalNode {
    */
   async stop(force = false): Promise<void> {
     await this.#process.stop(force)
-    // A process of the sidecars that has died reports no end.
+    // The status is cleared here, because no end is reported if the process of the sidecars has died.
     this.#status = undefined
   }
 

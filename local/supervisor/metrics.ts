@@ -1,4 +1,4 @@
-// Serves the metrics of a testnet of this machine (api/metrics/testnet.ts) on a loopback port of its supervisor. Unlike the
+// Serves the metrics of a testnet of this machine (api/metrics/testnet.ts) on a loopback port of its testnet supervisor. Unlike the
 // control endpoint this port needs no token, and serves nothing else.
 import type { IncomingMessage } from 'node:http'
 import { testnetMetrics } from '../../api/metrics/testnet.ts'
@@ -12,8 +12,8 @@ import { localOutcomeOf, seenExperiment, seenTestnet } from './outside-view.ts'
 import type { TestnetSupervisor } from './testnet-supervisor.ts'
 
 /**
- * Time for the requests to all nodes. A node without an answer by then counts as silent, so that the scrape is not too
- * late.
+ * The time limit for the requests to all nodes. A node that has not answered by then counts as silent, so that the
+ * scrape is not late.
  */
 const MAX_ASK_MS = 5_000
 const MIN_ASK_MS = 100
@@ -25,7 +25,7 @@ export interface LocalMetrics {
   close(): Promise<void>
 }
 
-/** `folder`: that of the testnet. */
+/** Starts the server for the testnet in `folder`, at a free port. */
 export async function serveMetrics(
   folder: string,
   supervisor: Pick<TestnetSupervisor, 'record'>,
@@ -34,7 +34,7 @@ export async function serveMetrics(
   const outside = new OutsideMetrics(metrics)
   const { name } = supervisor.record
   const runs = new ListedRuns(folder)
-  // A run that ended under an earlier supervisor is not counted again.
+  // A run that ended under an earlier testnet supervisor is not counted again.
   let counted = new Set(runs.read().ended)
   const poll = () => {
     const { claim, running, ended } = runs.read()
@@ -64,7 +64,7 @@ export async function serveMetrics(
   })
 }
 
-/** Derived from the timeout that Prometheus sends with each scrape. */
+/** Returns the time limit for the nodes, from the timeout that Prometheus sends with each scrape. */
 function askWithinMs({ headers }: IncomingMessage): number {
   const seconds = Number(headers['x-prometheus-scrape-timeout-seconds'])
   return seconds > 0 ? Math.min(MAX_ASK_MS, Math.max(MIN_ASK_MS, seconds * 1_000 * ASK_SHARE)) : MAX_ASK_MS

@@ -1,4 +1,5 @@
-// How the supervisor of a testnet reaches a node. A built-in node is its child; sidecars.ts has the handle of a client.
+// A *handle* is how the testnet supervisor controls one node. This file has the handle of a built-in node, which is a
+// child process with a `NodeSupervisor` in this process. sidecars.ts has the handle of a client.
 
 import { spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import type { OtherBuild } from '../../api/control/node-action.ts'
 import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { NATIVE_PROBLEM_VARIABLE } from '../../foundation/programs/native-program.ts'
+import { required } from '../../foundation/required.ts'
 import { type Readiness, readinessOf } from '../../runtime/readiness.ts'
 import { commandLine, withOtherBuild, writeClientCommand } from '../../runtime/supervisor/command-line.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
@@ -70,7 +72,8 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
         ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
         ...(address.client && { ...sidecarEnvironment, ...daemonMark(cwd) }),
       }
-      // In a new session, so that Ctrl-C reaches only the supervisor, which then ends the nodes in order.
+      // The node gets a new session, so that Ctrl-C reaches only the testnet supervisor, which then ends the nodes in
+      // order.
       const child = spawn(program, args, { cwd, env, detached: true, stdio: ['ignore', fd, fd] })
       if (child.pid) void niceSession(child.pid, nice, () => child.exitCode === null && child.signalCode === null)
       return childLife(child, dataDir)
@@ -90,11 +93,11 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
     onStatus: status => reports.status(status, logStart),
     onExits: (exits, at, askedBy) => {
       reports.exits(exits)
-      appendToLog(log, at, exitLine(name, exits[0]!, askedBy))
+      appendToLog(log, at, exitLine(name, required(exits[0], 'the first exit of node', name), askedBy))
     },
     isStarting,
     isEnding: () => network?.isEnding === true,
-    // In namespaces the node ends with its supervisor.
+    // In namespaces the node ends with the testnet supervisor, so it cannot be left paused.
     ...(!network && { wakeAt }),
   })
   return Object.assign(supervised, { readiness: () => readinessOf(address.host, address.http) })
@@ -103,6 +106,7 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
 /** Returns the command of a node. With an execution client, another build is that of the client, in a second file. */
 function nodeCommand(own: readonly string[], config: string, build: OtherBuild | undefined): string[] {
   const { client }: Partial<SidecarConfig> = build ? JSON.parse(readFileSync(config, 'utf8')) : {}
-  if (!client) return [...own.slice(0, -1), build?.command ?? own.at(-1)!, '--config', config]
+  if (!client)
+    return [...own.slice(0, -1), build?.command ?? required(own.at(-1), 'the program of the node'), '--config', config]
   return [...own, '--config', config, ...writeClientCommand(dirname(config), withOtherBuild(client.command, build))]
 }

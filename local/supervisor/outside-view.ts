@@ -16,7 +16,7 @@ import type { TestnetRecord } from '../state/record.ts'
 /** Value of the label `namespace`. */
 export const LOCAL_NAMESPACE = 'local'
 
-/** `names`: of the rounds before. */
+/** Returns the values for a testnet. Pass the same `names` each time, so that branches keep their names. */
 export function seenTestnet(
   { name, nodes, chain }: Pick<TestnetRecord, 'name' | 'nodes' | 'chain'>,
   now: Observation,

@@ -1,8 +1,11 @@
-// Starts and calls the process that supervises and observes all clients of a testnet (clients/sidecar/shared.ts).
+// Starts and calls the one process in which the sidecars and node supervisors of all clients of a testnet run
+// (clients/sidecar/shared.ts).
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import type { SharedCalls, SharedReports } from '../../clients/sidecar/shared.ts'
 import { endText } from '../../foundation/process/process-end.ts'
+import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { commandLine } from '../../runtime/supervisor/command-line.ts'
@@ -18,7 +21,7 @@ import type { NodeReports, SupervisedHandle } from './node-handle.ts'
 
 const ANSWERS_WITHIN_MS = 4_000
 
-/** A call fails when the process has ended, which `ended` reports. */
+/** Ignores a failed call. Calls fail when the process has ended, which `ended` reports. */
 const ignore = (): undefined => undefined
 
 export class Sidecars {
@@ -71,13 +74,21 @@ export class Sidecars {
       start: () => {
         // The number of nodes that start at the same time is limited, so this one must count immediately.
         reports.status({ state: 'running', pid: null, restarts: 0, hasCrashed: false }, 0)
-        this.#rpc!.notify('start', name)
+        this.#connection.notify('start', name)
       },
       stop: force => this.#orKill(this.#rpc?.call.stop(name, force), force ? 0 : STOP_GRACE_MS + stopTimeoutMs),
-      act: (action, options = {}) => this.#rpc!.call.act(name, action, options),
-      limitMemory: limit => this.#rpc!.call.limitMemory(name, limit),
-      readiness: () => this.#rpc!.call.readiness(name).catch(ignore),
+      act: (action, options = {}) => this.#connection.call.act(name, action, options),
+      limitMemory: limit => this.#connection.call.limitMemory(name, limit),
+      readiness: () => this.#connection.call.readiness(name).catch(ignore),
     }
+  }
+
+  get #connection(): RpcConnection<SharedCalls> {
+    return required(this.#rpc, 'the process of the sidecars')
+  }
+
+  #reportsOf(node: string): NodeReports {
+    return required(this.#reports.get(node), 'the handle of node', node)
   }
 
   markReady(): void {
@@ -97,7 +108,7 @@ export class Sidecars {
   }
 
   #spawn(command: readonly string[]): RpcConnection<SharedCalls> {
-    // By the last argument `trellis down` finds a process that has lost its supervisor.
+    // This last argument lets `trellis down` find the process after the testnet supervisor has died.
     const mark = nodeFolder(this.#folder, '*')
     const [program = '', ...args] = commandLine([...command, '--shared', mark], {
       enter: this.#network?.enterGateway(),
@@ -114,8 +125,8 @@ export class Sidecars {
       this.#ended.resolve(endText(code, signal, ''))
     })
     const reports: SharedReports = {
-      status: (name, status, logStart) => this.#reports.get(name)!.status(status, logStart),
-      exits: (name, exits) => this.#reports.get(name)!.exits(exits),
+      status: (name, status, logStart) => this.#reportsOf(name).status(status, logStart),
+      exits: (name, exits) => this.#reportsOf(name).exits(exits),
     }
     const lost = this.ended.then(how => new Error(`the process of the sidecars ${how}`))
     return connectRpc(ipcChannel(child, lost), reports)

@@ -1,10 +1,12 @@
-// The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
-// nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
+// The lifecycle of the testnet supervisor: it starts the nodes, serves the control endpoint, runs until it is stopped,
+// and ends the nodes. Their data are kept, except at the end of a ttl and when the owner of a temporary testnet is
+// gone.
 
 import type { Server } from 'node:net'
 import { hasListedNodes } from '../../api/testnet/attached.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { alarmAt } from '../../foundation/async/alarm.ts'
+import { required } from '../../foundation/required.ts'
 import { upAdvice } from '../advice.ts'
 import { LocalError } from '../errors.ts'
 import { type NodeSite, processSite, type SiteOptions } from '../site.ts'
@@ -67,19 +69,24 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   })
   const requested = new AbortController()
   const relays = record.relays && new (await import('../../runtime/wire/testnet-relays.ts')).TestnetRelays()
+  const requiredRelays = () => required(relays, 'the relays of testnet', name)
   let control: Server | undefined
   let metrics: LocalMetrics | undefined
   options.force?.addEventListener('abort', () => void supervisor.stop(true))
   const timeUp = new AbortController()
-  const noAlarm = record.endsAt === undefined ? () => {} : alarmAt(record.endsAt, () => timeUp.abort())
+  const cancelAlarm = record.endsAt === undefined ? () => {} : alarmAt(record.endsAt, () => timeUp.abort())
   const ended = AbortSignal.any([stop, requested.signal, timeUp.signal, lost.signal])
   let failure: unknown
-  // Restored data that were never checked must not be resumed. Their file still has them.
+  // Restored data must not be resumed until they have been checked. Deleting them loses nothing, because the saved file
+  // has them.
   let isUnproven = record.restored !== undefined
   const isListed = hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })
   try {
     await site.open(ended)
-    for (const relay of record.relays ?? []) await site.accept!(relay.at, inner => void relays!.carry(inner, relay))
+    for (const relay of record.relays ?? []) {
+      if (!site.accept) throw new Error('this site has no relays to other testnets')
+      await site.accept(relay.at, inner => void requiredRelays().carry(inner, relay))
+    }
     if (isListed) {
       const { identifyNodes } = await import('../attached/configs.ts')
       const { testnet, expanded } = await identifyNodes(folder, supervisor.record, site, ended)
@@ -94,12 +101,12 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
       stop: () => requested.abort(),
       act: (node, action, terms) => supervisor.act(node, action, terms),
       links: (call, request) => site.links(call, request),
-      putRelayRow: row => void relays!.rows.apply(row),
-      endRelayRow: id => relays!.endRow(id),
+      putRelayRow: row => void requiredRelays().rows.apply(row),
+      endRelayRow: id => requiredRelays().endRow(id),
     })
     const { serveMetrics } = await import('./metrics.ts')
     metrics = await serveMetrics(folder, supervisor)
-    // The addresses do not change while a supervisor runs.
+    // The addresses do not change while a testnet supervisor runs.
     writeTargets(folder, scrapeTargets(supervisor.record, metrics.port))
     await supervisor.ready(options.readyTimeoutMs, ended, options.needsAllNodes)
     if (record.restored) await (await import('../saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
@@ -112,17 +119,23 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     if (!ended.aborted) failure = error
   }
   failure ??= lost.signal.reason
-  noAlarm()
-  const isInVain = options.needsAllNodes === true && failure instanceof LocalError && failure.code === 'node-failed'
-  await supervisor.stop(isInVain || options.force?.aborted)
+  cancelAlarm()
+  const lacksNeededNode =
+    options.needsAllNodes === true && failure instanceof LocalError && failure.code === 'node-failed'
+  await supervisor.stop(lacksNeededNode || options.force?.aborted)
   control?.close()
   await metrics?.close()
   await relays?.stop()
   await site.close()
-  const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
+  let by: EndCause = 'signal'
+  if (requested.signal.aborted) by = 'request'
+  else if (timeUp.signal.aborted && !stop.aborted) by = 'ttl'
   const keepsNothing = isUnproven || hasAttachedNodes(record)
   const isDeleted =
-    (by === 'ttl' && failure === undefined) || (keepsNothing && by !== 'request') || isInVain || options.isUnwanted?.()
+    (by === 'ttl' && failure === undefined) ||
+    (keepsNothing && by !== 'request') ||
+    lacksNeededNode ||
+    options.isUnwanted?.()
   if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))
   if (isDeleted) deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)

@@ -1,6 +1,7 @@
-// prometheus-targets.json: the addresses of a testnet's metrics for Prometheus' file_sd. That supports no patterns for
-// folders, so a scrape configuration has to name the file of each testnet. The targets have labels although most series
-// have the same ones, so that `up` has them too; without `honor_labels: true` Prometheus would keep both.
+// Writes prometheus-targets.json, which lists the addresses of a testnet's metrics for Prometheus' `file_sd`. That has
+// no patterns for folders, so a scrape configuration must name the file of each testnet.
+// The targets repeat labels that most series already have, so that the series `up` gets them too. Without
+// `honor_labels: true`, Prometheus would keep both copies.
 import { isService } from '../../api/testnet/roles.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { metricsEndpoint } from '../../clients/presets/endpoints.ts'
@@ -14,7 +15,10 @@ export interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** The supervisor first, then all nodes and their clients, also those that do not run, so that Prometheus reports them as down. */
+/**
+ * Returns the targets: first the testnet supervisor, then all nodes and their clients. Nodes that do not run are
+ * included, so that Prometheus reports them as down.
+ */
 export function scrapeTargets(
   { name, nodes, testnet }: Pick<TestnetRecord, 'name' | 'nodes' | 'testnet'>,
   supervisorPort: number,
@@ -39,7 +43,10 @@ export function scrapeTargets(
   ]
 }
 
-/** Throws LocalError. */
+/**
+ * Writes the file atomically.
+ * @throws LocalError
+ */
 export function writeTargets(folder: string, groups: readonly TargetGroup[]): void {
   writeFileWhole(targetsFile(folder), `${JSON.stringify(groups, null, 2)}\n`)
 }

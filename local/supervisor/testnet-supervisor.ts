@@ -1,9 +1,11 @@
-// Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
+// The *testnet supervisor* runs in the background process of one testnet on this machine. It starts and stops all nodes
+// through their handles, and writes the testnet's record. Requests of other processes arrive through control.ts.
 
 import type { ActionOptions, NodeAction, ProcessAct } from '../../api/control/node-action.ts'
 import { mergeJumps, type TimeJumps } from '../../api/control/time-jumps.ts'
 import { crashesOf } from '../../api/observing/node-exit.ts'
 import { followsChain } from '../../api/testnet/roles.ts'
+import { required } from '../../foundation/required.ts'
 import { AttachedNode } from '../attached/node.ts'
 import { LocalError } from '../errors.ts'
 import type { NodeSite } from '../site.ts'
@@ -20,11 +22,11 @@ import {
 import { keepFromNowOn } from '../state/state-folder.ts'
 import { LocalNode } from './local-node.ts'
 
-/** Least time between two writes of the record. */
+/** The record is written at most once in this time. */
 const WRITE_INTERVAL_MS = 100
 /** Interval at which log sizes and the readiness of nodes are checked. */
 const POLL_MS = 2_000
-/** Nodes that start at the same time; the next starts when one is ready or has failed. */
+/** At most this many nodes start at the same time. The next starts when one is ready or has failed. */
 const MAX_STARTING = 32
 
 export interface TestnetSupervisorOptions {
@@ -68,10 +70,10 @@ export class TestnetSupervisor {
     return { ...this.#base, nodes: [...this.#nodes.values()].map(node => node.record) }
   }
 
-  /** Takes over what the nodes have said of themselves. */
+  /** Stores the identities that the nodes have reported. */
   setIdentities(testnet: unknown, nodes: readonly { readonly name: string; readonly peerId: string }[]): void {
     this.#base = { ...this.#base, testnet }
-    for (const { name, peerId } of nodes) this.#nodes.get(name)!.record.peerId = peerId
+    for (const { name, peerId } of nodes) required(this.#nodes.get(name), 'node', name).record.peerId = peerId
   }
 
   /** Starts all nodes that do not join later. Throws LocalError, before it starts any, when the record cannot be written. */
@@ -94,9 +96,10 @@ export class TestnetSupervisor {
   }
 
   /**
-   * Resolves when each of the `requiredNodes` is ready or cannot run. Throws LocalError `node-failed` when none can run, or
-   * with `needsAll` as soon as one cannot; `not-ready` after `timeoutMs`; `interrupted` when the signal aborts or the supervisor is stopped.
-   * The nodes of a failure may crash again or never get ready, so it waits for those only until then.
+   * Resolves when each of the `requiredNodes` is ready or cannot run. Nodes that are restored from a failure may crash
+   * again or never become ready, so it waits for them only until their crash or the timeout.
+   * @throws LocalError `node-failed` if no node can run, or with `needsAll` as soon as one cannot. The code is
+   * `not-ready` after `timeoutMs`, and `interrupted` if the signal aborts or `stop` is called.
    */
   async ready(timeoutMs: number, signal: AbortSignal, needsAll = false): Promise<void> {
     const deadline = Date.now() + timeoutMs
@@ -121,7 +124,10 @@ export class TestnetSupervisor {
     this.#write()
   }
 
-  /** Throws when there is no such node or the action is not possible. */
+  /**
+   * Acts on a node.
+   * @throws If there is no such node, or the action is not possible.
+   */
   async act(name: string, action: NodeAction, options: ActionOptions): Promise<ProcessAct> {
     const node = this.#nodes.get(name)
     if (node === undefined)

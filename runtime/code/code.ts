@@ -2,13 +2,13 @@
 import type { CodeUnit } from '../../api/observing/coverage.ts'
 
 export interface CodeFunction {
-  /** As its language prints it, such as `github.com/team/chain/store.(*DB).Commit`. */
+  /** The name as the program's language prints it, such as `github.com/team/chain/store.(*DB).Commit`. */
   readonly name: string
   readonly address: number
 }
 
 export interface SourceFile {
-  /** Relative to the client's repository where that is known. */
+  /** The path, which is relative to the client's repository if that is known. */
   readonly path: string
   readonly package: string
 }
@@ -27,7 +27,10 @@ export interface ProgramCode {
   readonly functions: readonly CodeFunction[]
   /** The names of functions that exist only inside their callers, where the program tells them. */
   readonly inlined: readonly string[]
-  /** Empty unless coverage was asked for. Where the unit is `function`, each has only its first line. */
+  /**
+   * The lines of the client's own code. The list is empty unless coverage was requested. If `unit` is `function`, it
+   * has only the first line of each function.
+   */
   readonly lines: readonly CodeLine[]
 }
 

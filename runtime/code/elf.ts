@@ -2,7 +2,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import { OpaqueProgram } from './code.ts'
 
-/** The largest clients have tables of 200 MB. */
+/** The limit on the size of one section. The largest clients have tables of 200 MB. */
 const MAX_SECTION_BYTES = 512 * 1_024 * 1_024
 /** The magic number, 64 bits, and little-endian order. */
 const IDENTITY = Buffer.from('\x7fELF\x02\x01', 'latin1')
@@ -54,7 +54,10 @@ export class ElfFile {
     this.sections = sections
   }
 
-  /** @throws OpaqueProgram for a file that this processor does not run, or RangeError for a damaged one */
+  /**
+   * Reads the header and the table of sections.
+   * @throws OpaqueProgram for a file that this processor does not run, or RangeError for a damaged one.
+   */
   static async read(file: FileHandle): Promise<ElfFile> {
     const header = await readBytes(file, 0, HEADER_BYTES)
     if (!header.subarray(0, IDENTITY.length).equals(IDENTITY) || header.readUInt16LE(18) !== MACHINES[process.arch])

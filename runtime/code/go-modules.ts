@@ -1,4 +1,5 @@
 // Decides which packages of a Go program are the client's own. Source of the format: Go's debug/buildinfo and runtime/debug. Pure.
+import { required } from '../../foundation/required.ts'
 import { VarintReader } from './go-table.ts'
 
 /** Two strings follow a header of this size: the version of Go, and the modules. */
@@ -14,7 +15,7 @@ export interface GoModules {
   /** The module with that package; absent for a program that was built without modules. */
   readonly main: string | undefined
   readonly all: readonly string[]
-  /** Those that were built from a folder, or replaced by a fork of the client's team. */
+  /** The modules that were built from a folder, or replaced by a fork of the client's team. */
   readonly changed: ReadonlySet<string>
 }
 
@@ -38,7 +39,8 @@ export function parseGoModules(text: string): GoModules {
     if (kind === 'mod' || kind === 'dep') all.push(path)
     // A row with `=>` replaces the module in the row before.
     const isFork = kind === '=>' && teamOf(path) === teamOf(command)
-    if (isFork || version === '(devel)') changed.add(all.at(-1)!)
+    const lastModule = all.at(-1)
+    if (lastModule !== undefined && (isFork || version === '(devel)')) changed.add(lastModule)
   }
   return { command, main: rows.find(([kind]) => kind === 'mod')?.[1], all, changed }
 }
@@ -57,6 +59,7 @@ export const moduleOf = ({ all }: GoModules, name: string): string | undefined =
 
 /** Returns the import path in the name of a function. The linker escapes the dots in its last part. */
 export function packageOf({ command }: GoModules, functionName: string): string {
-  const name = /^(?:[^[(]*\/)?[^.]*/.exec(functionName)![0].replaceAll('%2e', '.')
+  const match = /^(?:[^[(]*\/)?[^.]*/.exec(functionName)
+  const name = required(match, 'the package of', functionName)[0].replaceAll('%2e', '.')
   return name === 'main' ? command : name
 }

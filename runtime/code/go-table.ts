@@ -5,15 +5,15 @@ import { type ElfFile, stringIn, wordIn } from './elf.ts'
 
 /** The magic numbers of Go 1.18 and 1.20, whose tables differ only in what is not read here. */
 const MAGIC_NUMBERS = [0xfffffff0, 0xfffffff1]
-/** The places of fields, in bytes. */
+/** The offsets of the fields in those three structures, in bytes. */
 const HEADER = { quantum: 6, count: 8, names: 32, units: 40, files: 48, values: 56, functions: 64, size: 72 }
 const MODULE = { header: 0, names: 8, firstFunction: 160, text: 176, size: 184 }
 const FUNCTION = { name: 4, files: 20, lines: 24, unit: 32 }
-/** A module is in the first of these that the program has. */
+/** The `moduledata` is in the first of these sections that the program has. */
 const MODULE_SECTIONS = ['.go.module', '.noptrdata']
 
 export interface GoFunction extends CodeFunction {
-  /** The place of its record in the table. */
+  /** The offset of the function's record in the table. */
   readonly at: number
 }
 
@@ -29,7 +29,7 @@ export class GoTable {
   readonly #bytes: Buffer
   readonly #files = new Map<number, string>()
 
-  /** `text`: the address from which the table counts those of the functions. */
+  /** `text` is the address to which the table's function addresses are relative. */
   private constructor(bytes: Buffer, text: number) {
     this.#bytes = bytes
     const start = this.#field('functions')
@@ -92,7 +92,10 @@ export class GoTable {
     return this.#files.getOrInsertComputed(at, () => (at < 0 ? '' : stringIn(this.#bytes, this.#field('files') + at)))
   }
 
-  /** Decodes a list of values, each with the offset in its function up to which it holds. Both are stored as differences. */
+  /**
+   * Decodes a list of values, each with the offset in the function up to which it applies. Both are stored as
+   * differences.
+   */
   *#values(offset: number): Generator<{ readonly value: number; readonly end: number }, undefined> {
     if (offset === 0) return
     const quantum = this.#bytes.readUInt8(HEADER.quantum)

@@ -14,13 +14,20 @@ import {
 } from './go-modules.ts'
 import { type GoFunction, GoTable } from './go-table.ts'
 
-/** Assembly may spell one instruction over several lines. Nobody tests what protoc or cgo have written. */
+/**
+ * Matches the files that count for coverage. Assembly does not, because it may spread one instruction over several
+ * lines. Neither does code that protoc or cgo has generated.
+ */
 const COUNTED_FILE = /(?<!\.(pb|pb\.gw|pulsar|cgo1))\.go$/
 
 /** The linker gives such names to the functions that it makes for types, and to marks that are no code. */
 const OF_LINKER = /^(type[:.]|go:|go\.buildid$)/
 
-/** `packages`: further ones that count as its own; undefined when no lines are needed. @throws OpaqueProgram */
+/**
+ * Reads the code of a Go program. `packages` lists further packages that count as its own, and is undefined if no lines
+ * are needed.
+ * @throws OpaqueProgram
+ */
 export async function readGoCode(
   elf: ElfFile,
   buildInfo: ElfSection,
@@ -54,7 +61,7 @@ async function ownLines(table: GoTable, modules: GoModules, packages: readonly s
         const file = files.getOrInsertComputed(path, ownFile)
         if (file) lines.push({ address, file, line })
       }
-    // This process also serves the ports of its nodes.
+    // The loop yields, because this process also serves the ports of its nodes.
     await letOthersRun()
   }
   return lines

@@ -1,13 +1,15 @@
 // The names by which users find a function: any end of its name, without the types and parameters that its language adds. Pure.
+
 import { distance } from 'fastest-levenshtein'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { CodeFunction, ProgramCode } from './code.ts'
 
 const SUGGESTIONS = 3
-/** A generic function of Rust or C++ has a copy for each type. More than these are not held. */
+/** A generic function of Rust or C++ has a copy for each type. A failpoint waits in at most this many copies. */
 const MAX_COPIES = 256
 
-/** Removes the types in angle brackets from the inside out. The arrow of a function's type closes none. */
+/** Removes the types in angle brackets, from the inside out. The arrow in a function type is not a closing bracket. */
 function withoutTypes(name: string): string {
   const shorter = name.replace(/(?<=\w)(?<!operator)(::)?<(?:->|[^<>])*(?<!-)>/g, '')
   return shorter === name ? name : withoutTypes(shorter)
@@ -34,7 +36,7 @@ const endsWithName = (plain: string, given: string): boolean =>
   plain.endsWith(given) && /^$|[/.:]/.test(plain.charAt(plain.length - given.length - 1))
 
 /** Returns the last part of a plain name, which every form of that name contains. */
-const lastPart = (plain: string): string => plain.split(/[/.:]/).at(-1)!
+const lastPart = (plain: string): string => required(plain.split(/[/.:]/).at(-1), 'the last part of', plain)
 
 /** Returns the functions that have this name, by their plain names. A whole name wins over the ends of longer ones. */
 function candidatesFor(functions: readonly CodeFunction[], name: string): Map<string, CodeFunction[]> {
@@ -72,7 +74,7 @@ export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'in
   return `has no function \`${name}\`${mayBeInlined}; the nearest names are ${others}`
 }
 
-/** Compares the name with as many parts at the end of each other one. */
+/** Returns the most similar names. Of each name, it compares only as many last parts as the given name has. */
 function nearestFunctions(functions: readonly CodeFunction[], given: string): string[] {
   const partsOf = (plain: string): string[] => plain.toLowerCase().split(/[/.:]+/)
   const wanted = partsOf(given)

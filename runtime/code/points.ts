@@ -1,11 +1,14 @@
-// The two files of a program in a node's folder: its table of points, in which the tracer notes what ran, and what these points mean.
-// They outlast the node's processes and a wipe.
+// A *point* is an address in a program at which the tracer sets a breakpoint. Each program has two files in the node's
+// folder: the table of its points, in which the tracer notes what has run, and a legend that maps them to lines and
+// functions. Both survive the node's processes and a wipe.
+
 import { existsSync, globSync, mkdirSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import { type FileCoverage, NEVER_RAN, type ProgramCoverage, sooner } from '../../api/observing/coverage.ts'
 import { lifePhases } from '../../api/observing/life-phases.ts'
+import { required } from '../../foundation/required.ts'
 import type { ProgramCode } from './code.ts'
 import { plainName } from './names.ts'
 
@@ -38,23 +41,30 @@ export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, '
   const all = Float64Array.from([...code.functions, ...code.lines], ({ address }) => address).sort()
   const addresses = all.filter((address, index) => address !== all[index - 1])
   const places = new Map(addresses.entries().map(([place, address]) => [address, place]))
+  const placeOf = (address: number): number => required(places.get(address), 'the point at', address)
   const names = new Map(code.functions.map(({ address, name }) => [address, name]))
   const bytes = Buffer.alloc(addresses.length * POINT.size)
   for (const [place, address] of addresses.entries()) {
     bytes.writeInt32LE(address - code.entry, place * POINT.size + POINT.offset)
     bytes[place * POINT.size + POINT.isFunction] = Number(names.has(address))
   }
-  for (const { address } of code.lines) bytes[places.get(address)! * POINT.size + POINT.isCounted] = 1
-  const placesOf = (some: ProgramCode['lines']): number[] => some.map(({ address }) => places.get(address)!)
+  for (const { address } of code.lines) bytes[placeOf(address) * POINT.size + POINT.isCounted] = 1
+  const placesOf = (codeLines: ProgramCode['lines']): number[] => codeLines.map(({ address }) => placeOf(address))
   const files: PointLegend['files'] = [...Map.groupBy(code.lines, ({ file }) => file)].map(([file, own]) => {
     const starts = own.filter(({ address }) => names.has(address))
-    const functions = [...Map.groupBy(starts, ({ address }) => plainName(names.get(address)!))]
+    const functions = [
+      ...Map.groupBy(starts, ({ address }) => plainName(required(names.get(address), 'the function at', address))),
+    ]
     const lines = [...Map.groupBy(own, ({ line }) => line)].sort(([a], [b]) => a - b)
     return {
       path: file.path,
       package: file.package,
-      lines: lines.map(([line, some]) => [line, ...placesOf(some)]),
-      functions: functions.map(([name, some]) => [name, some[0]!.line, ...placesOf(some)]),
+      lines: lines.map(([line, codeLines]) => [line, ...placesOf(codeLines)]),
+      functions: functions.map(([name, codeLines]) => [
+        name,
+        required(codeLines[0], 'the start of function', name).line,
+        ...placesOf(codeLines),
+      ]),
     }
   })
   const legend: PointLegend = { ...program, unit: code.unit, files }
@@ -66,7 +76,7 @@ export async function storePoints(dataDir: string, id: string, { bytes, legend }
   const path = join(folderIn(dataDir), id)
   if (existsSync(path)) return path
   mkdirSync(folderIn(dataDir), { recursive: true })
-  // The table comes last and in one step, because this process may be killed with its node.
+  // The table is written last and atomically, because this process may be killed with its node.
   if (legend !== undefined) await writeFile(`${path}.json`, legend)
   await writeFile(`${path}.new`, bytes)
   await rename(`${path}.new`, path)
@@ -91,7 +101,9 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
   }
   const firstTime = (places: readonly number[]): number => places.map(timeOf).reduce(sooner)
   const phasesOf = (places: readonly number[]) =>
-    lifePhases.filter((_, bit) => places.some(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)))
+    lifePhases.filter((_, bit) =>
+      places.codeLines(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)),
+    )
   const isRegular = (place: number): boolean => table.readUInt8(place * POINT.size + POINT.blocks) >= REGULAR_BLOCKS
   return {
     ...program,
@@ -104,7 +116,7 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
         line,
         ranAfterMs: firstTime(places),
         during: phasesOf(places),
-        ...(places.some(isRegular) && { isRegular: true as const }),
+        ...(places.codeLines(isRegular) && { isRegular: true as const }),
       })),
     })),
   }

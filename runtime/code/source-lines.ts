@@ -1,8 +1,10 @@
 // Finds where functions are written, with `addr2line` of GNU Binutils. A machine or an image without it gives no answer.
+
 import { execFile } from 'node:child_process'
+import { required } from '../../foundation/required.ts'
 import { exemptFromFaults } from '../host/native.ts'
 
-/** The client waits for this before its first start. */
+/** The time limit of `addr2line`. The client's first start waits for the answer. */
 const WITHIN_MS = 20_000
 const MAX_OUTPUT_BYTES = 256 * 1_024 * 1_024
 /** The headers of the system, and the library of Rust. */
@@ -17,7 +19,8 @@ interface SourcePlace {
 /** Returns the place of each address in the program's debug information, as far as it is found. Never rejects. */
 export function findSourceLines(program: string, addresses: readonly number[]): Promise<(SourcePlace | undefined)[]> {
   return new Promise(resolve => {
-    // A tracer above this process would take it for a program of the client, and wait for its table.
+    // `addr2line` is exempt from faults. Otherwise a tracer above this process would take it for a program of the
+    // client, and wait for its table.
     const env = { ...process.env, ...exemptFromFaults }
     const options = { env, timeout: WITHIN_MS, maxBuffer: MAX_OUTPUT_BYTES }
     const child = execFile('addr2line', ['--addresses', '--inlines', '--exe', program], options, (error, output) =>
@@ -36,6 +39,9 @@ export function findSourceLines(program: string, addresses: readonly number[]): 
 
 /** A function may begin with inlined code, whose places come before its own. */
 function outermostPlace(lines: string): SourcePlace | undefined {
-  const [, path, line] = /^(?!\?\?)(.+):([1-9]\d*)( \(.*\))?$/.exec(lines.trimEnd().split('\n').at(-1)!) ?? []
+  const [, path, line] =
+    /^(?!\?\?)(.+):([1-9]\d*)( \(.*\))?$/.exec(
+      required(lines.trimEnd().split('\n').at(-1), 'the last line of addr2line'),
+    ) ?? []
   return path === undefined ? undefined : { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path) }
 }

@@ -1,12 +1,14 @@
 // The functions of a program in Rust, C or C++, from its symbols.
+
 import { setImmediate as letOthersRun } from 'node:timers/promises'
 import { demangle_any as demangle } from 'gecko-profiler-demangle'
+import { required } from '../../foundation/required.ts'
 import { type CodeFunction, type CodeLine, OpaqueProgram, type ProgramCode, type SourceFile } from './code.ts'
 import type { ElfFile, ElfSymbol } from './elf.ts'
 import { plainName } from './names.ts'
 import { findSourceLines } from './source-lines.ts'
 
-/** So many symbols are read before other work gets its turn. */
+/** The loop yields to other work after this many symbols. */
 const SYMBOLS_AT_ONCE = 2_000
 /** The compiler moves the rare branches of a function into such a part, which is never called. */
 const COLD_PART = /\.cold(\.\d+)?$/
@@ -23,7 +25,11 @@ interface SymbolFunction extends CodeFunction, Pick<ElfSymbol, 'file'> {
   readonly scopes: readonly string[]
 }
 
-/** `packages`: further crates or namespaces that count as its own; undefined when no lines are needed. @throws OpaqueProgram */
+/**
+ * Reads the code of a program from its symbols. `packages` lists further crates or namespaces that count as its own,
+ * and is undefined if no lines are needed.
+ * @throws OpaqueProgram
+ */
 export async function readSymbolCode(
   elf: ElfFile,
   { path, name, packages }: { path: string; name: string; packages: readonly string[] | undefined },
@@ -44,7 +50,10 @@ export async function readSymbolCode(
   return { unit: 'function', entry: elf.entry, functions, inlined: [], lines }
 }
 
-/** The demangler takes the first underscore from a name that it cannot read. */
+/**
+ * Returns the readable name of a symbol. If the demangler cannot read a name, it only drops the first underscore, so
+ * the symbol is kept then.
+ */
 function demangled(symbol: string): string {
   const name = demangle(symbol)
   return symbol.endsWith(name) ? symbol : name
@@ -55,11 +64,16 @@ const ownNameTest =
   ({ name, scopes: [first = name] }: SymbolFunction): boolean =>
     packages.includes(first) || !OF_C.test(first)
 
-/** A crate is the client's own unless it comes with Rust or was downloaded. One that is named after the program is so in any case. */
+/**
+ * Returns the test of whether a function is the client's own. Its crate must neither come with Rust nor have been
+ * downloaded, unless it is named after the program.
+ */
 async function ownCrateTest(elf: ElfFile, functions: readonly SymbolFunction[], packages: readonly string[]) {
   const constants = elf.section('.rodata')
   const text = constants ? (await elf.bytesOf(constants)).toString('latin1') : ''
-  const downloaded = new Set(text.matchAll(DOWNLOADED_CRATE).map(([, crate]) => crate!.replaceAll('-', '_')))
+  const downloaded = new Set(
+    text.matchAll(DOWNLOADED_CRATE).map(([, crate]) => required(crate, 'the name of a crate').replaceAll('-', '_')),
+  )
   const main = functions.find(({ name }) => /^\w+::main$/.test(name))?.scopes[0]
   return ({ scopes: [crate = ''] }: SymbolFunction): boolean =>
     packages.includes(crate) ||
@@ -68,7 +82,10 @@ async function ownCrateTest(elf: ElfFile, functions: readonly SymbolFunction[], 
     (/^[a-z]\w+$/.test(crate) && !downloaded.has(crate) && !OF_RUST.test(crate))
 }
 
-/** Without debug information, the file of a function is named after its package, and its line is its number there. */
+/**
+ * Returns the first line of each function. Without debug information, the file is named after the function's package,
+ * and the functions in it are numbered in place of lines.
+ */
 async function firstLines(
   functions: readonly SymbolFunction[],
   program: { path: string; name: string; isRust: boolean; hasLines: boolean },

@@ -1,19 +1,21 @@
 // Tells the tracer where the lines and functions of a client's programs are, for coverage and for failpoints (ADR 20).
+
 import { createHash, hash } from 'node:crypto'
 import { type FileHandle, open, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { type Coverage, MAX_COVERED_PROGRAMS } from '../../api/observing/coverage.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { OpaqueProgram, type ProgramCode } from '../code/code.ts'
 import { functionAddresses, whyNoFunction } from '../code/names.ts'
 import { type PointTable, pointTableOf, readStoredCoverage, storePoints } from '../code/points.ts'
 import type { NativeTracer } from './native.ts'
 
-/** The scripts around a client start many small programs. Further ones are not read. */
+/** At most this many files are examined, because the scripts around a client may start many small programs. */
 const MAX_SEEN_PROGRAMS = 256
 
-/** As `readProgramCode`, which only the programs that run clients have in their bundles. */
+/** The type of `readProgramCode`. It is passed in, so that only the bundles that run clients contain it. */
 export type CodeReader = (
   file: FileHandle,
   name: string,
@@ -31,13 +33,15 @@ interface ReadProgram extends Omit<ProgramCode, 'lines'> {
   readonly table: PointTable
 }
 
-/** The tracer knows it by its place in the list. */
+/** A program whose table the tracer has. The tracer knows it by its index in `#programs`. */
 interface WatchedProgram extends ReadProgram {
   readonly id: string
   readonly name: string
 }
 
-/** The nodes of one machine mostly run the same program, and so does each start of a node. */
+/**
+ * This cache is shared, because the nodes of one machine mostly run the same program, and so does each start of a node.
+ */
 const readPrograms = new RecentMap<string, Promise<ReadProgram>>(4)
 const digests = new RecentMap<string, Promise<string>>(MAX_SEEN_PROGRAMS)
 
@@ -76,7 +80,7 @@ export class CodeWatch {
     })
   }
 
-  /** Begins the watch if the node has coverage. A client that cannot be traced starts all the same. */
+  /** Begins the watch if the node has coverage. A client that cannot be traced still starts. */
   async startCoverage(): Promise<void> {
     if (!this.#options.coverage) return
     await this.#start().catch((error: Error) => {
@@ -118,7 +122,7 @@ export class CodeWatch {
     if (programs.length === 0) return { programs, unseen: [why] }
     const names = programs.flatMap(({ files }) => files.map(file => file.package))
     const absent = this.#options.coverage.packages.filter(wanted => !names.some(name => name.startsWith(wanted)))
-    const none = `${programs[0]!.name} has no package ${listed(absent, 3)}; correct \`chaos.coveredPackages\``
+    const none = `${required(programs[0], 'the first program').name} has no package ${listed(absent, 3)}; correct \`chaos.coveredPackages\``
     return { programs, unseen: absent.length > 0 ? [none] : [] }
   }
 
@@ -189,13 +193,13 @@ export class CodeWatch {
         table: pointTableOf({ ...code, lines }, { id, name }),
       }))
     readPrograms.set(id, program)
-    // The helpers of a script must not take the place of the client.
+    // Programs that cannot be read leave the cache, so that the helpers of a script do not evict the client.
     program.catch(() => readPrograms.delete(id))
     return program
   }
 
   async #request(slot: number, name: string, number: number): Promise<void> {
-    const program = this.#programs[number]!
+    const program = required(this.#programs[number], 'program', number)
     for (const address of functionAddresses(program, name))
       await this.#tracer.request('function', slot, number, program.table.addresses.indexOf(address))
   }

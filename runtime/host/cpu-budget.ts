@@ -1,7 +1,9 @@
 // Decides when processes under a CPU limit run: a token bucket of CPU time. Pure.
 import { CPU_TICK_MS } from '../../foundation/process/process-usage.ts'
 
-/** Unused time is saved for so long: the default period of Linux's own limits (cpu.max in cgroup-v2.rst). */
+/**
+ * Unused CPU time is saved up for this long. It is the default period of Linux's own limits (cpu.max in cgroup-v2.rst).
+ */
 const PERIOD_MS = 100
 /** Use that would need a longer stop is forgiven, so that a slow node does not look like a paused one. */
 export const MAX_STOP_MS = 2_000
@@ -9,7 +11,7 @@ export const MAX_STOP_MS = 2_000
 /** Returns the CPU time that is left after `usedMs` of it were used in `elapsedMs`. Below 0 the processes must stop. */
 export function nextBudgetMs(budgetMs: number, milliCores: number, elapsedMs: number, usedMs: number): number {
   const cores = milliCores / 1_000
-  // With one tick more, because the use is reported in whole ticks: that alone must not stop a process.
+  // One tick is added, because use is reported in whole ticks, and that rounding alone must not stop a process.
   const most = cores * PERIOD_MS + CPU_TICK_MS
   return Math.max(-cores * MAX_STOP_MS, Math.min(most, budgetMs + cores * elapsedMs - usedMs))
 }

@@ -1,6 +1,8 @@
 // Decides what a disk has after a power loss. Pure. docs/how-it-works/power-loss.md states the models.
+
 import type { FolderModel } from '../../api/control/host-faults.ts'
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 
 /** A disk writes this many bytes completely or not at all. */
 const SECTOR_BYTES = 512
@@ -9,7 +11,7 @@ const SECTOR_BYTES = 512
 export interface FormerEntry {
   readonly folder: bigint
   readonly name: string
-  /** It is 0 when the name did not exist. */
+  /** The inode to which the name referred, or 0 if the name did not exist. */
   readonly inode: bigint
   readonly mode: number
   readonly owner?: number
@@ -20,7 +22,7 @@ export interface FolderChange {
   readonly kind: 'creation' | 'deletion' | 'rename'
   /** Whether a later sync would have committed the journal of ext4. */
   readonly isCommitted: boolean
-  /** A rename has its target first. */
+  /** The names that the change affects. A rename lists its target first. */
   readonly entries: readonly FormerEntry[]
 }
 
@@ -65,7 +67,10 @@ export const entriesBefore = (lost: readonly FolderChange[]): (FormerEntry & Pic
       lost.flatMap(({ entries, kind }) => entries.map(entry => ({ ...entry, kind }))),
       keyOf,
     ).values(),
-    entries => ({ ...entries[0]!, kind: entries.at(-1)!.kind }),
+    entries => ({
+      ...required(entries[0], 'the first change of a name'),
+      kind: required(entries.at(-1), 'the last change of a name').kind,
+    }),
   )
 
 /**
@@ -74,7 +79,7 @@ export const entriesBefore = (lost: readonly FolderChange[]): (FormerEntry & Pic
  */
 export function chooseTornSize(synced: number, shortest: number, present: number, rng: Rng) {
   const newFrom = shortest < synced && rng() < 0.5 ? shortest : synced
-  // What follows a truncation is on the disk only together with that.
+  // Data that were written after a truncation can be on the disk only if the truncation is too.
   if (newFrom > shortest) return { size: synced, newFrom }
   const end = newFrom + rng() * (present - newFrom)
   const boundary = Math.ceil(end / SECTOR_BYTES) * SECTOR_BYTES

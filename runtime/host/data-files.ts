@@ -24,7 +24,7 @@ export type DataPaths = Pick<SidecarConfig, 'dataPaths' | 'sharedPaths'>
 export const liesIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
 export const fileStatsOf = (path: string) => lstatSync(path, { bigint: true, throwIfNoEntry: false })
 
-/** The client may create its folder only later. */
+/** Resolves the symbolic links in a path that need not exist, because the client may create its folder only later. */
 const withoutLinks = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(withoutLinks(dirname(path)), basename(path))
 
@@ -52,7 +52,10 @@ export function* filesAt(base: string, path = '.', skipped = [WIPE_FILE]): Gener
       yield* filesAt(base, join(path, name), skipped)
 }
 
-/** A volume may have a `lost+found` of root, and a client may make a file read-only. */
+/**
+ * Returns whether this process has that access. A volume may have a `lost+found` of root, and a client may make a file
+ * read-only.
+ */
 export function allowsAccess(path: string, mode: number): boolean {
   try {
     accessSync(path, mode)
@@ -70,5 +73,5 @@ export function copyEntry(from: string, to: string): void {
   else if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from), to)
   else if (stats.isFile() && allowsAccess(from, constants.R_OK)) copyFileSync(from, to)
   else return
-  if (process.getuid!() === 0) lchownSync(to, stats.uid, stats.gid)
+  if (process.getuid?.() === 0) lchownSync(to, stats.uid, stats.gid)
 }

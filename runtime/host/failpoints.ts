@@ -1,18 +1,23 @@
-// Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 121).
+// Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 20).
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import type { FailpointFault, HostFault } from '../../api/control/host-faults.ts'
 import { type CountedCall, diskCalls, failpointText, MAX_HOLD_MS } from '../../api/experiment/failpoints.ts'
 import { lifePhases } from '../../api/observing/life-phases.ts'
+import { required } from '../../foundation/required.ts'
 import type { CodeWatch } from './code-watch.ts'
 import type { NativeTracer } from './native.ts'
 
-/** The sizes in `struct counted` of native/failpoints.c. */
+/** The sizes in `struct counted` of native/faults/failpoints.c. */
 const COUNTED_BYTES = { numbers: 5 * 8, whole: 5 * 8 + 256 }
 
 export interface FailpointListener {
-  /** `where` continues the words "it was held". `threadUntil`: only one thread is held, until that time at most. */
+  /**
+   * Is called when a failpoint holds the client. `where` continues the words "it was held". If only one thread is held,
+   * `threadUntil` is the latest end of the hold.
+   */
   onHold(id: string, where: string, threadUntil?: number): void
   /** The failpoint that has held one thread was removed. */
   onRelease(id: string): void
@@ -26,14 +31,14 @@ interface Armed {
   hasHeld: boolean
 }
 
-/** Another run of the experiment has the same id. */
+/** Compares the ends too, because another run of the experiment uses the same id. */
 const isSame = (a: HostFault, b: HostFault): boolean => a.id === b.id && a.endsAt === b.endsAt
 
 export class Failpoints {
   readonly #tracer: NativeTracer
   readonly #code: CodeWatch | undefined
   readonly #listener: FailpointListener
-  /** By their slots in the tracer. */
+  /** The armed failpoints, by their slots in the tracer. */
   readonly #armed = new Map<number, Armed>()
 
   constructor(tracer: NativeTracer, code: CodeWatch | undefined, listener: FailpointListener) {
@@ -87,7 +92,10 @@ export class Failpoints {
         this.#tracer.request('hold', slot).catch(() => {})
   }
 
-  /** Returns false for a failpoint that the next process must not inherit. Only one that still waits for a start is needed that early. */
+  /**
+   * Returns whether the node's next process must inherit the fault. Of the failpoints, it inherits only those that
+   * still wait for a start or a catch-up.
+   */
   outlastsProcess(fault: HostFault): boolean {
     if (fault.kind !== 'failpoint') return true
     return (fault.during === 'start' || fault.during === 'catch-up') && !this.#find(fault)?.hasHeld
@@ -112,12 +120,14 @@ export function readCountedCalls(dataDir: string): CountedCall[] {
   try {
     const table = readFileSync(join(dataDir, HOST_FOLDER, 'disk-calls'))
     for (let at = 0; at < table.length && table.readDoubleLE(at) > 0; at += COUNTED_BYTES.whole) {
-      const [count, phase, call, visits] = [0, 1, 2, 3].map(index => table.readDoubleLE(at + 8 * index))
+      const numberAt = (index: number): number => table.readDoubleLE(at + 8 * index)
+      const during = required(lifePhases[numberAt(1)], 'the phase', numberAt(1))
+      const call = required(diskCalls[numberAt(2)], 'the disk call', numberAt(2))
       const file = table.toString('utf8', at + COUNTED_BYTES.numbers, table.indexOf(0, at + COUNTED_BYTES.numbers))
-      calls.push({ during: lifePhases[phase!]!, call: diskCalls[call!]!, file, count: count!, visits: visits! })
+      calls.push({ during, call, file, count: numberAt(0), visits: numberAt(3) })
     }
   } catch {
-    // Its writes were never watched.
+    // The file is missing if the node's writes were never watched.
   }
   return calls
 }

@@ -1,4 +1,5 @@
 // Reads the table in which native/faults/folders.c records the unsynced changes of folders, and undoes them.
+
 import {
   chownSync,
   closeSync,
@@ -17,6 +18,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import type { FolderModel } from '../../api/control/host-faults.ts'
+import { required } from '../../foundation/required.ts'
 import type { FolderChange, FormerEntry } from './crash-model.ts'
 import { copyEntry, fileStatsOf, liesIn } from './data-files.ts'
 import { watchFolderOf } from './shadows.ts'
@@ -51,7 +53,7 @@ export function readFolderChanges(dataDir: string, model: FolderModel) {
   const keptInodes = new Map(slots.map(slot => [`kept-${wordOf(slot, 0)}`, wordOf(slot, 4)]))
   const changes = slots.map(
     (slot): FolderChange => ({
-      kind: KINDS[Number(wordOf(slot, 1))]!,
+      kind: required(KINDS[Number(wordOf(slot, 1))], 'the kind of a folder change'),
       isCommitted: wordOf(slot, 0) <= committed,
       entries: [0, ENTRY_BYTES]
         .map(at => parseEntry(slot.subarray(3 * WORD_BYTES + at)))
@@ -64,8 +66,8 @@ export function readFolderChanges(dataDir: string, model: FolderModel) {
 const isFolder = ({ mode }: FormerEntry): boolean => (mode & constants.S_IFMT) === constants.S_IFDIR
 
 /**
- * Gives each name its former meaning, and returns the entries that this changes. `paths` has a path for each inode,
- * relative to `dataDir` or in one of the further `roots`. None has symbolic links.
+ * Makes each name refer to its former inode again, and returns the entries that this changes. `paths` has a path
+ * without symbolic links for each inode, either relative to `dataDir` or in one of the further `roots`.
  */
 export function restoreEntries<Entry extends FormerEntry>(
   dataDir: string,
@@ -80,19 +82,22 @@ export function restoreEntries<Entry extends FormerEntry>(
     return roots.find(root => path && liesIn(path, root)) ?? rootOf(parents.get(inode), depth + 1)
   }
   const parents = new Map(entries.map(({ inode, folder }) => [inode, folder]))
-  // Names may have been swapped, so all that moves waits in a stage first. Each mount needs its own.
+  // Names may have been swapped, so everything that moves goes through a staging folder. Each mount needs its own.
   const stages = new Map<string, string>()
   const stageIn = (root = watchFolderOf(dataDir)) =>
     stages.getOrInsertComputed(root, () => mkdtempSync(join(root, HOST_FOLDER)))
   const staged = (inode: bigint): string => join(stageIn(rootOf(inode)), `${inode}`)
-  const locate = (inode: bigint): string => (paths.has(inode) ? resolve(dataDir, paths.get(inode)!) : staged(inode))
+  function locate(inode: bigint): string {
+    const path = paths.get(inode)
+    return path === undefined ? staged(inode) : resolve(dataDir, path)
+  }
   for (const entry of entries) {
     const { inode, mode } = entry
     if (inode === 0n || fileStatsOf(staged(inode))) continue
     if (isFolder(entry) && !paths.has(inode)) {
       mkdirSync(staged(inode), { mode })
       // The client may have changed from root to another user.
-      if (process.getuid!() === 0) chownSync(staged(inode), entry.owner ?? -1, -1)
+      if (process.getuid?.() === 0) chownSync(staged(inode), entry.owner ?? -1, -1)
     }
     const place = rootOf(inode) && liesIn(locate(inode), dataDir) ? copyEntry : linkSync
     if (!isFolder(entry) && paths.has(inode)) place(locate(inode), staged(inode))

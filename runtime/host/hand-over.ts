@@ -18,13 +18,14 @@ function leave(dataDir: string, leases: readonly HostLease[]): void {
     if (leases.length > 0) writeFileSync(fileIn(dataDir), JSON.stringify(leases))
     else rmSync(fileIn(dataDir), { force: true })
   } catch {
-    // The runner injects them again.
+    // If the file cannot be written, the runner injects the faults again.
   }
 }
 
 /**
- * A process that is killed leaves only its watches for a power loss and its failpoints, which may be needed while the next one starts.
- * The runner may lift other faults while the node is down, and could not end them there.
+ * Stores the faults that survive a kill: the watches for a power loss, and the failpoints, which the next process may
+ * need during its start. Other faults are not stored, because the runner may lift them while the node is down, and
+ * could not reach them here.
  */
 export function leaveWatches(dataDir: string, faults: readonly HostFault[]): void {
   const watches = faults.filter(({ kind }) => kind === 'powerLoss' || kind === 'failpoint')
@@ -40,7 +41,10 @@ export function readLeftLeases(dataDir: string): HostLease[] {
   return (existsSync(file) && leasesSchema.safeParse(tryParseJson(readFileSync(file, 'utf8'))).data) || []
 }
 
-/** Returns the leases that the last process left, and leaves those of `atExit`. */
+/**
+ * Returns the leases that the last process has left. When this process exits, it stores the result of `atExit` for the
+ * next one.
+ */
 export function inheritLeases(
   node: Pick<NodeProcess, 'onExit'>,
   dataDir: string,

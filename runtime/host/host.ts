@@ -1,4 +1,5 @@
-// The host under a node or a client, as faults see it. process-host.ts is that of real processes, and the simulator has another.
+// A *host* is what faults of the clock, the CPU and the disk act on: the machine as one node sees it. process-host.ts
+// implements it for real processes, and the simulator has its own.
 
 import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/control/host-faults.ts'
 import type { ChainTime } from '../../api/control/time-jumps.ts'
@@ -7,7 +8,7 @@ import type { CountedCall } from '../../api/experiment/failpoints.ts'
 export interface HostLease {
   readonly fault: HostFault
   readonly since: number
-  /** The host's totals at that time. */
+  /** The host's counters when the fault began. */
   readonly before: HostCounters
 }
 
@@ -23,7 +24,7 @@ export interface FaultHost {
   hasRunUnwatched?(): boolean
   /** The calls of its client to the disk, as far as its writes were watched. */
   diskCalls?(): CountedCall[]
-  /** Totals, which never fall. */
+  /** Returns the totals, which never decrease. */
   counters(): Promise<HostCounters>
   /** Returns the leases that the node's last process had when it exited, and passes those of `atExit` to the next. */
   handOver?(atExit: () => readonly HostLease[]): Promise<readonly HostLease[]>
@@ -31,18 +32,21 @@ export interface FaultHost {
 
 export const noCounters: HostCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }
 
-/** What several faults amount to. */
+/** The combined effect of several faults. */
 export interface HostState {
   readonly offsetMs: number
-  /** Infinite without a limit. */
+  /** The CPU limit in thousandths of a core, which is infinite if there is none. */
   readonly milliCores: number
   readonly full: boolean
   readonly delayMs: number
-  /** 0..1 */
+  /** The share of the disk calls that fail, from 0 to 1. */
   readonly errors: number
 }
 
-/** Offsets and delays add up, the lowest CPU limit holds, and each fault fails its share of the calls that the others let pass. */
+/**
+ * Combines faults. Offsets and delays add up, and the lowest CPU limit applies. Each fault fails its share of the disk
+ * calls that the others let pass.
+ */
 export function combineFaults(faults: readonly HostFault[]): HostState {
   const state = { offsetMs: 0, milliCores: Number.POSITIVE_INFINITY, full: false, delayMs: 0, errors: 0 }
   for (const fault of faults) {

@@ -1,4 +1,6 @@
-// A wipe of the data paths of a container. Keys and the genesis live there too, so it restores what they had before the first start.
+// Wipes the data paths of a container. Keys and the genesis are stored there too, so a wipe cannot simply delete them.
+// It restores a copy that was made before the node's first start.
+
 import {
   type BigIntStats,
   constants,
@@ -15,6 +17,7 @@ import {
 import { dirname, join } from 'node:path'
 import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
 import { processTree } from '../../foundation/process/process-usage.ts'
+import { required } from '../../foundation/required.ts'
 import {
   allowsAccess,
   copyEntry,
@@ -29,15 +32,18 @@ import { NOT_CLIENT_DATA, readWatch } from './shadows.ts'
 
 type Place = DataPaths & { readonly dataDir: string }
 
-/** The copy delays the first start. Each file counts with at least a ten-thousandth of this. */
+/**
+ * The limit on the copy, which delays the first start. Each file counts as at least a ten-thousandth of it, which also
+ * limits their number.
+ */
 const MAX_COPIED_BYTES = 2 ** 30
 
 const copyOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialData)
-/** This note has the time of the copy, and as its text the reason if there is none. */
+/** The modification time of this file is the time of the copy. If no copy could be made, it contains the reason. */
 const noteOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialNote)
 export const hasInitialData = (place: Place): boolean => fileStatsOf(noteOf(place)) !== undefined
 
-/** Keeps a copy, unless an earlier start has. */
+/** Copies the data paths, unless an earlier start has done so. */
 export function saveInitialData(place: Place): void {
   if (!place.dataPaths || hasInitialData(place)) return
   rmSync(copyOf(place), { recursive: true, force: true })
@@ -49,7 +55,7 @@ export function saveInitialData(place: Place): void {
   writeFileSync(noteOf(place), fits ? '' : 'the node began with more than 1 GiB or 10,000 files; mount some read-only')
 }
 
-/** What has not changed needs no wipe, and may be read-only. */
+/** Returns the files that have changed since the copy. The others need no wipe, and may be read-only. */
 function changedAmong(files: Iterable<[string, BigIntStats]>, place: Place) {
   const savedAt = fileStatsOf(noteOf(place))?.mtimeNs ?? Infinity
   // In a restored testnet all files are newer than the copy, also those that the node cannot have changed.
@@ -61,9 +67,14 @@ function changedAmong(files: Iterable<[string, BigIntStats]>, place: Place) {
 export function restoreInitialData(place: Place, keep: readonly string[]): void {
   if (!hasInitialData(place)) return
   const roots = dataRoots(place)
+  const rootOf = (path: string) =>
+    required(
+      roots.find(root => liesIn(path, root)),
+      'the data path of',
+      path,
+    )
   const isKept = (path: string): boolean =>
-    liesIn(path, place.dataDir) ||
-    keep.some(kept => `${path}/`.includes(`/${kept}/`, roots.find(root => liesIn(path, root))!.lastIndexOf('/')))
+    liesIn(path, place.dataDir) || keep.some(kept => `${path}/`.includes(`/${kept}/`, rootOf(path).lastIndexOf('/')))
   for (const [path, stats] of changedAmong(ownDataFiles(place), place).reverse()) {
     const copy = join(copyOf(place), path)
     if (isKept(path) || (stats.isDirectory() && (fileStatsOf(copy) || readdirSync(path).length > 0))) continue
@@ -86,7 +97,10 @@ function removeUnlessMounted(emptyFolder: string): void {
   }
 }
 
-/** Returns why a wipe would leave the node its chain, with the fix. `pids`: its processes, if it runs. */
+/**
+ * Returns why a wipe would not remove the node's chain, with the fix, or undefined if it would. `pids` are the node's
+ * processes, if it runs.
+ */
 export function whyWipeMisses(place: Place, pids: readonly number[]): string | undefined {
   if (!hasInitialData(place)) return undefined
   const own = [...ownDataFiles(place), ...filesAt('/', place.dataDir)]
@@ -105,7 +119,8 @@ const filesWrittenBy = (pid: number): string[] =>
   globSync(`/proc/${pid}/fd/*`).flatMap(link => {
     try {
       const path = readlinkSync(link)
-      const isWritten = Number(fileStatsOf(link)!.mode) & constants.S_IWUSR && statSync(path).isFile()
+      const isWritten =
+        Number(required(fileStatsOf(link), 'the descriptor', link).mode) & constants.S_IWUSR && statSync(path).isFile()
       return isWritten && !/\/[12]$/.test(link) && !NOT_CLIENT_DATA.test(path) ? path : []
     } catch {
       // It is a socket or a deleted file, or was closed meanwhile.

@@ -1,16 +1,19 @@
-// Holds the faults of a node's machine until they end, and tells what each has done.
+// Keeps the faults of a node's host (host.ts) in force until their leases end, and reports what each has done.
 import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/control/host-faults.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { HttpError } from '../http/errors.ts'
 import type { FaultHost, HostLease } from './host.ts'
 
-/** The most faults in force at one time. As many that have expired keep their counters. */
+/** At most this many faults are in force at one time. The counters of as many expired faults are kept. */
 export const MAX_HOST_FAULTS = 16
-/** As with link rows, a fault that is forgotten ends within a day. */
+/** A lease lasts a day at most, as for link rules, so that a forgotten fault ends. */
 export const MAX_LEASE_MS = 24 * 3_600_000
 
-/** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */
+/**
+ * A renewal may be this late and still continue the fault's counters. A node under a CPU limit may get to handle it
+ * only after the lease has expired.
+ */
 const LATE_RENEWAL_MS = 2_000
 
 export interface HostListener {
@@ -111,7 +114,10 @@ export class HostLeases {
     return this.#leases.all.map(({ held }) => held)
   }
 
-  /** A client may exit for a failed write after the fault has expired, and before the runner has asked for its counters. */
+  /**
+   * Returns the expired disk faults, whose counters are handed over too. A client may exit because of a failed write
+   * after the fault has expired, but before the runner has read them.
+   */
   #expiredOfDisk(): HostLease[] {
     return [...this.#expired.values()].map(({ lease }) => lease).filter(({ fault }) => fault.kind === 'disk')
   }

@@ -27,8 +27,9 @@ import { readFolderChanges, restoreEntries } from './folder-changes.ts'
 import { forgetUnsynced, readWatch, settleWatch, shadowOf, watchFolderOf, writeBack } from './shadows.ts'
 
 /**
- * Returns what was lost; undefined for a power loss of a node whose writes were not watched.
- * @throws the system's error for a file
+ * Applies a power loss or damage to the node's files, and returns what was lost. Returns undefined for a power loss of
+ * a node whose writes were not watched.
+ * @throws The system's error for a file.
  */
 export function applyFileLoss(
   dataDir: string,
@@ -40,7 +41,8 @@ export function applyFileLoss(
   const watch = readWatch(dataDir, now)
   if (!watch) return undefined
   const rng = loss.torn && seededRng(`${dataDir} ${now}`)
-  // A tracer that has gone blind may have been killed before it had deleted all shadows.
+  // A tracer is *blind* if it has lost track of the writes. Nothing is dropped then, because it may have been killed
+  // before it had deleted all its shadows.
   const lost =
     watch.blind === undefined
       ? losePower(realpathSync(dataDir), dataRoots(paths), loss.folders ?? 'ordered', rng)
@@ -93,7 +95,7 @@ function losePower(dataDir: string, roots: string[], model: FolderModel, rng: Rn
 }
 
 function damageFiles(dataDir: string, paths: DataPaths, loss: Extract<FileLoss, { kind: 'damage' }>): LostData {
-  // Otherwise a later power loss would repair the damage.
+  // The unsynced changes are forgotten, because a later power loss would otherwise repair the damage.
   forgetUnsynced(dataDir)
   const lost: LostData = { bytes: 0, files: [] }
   const roots = [dataDir, ...dataRoots(paths)]
@@ -124,7 +126,10 @@ function dropUnsynced(dataDir: string, file: string, stats: BigIntStats, rng: Rn
 
 const mayChange = (file: string): boolean => allowsAccess(file, constants.R_OK | constants.W_OK)
 
-/** Another name of the file may be outside of the testnet's folder, as in a snapshot that was copied with `cp -l`. */
+/**
+ * Files with several hard links are spared. Another link may be outside the testnet's folder, as in a snapshot that was
+ * copied with `cp -l`.
+ */
 const mayDamage = (file: string, { size, nlink }: BigIntStats): boolean => size > 0 && nlink === 1n && mayChange(file)
 
 function damage(file: string, size: number, { how, at }: Extract<FileLoss, { kind: 'damage' }>): number {
@@ -136,7 +141,7 @@ function damage(file: string, size: number, { how, at }: Extract<FileLoss, { kin
     }
     const byte = Buffer.alloc(1)
     readSync(descriptor, byte, 0, 1, offset)
-    return writeSync(descriptor, Buffer.of(~byte[0]!), 0, 1, offset)
+    return writeSync(descriptor, Buffer.of(~byte.readUInt8(0)), 0, 1, offset)
   })
 }
 

@@ -1,4 +1,6 @@
-// This process's end of the native tracer (native/README.md).
+// The client of the *tracer*, the C program that injects disk and clock faults by intercepting system calls
+// (native/README.md).
+
 import { mkdirSync, readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
@@ -14,6 +16,7 @@ import {
   whyNoTracer,
 } from '../../foundation/programs/native-program.ts'
 import { ownNode } from '../../foundation/programs/own-node.ts'
+import { required } from '../../foundation/required.ts'
 import { noCounters } from './host.ts'
 
 /** Reads a variable that is meant for this process only. */
@@ -27,11 +30,14 @@ const missing =
   take(NATIVE_PROBLEM_VARIABLE) ??
   'this fault needs a tracer that the image of the node lacks; use an image that `npm run images` or a release has built'
 
-/** The process that stands for the node in signals: the tracer where it is this process's parent. */
+/** The pid to which signals for the whole node go. It is the tracer's if the tracer is this process's parent. */
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
-/** The same for a command that works with the chain, such as its CLI. It has the chain's time, also after a jump. */
+/**
+ * The variables for a command that works with the chain, such as its CLI. Faults spare it too, but it sees the chain's
+ * time, also after a jump.
+ */
 export const asChainCommand = { TRELLIS_NATIVE_EXEMPT: 'command' }
 
 /** Returns the tracer of an image, which lies beside the bundles. */
@@ -45,7 +51,7 @@ export function restartWithTracer(place: 'above' | 'beside'): void {
   const tracer = descriptor === undefined && imageTracer()
   if (!tracer || 'problem' in tracer) return
   const words = [tracer.program, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)]
-  process.execve!(words[0]!, words, process.env)
+  required(process.execve, 'process.execve')(tracer.program, words, process.env)
 }
 
 const ENDED = 'the tracer for this fault has ended; restart the node'
@@ -90,7 +96,10 @@ export class NativeTracer {
   #isOpen = false
   #problem: Promise<string | undefined> | undefined
 
-  /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. `roots`: further paths with data. */
+  /**
+   * With `isNodeTarget`, faults act on this process too, and not only on those that it starts. `roots` are further
+   * paths with data of the node.
+   */
   constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer, roots: readonly string[] = []) {
     this.#roots = roots
     this.#ask = ask
@@ -137,7 +146,7 @@ export class NativeTracer {
     if (reason !== undefined) throw new Error(reason)
   }
 
-  /** Totals of all processes that had this data folder. */
+  /** Returns the totals of all processes that have used this data folder. */
   counters(): HostCounters {
     try {
       const bytes = readFileSync(join(this.#folder, 'counters'))

@@ -1,4 +1,4 @@
-// The host of a real process: Trellis' own node, or a client beside its sidecar.
+// The `FaultHost` of real processes: of the built-in node, or of a client with its sidecar.
 
 import type { HostFault } from '../../api/control/host-faults.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -26,12 +26,12 @@ export interface ProcessHostOptions {
   readonly node: NodeProcess
   /** Absent when the node has no client. */
   readonly client?: FailpointListener & {
-    /** This process only watches the client, so faults spare it. */
+    /** True if this process is only the client's sidecar, so that faults spare it. */
     readonly isAlone: boolean
     readonly readCode: CodeReader
-    /** Called with the offset that its clock has got; undefined without a clock fault. */
+    /** Is called with the offset of the client's clock, or with undefined when no clock fault is left. */
     readonly onClock: (offsetMs: number | undefined) => void
-    /** Applies the faults on its single processes. */
+    /** Returns what applies the faults on single processes of the client. */
     readonly processFaults?: () => { apply(faults: readonly HostFault[]): void; readonly isDisturbed: boolean }
   }
 }
@@ -42,15 +42,24 @@ export interface ProcessHost
     Pick<Failpoints, 'readLine'> {
   /** Absent when the node has no client. */
   readonly code: Pick<CodeWatch, 'coverage' | 'whyNoFunction'> | undefined
-  /** Begins or continues the watch on writes, or notes that there is none, and begins coverage. No program may run before. */
+  /**
+   * Begins or continues the watch on writes, or notes that there is none, and begins coverage. Call it before any
+   * program of the node runs.
+   */
   startWatch(): Promise<void>
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
-  /** A fault limits the CPU time, holds a thread or acts on one process, so a client that does not answer must not be given up. */
+  /**
+   * Returns whether a fault limits the CPU time, holds a thread or acts on one process. A client that does not answer
+   * must not be given up then.
+   */
   isSlowed(): boolean
 }
 
-/** Our own node skews its clock itself (runtime/clock.ts), so only the host of a client has to apply clock faults. */
+/**
+ * Returns the host of a node. It applies clock faults only to a client, because the built-in node skews its own clock
+ * (runtime/clock.ts).
+ */
 export function processHost({ config, client, node }: ProcessHostOptions): ProcessHost {
   const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer, dataRoots(config))
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
@@ -80,7 +89,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     try {
       if (watches.length > 0 && (await tracer.problem()) === undefined) return await applyToDisk(watches)
     } catch {
-      // The node must start all the same. The runner gets the reason when it requests a watch.
+      // The node must start anyway. The runner gets the reason when it requests a watch.
     }
     standing = []
     forgetWatch(config.dataDir)

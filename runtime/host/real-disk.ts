@@ -1,13 +1,14 @@
-// The disk of a real process, as the native tracer makes it: full, slow or failing, and with a watch on the writes without a sync.
+// Sends the disk faults to the tracer, which makes the disk full, slow or failing, and watches the writes that were not
+// synced.
 import type { HostFault } from '../../api/control/host-faults.ts'
 import { combineFaults } from './host.ts'
 import type { NativeTracer } from './native.ts'
 
-/** Returns the function that puts exactly the disk's faults among those given in force. */
+/** Returns a function that puts the disk faults among its arguments in force, and ends all others. */
 export function realDisk(tracer: NativeTracer): (faults: readonly HostFault[]) => Promise<void> {
   const sent = new Map<string, string>()
   async function keep(verb: string, faults: readonly HostFault[], ...values: number[]): Promise<void> {
-    // The faults that end earlier are removed by another call.
+    // The tracer gets the latest end. A fault that ends earlier is removed by another call.
     const endsAt = Math.max(0, ...faults.map(fault => fault.endsAt))
     const request = endsAt === 0 ? '' : [endsAt, ...values].join(' ')
     if (request === (sent.get(verb) ?? '')) return

@@ -1,4 +1,6 @@
-// Reads the folder in which the tracer keeps what the disk has of each file with unsynced changes. native/faults/shadow.c defines its files.
+// Reads the tracer's *shadows*. While the tracer watches a node's writes, it keeps a shadow of each file with unsynced
+// changes, which records what a real disk would have of that file. native/faults/shadow.c defines the format.
+
 import {
   type BigIntStats,
   closeSync,
@@ -17,6 +19,7 @@ import { join } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import type { LostData } from '../../api/control/host-faults.ts'
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import { chooseTornSize, tearPage } from './crash-model.ts'
 
 const PAGE_BYTES = 4_096
@@ -45,14 +48,17 @@ export function forgetUnsynced(dataDir: string): void {
     for (const name of readdirSync(folder)) if (!LASTING.test(name)) rmSync(join(folder, name), { recursive: true })
 }
 
-/** Removes the watch, whose records become wrong as soon as an untraced process writes, and notes that for good. */
+/**
+ * Removes the watch, whose records become wrong as soon as an untraced process writes. It also notes permanently that
+ * the node has run unwatched.
+ */
 export function forgetWatch(dataDir: string): void {
   if (existsSync(watchFolderOf(dataDir))) rmSync(watchFolderOf(dataDir), { recursive: true })
   try {
     mkdirSync(join(dataDir, HOST_FOLDER), { recursive: true, mode: 0o700 })
     writeFileSync(unwatchedNoteOf(dataDir), '')
   } catch {
-    // The node itself reports a folder that takes no files.
+    // If the folder is not writable, the node itself reports that.
   }
 }
 
@@ -101,7 +107,7 @@ export function shadowOf(dataDir: string, stats: BigIntStats): Shadow | undefine
   const openedAt = index.readDoubleLE(0)
   const size = index.readDoubleLE(8)
   const isMapped = index.readDoubleLE(16) === 1
-  // A younger file has only got the inode of the one with the shadow.
+  // A file that is younger than the shadow has only reused the inode of a deleted one.
   if (size < 0 || birthtimeMs > openedAt) return undefined
   const marks = index.subarray(HEADER_BYTES, HEADER_BYTES + Math.ceil(size / PAGE_BYTES))
   const shortest = Math.min(index.readDoubleLE(24), Number(stats.size))
@@ -129,7 +135,7 @@ export function writeBack(file: number, stats: BigIntStats, shadow: Shadow, rng?
       const position = page * PAGE_BYTES
       if (page >= compared && marks[page] === UNSAVED) continue
       const old = Buffer.alloc(Math.min(PAGE_BYTES, newFrom - position))
-      if (marks[page] === SAVED) readSync(saved!, old, { position })
+      if (marks[page] === SAVED) readSync(required(saved, 'the saved pages'), old, { position })
       const buffer = Buffer.alloc(old.length)
       const present = buffer.subarray(0, readSync(file, buffer, { position }))
       const content = rng && position + old.length <= shortest ? tearPage(old, present, rng) : old
@@ -144,7 +150,7 @@ export function writeBack(file: number, stats: BigIntStats, shadow: Shadow, rng?
   }
 }
 
-/** Pages of zeros do not count, because a client may have allocated them without writing. */
+/** Counts the appended bytes. Pages of zeros do not count, because a client may have allocated them without writing. */
 function countAppended(file: number, from: number, to: number): number {
   const buffer = Buffer.alloc(PAGE_BYTES)
   const zeros = Buffer.alloc(PAGE_BYTES)

@@ -1,5 +1,5 @@
-// A child process of a node that limits its CPU time with SIGSTOP and SIGCONT: a stopped process cannot continue itself. A pause
-// stops it too, so it cannot undo the pause. It ends with the node.
+// Limits the CPU time of a node with SIGSTOP and SIGCONT. It is a separate child process, because a stopped process
+// cannot continue itself. A pause of the node stops it too, so it cannot undo the pause. It ends with the node.
 import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
 import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process/process-usage.ts'
@@ -9,14 +9,17 @@ import type { ThrottleCounters, ThrottleOrder } from './throttle.ts'
 
 /** New descendants are found within this time. Listing them costs more than all else. */
 const LIST_EVERY_MS = 500
-/** A node that limits itself is not stopped for so long at first, so that it can confirm the fault. It pays for that time later. */
+/**
+ * A node that limits itself is not stopped during this first time, so that it can confirm the fault. The time is
+ * charged later.
+ */
 const CONFIRM_MS = 300
 
 const machineCores = availableParallelism()
 let order: ThrottleOrder = { faults: [], standing: null, own: null, programs: [] }
 const counters = { stoppedMs: 0, cpuMs: 0 }
 let descendants = { pids: [] as number[], at: 0 }
-/** The CPU time of the processes together; undefined when they have just been named. */
+/** The CPU time of all limited processes together. It is undefined just after their list has changed. */
 let cpuMs: number | undefined
 let budgetMs = 0
 let stopsFrom = 0
@@ -34,7 +37,7 @@ function measure(now: number): number {
   if (now - descendants.at >= LIST_EVERY_MS || cpuMs === undefined)
     descendants = { pids: processTree(order.programs), at: now }
   let total = order.own === null ? 0 : (readCpuTime(order.own)?.ownMs ?? 0)
-  // One that has ended is forgotten immediately, because another process may get its number.
+  // A process that has ended is forgotten immediately, because another one may get its pid.
   descendants.pids = descendants.pids.filter(pid => {
     const time = readCpuTime(pid)
     if (time) total += time.ownMs + time.childrenMs
@@ -52,7 +55,7 @@ function poll(): void {
   const usedMs = measure(now)
   if (last.isFault) {
     counters.cpuMs += usedMs
-    // A longer wait was a pause.
+    // A wait that took longer than planned was a pause of the node, which does not count.
     if (stopped.size > 0) counters.stoppedMs += Math.min(elapsedMs, last.waitMs)
   }
   const ofFaults = Math.min(
@@ -66,7 +69,7 @@ function poll(): void {
   }
   budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
   if (budgetMs < 0 && now >= stopsFrom) {
-    // At every poll, because the end of a pause continues them.
+    // The signal is sent at every poll, because the end of a pause continues the processes.
     for (const pid of [order.own ?? [], descendants.pids].flat()) if (sendSignal(pid, 'SIGSTOP')) stopped.add(pid)
   } else release()
   const waitMs = nextPollMs(budgetMs, milliCores, machineCores)

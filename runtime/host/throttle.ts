@@ -1,10 +1,12 @@
 // Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is a limit.
+
 import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { HostCounters } from '../../api/control/host-faults.ts'
 import { processTree, readCpuTime } from '../../foundation/process/process-usage.ts'
 import { sendSignal } from '../../foundation/process/signals.ts'
 import { ownNode } from '../../foundation/programs/own-node.ts'
+import { required } from '../../foundation/required.ts'
 import type { NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { exemptFromFaults } from './native.ts'
@@ -12,7 +14,7 @@ import { exemptFromFaults } from './native.ts'
 /** The child reads each order as a line of JSON, and answers with its counters. */
 export interface ThrottleOrder {
   readonly faults: readonly { readonly milliCores: number; readonly endsAt: number }[]
-  /** Thousandths of a core, without an end. The lowest limit holds. */
+  /** The permanent limit in thousandths of a core, or null if there is none. The lowest of all limits applies. */
   readonly standing: number | null
   /** A process that is limited without its descendants. */
   readonly own: number | null
@@ -20,7 +22,7 @@ export interface ThrottleOrder {
   readonly programs: readonly number[]
 }
 
-/** The counters of the times in which the limit of a fault held. */
+/** These counters cover only the times in which the limit came from a fault. */
 export type ThrottleCounters = Pick<HostCounters, 'stoppedMs' | 'cpuMs'>
 
 /** The script beside this file: a bundle in a release, else the source. */
@@ -33,7 +35,7 @@ export const whyNoThrottle = (): string | undefined =>
 
 interface Running {
   readonly child: NodeChild
-  /** The orders that it has not answered. */
+  /** The orders that the child has not answered yet. */
   readonly waiting: PromiseWithResolvers<void>[]
 }
 
@@ -49,7 +51,10 @@ export class Throttle {
     this.setPrograms([])
   }
 
-  /** Resolves when they are in force. @throws Error when the child cannot be started */
+  /**
+   * Resolves when the limits are in force.
+   * @throws Error if the child cannot be started.
+   */
   setFaults(faults: ThrottleOrder['faults']): Promise<void> {
     return this.#set({ faults })
   }
@@ -70,14 +75,14 @@ export class Throttle {
     const { child, waiting } = this.#running
     const answer = Promise.withResolvers<void>()
     waiting.push(answer)
-    child.stdin!.write(`${JSON.stringify(this.#order)}\n`)
+    required(child.stdin, 'the input of the throttle').write(`${JSON.stringify(this.#order)}\n`)
     await answer.promise
     if (this.#hasLimit || waiting.length > 0) return
     this.#running = undefined
     child.kill()
   }
 
-  /** Totals since the start of this process. */
+  /** Returns the totals since the start of this process. */
   async counters(): Promise<ThrottleCounters> {
     if (this.#running) await this.#set({}).catch(() => {})
     return this.#counters
@@ -89,7 +94,7 @@ export class Throttle {
 
   #start(): Running {
     const child = this.#node.spawn([...ownNode(), childScript()], { env: exemptFromFaults, hasInput: true })
-    child.stdin!.on('error', () => {})
+    required(child.stdin, 'the input of the throttle').on('error', () => {})
     child.stderr.on('data', output => this.#node.write(output))
     const running: Running = { child, waiting: [] }
     const before = this.#counters

@@ -1,5 +1,5 @@
-// How a node learns of the jumps of its testnet's time (ADR 19). Its supervisor, which also runs while the node is down, stores them
-// in a file. The node reads that before it starts anything, and again twice a second.
+// Brings the jumps of the testnet's time to a node. The node supervisor stores them in a file, because it also runs
+// while the node is down. The node reads the file before it starts anything, and then twice a second. See ADR 19.
 
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -14,7 +14,7 @@ import {
 } from '../../api/control/time-jumps.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 
-/** The runner announces a jump three times as long before its moment. */
+/** The runner announces a jump three such intervals before it is due. */
 const READ_EVERY_MS = 500
 
 const fileIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.timeJumps)
@@ -51,15 +51,15 @@ export class JumpFollower implements ChainTime {
   onJump = (): void => {}
   readonly #file: string
   readonly #clocks: MovableClocks | undefined
-  /** The jumps whose moment has come add up to this. */
+  /** The sum of the jumps that are due. */
   #dueMs = 0
-  /** The clocks have been given this much of it. */
+  /** The part of `#dueMs` that the clocks have been given. */
   #movedMs = 0
   #timer: NodeJS.Timeout | undefined
   #started: Promise<void> | undefined
   #isStopped = false
 
-  /** Our own node adds the jumps to its clock itself, so it has no `clocks` unless it runs a client. */
+  /** The built-in node adds the jumps to its own clock, so it passes no `clocks` unless it runs a client. */
   constructor(dataDir: string, clocks?: MovableClocks) {
     this.#file = fileIn(dataDir)
     this.#clocks = clocks
@@ -98,7 +98,7 @@ export class JumpFollower implements ChainTime {
     if (this.confirmedMs < aheadMs && (!this.#clocks || (await this.#clocks.haveMoved()))) this.confirmedMs = aheadMs
   }
 
-  /** A later error must not keep a jump that is known from its moment. */
+  /** Throws only at the first reading. Later, an error must not delay a jump that is already known. */
   #read(): TimeJumps {
     try {
       return readJumps(this.#file)

@@ -1,5 +1,5 @@
-// The administration server: link rows, faults of the machine, and peers. It listens on loopback or
-// requires a bearer token.
+// The server on a node's admin port. It takes link rules and faults of the host, and disconnects peers. It either
+// listens on loopback or requires a bearer token.
 
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
@@ -19,7 +19,7 @@ import { HttpError, onlyMethods } from './errors.ts'
 import { onlyQuery, parameter, textQuery } from './input.ts'
 import type { NodeControl } from './view.ts'
 
-/** A row of 10,000 peers takes about 1.5 MiB. */
+/** A link rule of 10,000 peers takes about 1.5 MiB. */
 const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
 
 const MAX_FAULT_BODY_BYTES = 4 * 1024
@@ -56,7 +56,7 @@ const loopback = new BlockList()
 loopback.addSubnet('127.0.0.0', 8, 'ipv4')
 loopback.addAddress('::1', 'ipv6')
 
-/** Only addresses count: what a name resolves to may change. */
+/** Returns whether the host is a loopback address. Names never count, because what they resolve to may change. */
 export function isLoopbackAddress(host: string): boolean {
   const version = isIP(host)
   return version !== 0 && loopback.check(host, version === 6 ? 'ipv6' : 'ipv4')
@@ -176,7 +176,10 @@ function fieldOf({ code }: RowRefused): string {
   return code === 'too-many' || code === 'unsupported' ? 'classes' : 'endsAt'
 }
 
-/** The body, checked by the schema; its id must be that of the path. @throws HttpError */
+/**
+ * Parses the body with the schema, and checks that its id is the one in the path.
+ * @throws HttpError
+ */
 export function bodyOf<T extends { readonly id: string }>(
   schema: z.ZodType<T>,
   what: string,

@@ -7,7 +7,7 @@ import { isIP } from 'node:net'
 import { isSameSecret } from '../../foundation/secrets/same-secret.ts'
 import { HttpError } from './errors.ts'
 
-/** The check of a request; it throws HttpError for one that is not allowed. */
+/** Returns the check of a request, which throws HttpError if the request is not allowed. */
 export const authorizer = (token: string | undefined): ((request: IncomingMessage) => void) =>
   token === undefined ? refuseBrowsers : bearer(given => isSameSecret(given, token))
 
@@ -26,7 +26,7 @@ function refuseBrowsers({ headers }: IncomingMessage): void {
   if (foreign) throw new HttpError('unauthorized', 'requests from web pages are refused; set adminToken')
 }
 
-/** True for an address or localhost, with or without a port, and for no other name. */
+/** Returns true for an IP address or localhost, with or without a port. */
 function namesMachine(host: string): boolean {
   const name = host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
   return name === 'localhost' || isIP(name) !== 0

@@ -1,4 +1,5 @@
-// The node's side of api/observing/compact.ts.
+// The node's side of the compact formats in api/observing/compact.ts, which shorten the statuses and link rules of
+// large testnets.
 
 import type { Request } from 'express'
 import {
@@ -19,7 +20,7 @@ const MAX_KEPT_LISTS = 8
 export const wantsCompact = (request: Request): boolean => request.get(COMPACT_HEADER) !== undefined
 
 export class CompactStatus {
-  /** Holds texts by their digests. */
+  /** The JSON of the recent lists, by their digests. */
   readonly #lists = new RecentMap<string, string>(MAX_KEPT_LISTS)
   readonly #written = new WeakMap<object, { readonly digest: string; readonly text: string }>()
 
@@ -55,7 +56,7 @@ export const countersFor = (request: Request, status: FaultStatus): FaultStatus 
     ? status
     : { ...status, links: status.links.filter(link => link.heldBytes + link.delayedBytes + link.leakedBytes > 0) }
 
-/** Returns the plain row of a packed one, still unchecked, and any other body as it is. @throws HttpError */
+/** Returns the plain link rule of a packed one, still unchecked, and any other body as it is. @throws HttpError */
 export function unpackedRow(body: unknown, known: () => ReadonlyMap<string, string>, maxBytes: number): unknown {
   const { data } = packedRowSchema.safeParse(body)
   if (!data) return body

@@ -16,7 +16,7 @@ const MAX_EVENT_CLIENTS = 64
 /** Comments keep proxies from closing an idle connection, and show the client that the node is alive. */
 const HEARTBEAT_MS = 10_000
 
-/** A record, so that a missing kind does not compile. */
+/** This is a record and not a list, so that a missing kind does not compile. */
 const kindTable: Record<NodeEventKind, true> = {
   head: true,
   block: true,
@@ -43,7 +43,10 @@ const allKinds = Object.keys(kindTable)
 
 export interface EventStreamOptions {
   readonly events: Events
-  /** Milliseconds since the epoch. Part of every event id: the next process numbers its events from 1 again. */
+  /**
+   * When the process started, in milliseconds since the epoch. It is part of every event id, because the next process
+   * numbers its events from 1 again.
+   */
   readonly startedAt: number
   readonly maxClients?: number
   readonly heartbeatMs?: number
@@ -60,9 +63,13 @@ export interface StatusSource {
 }
 
 /**
- * The handler. Query: `kinds` (comma-separated) and `after` (an event id, like the Last-Event-ID header; 0 is all that
- * is kept). Without an id the stream begins with the next event. Events that are no longer kept are announced by
- * an event `gap` with their number. If the query names `alarm`, the standing events of its kinds come first, without an id.
+ * Returns the handler. Its query parameters are:
+ * - `kinds`: the kinds of events, separated by commas. If they include `alarm`, the standing events of those kinds come
+ * first, without an id.
+ * - `after`: an event id, like the header Last-Event-ID, or 0 for all events that are kept. Without it, the stream
+ * begins with the next event.
+ *
+ * If some of the requested events are no longer kept, an event `gap` reports their number.
  */
 export function eventStream(options: EventStreamOptions, source: StatusSource): RequestHandler {
   const { events, startedAt, maxClients = MAX_EVENT_CLIENTS, heartbeatMs = HEARTBEAT_MS } = options
@@ -164,7 +171,7 @@ function kindsOf(text: string | undefined): ReadonlySet<NodeEventKind> | undefin
   return new Set(kinds as NodeEventKind[])
 }
 
-/** Number of the event after which the stream begins. An id of another process's numbering means all that is kept. */
+/** Returns the number of the event after which the stream begins. For the id of an earlier process, that is 0. */
 function startOf(request: Request, startedAt: number, last: number): number {
   const header = request.headers['last-event-id']
   const [field, text] = typeof header === 'string' ? ['Last-Event-ID', header] : ['after', textQuery(request, 'after')]

@@ -14,7 +14,7 @@ import type { NodeChild } from '../node-child.ts'
 import { killMarked } from '../supervisor/daemons.ts'
 import { HttpError } from './errors.ts'
 
-/** An experiment cannot have more steps at one time. */
+/** The limit on concurrent commands. An experiment cannot have more steps at one time. */
 const MAX_COMMANDS = 64
 
 interface ExecPlace {
@@ -41,7 +41,7 @@ export function execRoute(place: ExecPlace): Router {
   })
 }
 
-/** Returns false if the caller has fallen behind. */
+/** Writes one report, and returns false if the caller has fallen behind in reading. */
 const send = (response: Response, report: ExecReport): boolean =>
   response.destroyed || response.write(`${JSON.stringify(report)}\n`)
 

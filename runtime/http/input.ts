@@ -6,14 +6,20 @@ import { HttpError } from './errors.ts'
 
 const hex32 = /^[0-9a-f]{64}$/
 
-/** A path parameter of 64 lowercase hex digits. @throws HttpError */
+/**
+ * Returns a path parameter of 64 lowercase hex digits.
+ * @throws HttpError
+ */
 export function hexParameter(request: Request, name: string): string {
   const value = parameter(request, name)
   if (!hex32.test(value)) throw new HttpError('bad-request', `${name}: expected 64 lowercase hex digits`, name)
   return value
 }
 
-/** A path parameter of at most so many characters. @throws HttpError */
+/**
+ * Returns a path parameter of 1 to `maxChars` characters.
+ * @throws HttpError
+ */
 export function parameter(request: Request, name: string, maxChars = 253): string {
   const value = request.params[name]
   if (typeof value !== 'string' || value.length === 0 || value.length > maxChars) {
@@ -22,7 +28,10 @@ export function parameter(request: Request, name: string, maxChars = 253): strin
   return value
 }
 
-/** A block's hash, or its height as a number. @throws HttpError */
+/**
+ * Returns a path parameter that is a block's hash, or its height as a number.
+ * @throws HttpError
+ */
 export function hashOrHeight(request: Request, name: string, isAnyNotation = false): string | number {
   const value = parameter(request, name, MAX_HASH_CHARS)
   if (/^\d{1,15}$/.test(value)) return Number(value)
@@ -30,7 +39,10 @@ export function hashOrHeight(request: Request, name: string, isAnyNotation = fal
   throw new HttpError('bad-request', `${name}: expected a height or a hash of 64 lowercase hex digits`, name)
 }
 
-/** A whole number of the query string within bounds, or `otherwise` when it is absent. @throws HttpError */
+/**
+ * Returns a query parameter as an integer from `min` to `max`, or `otherwise` if it is absent.
+ * @throws HttpError
+ */
 export function integerQuery(request: Request, name: string, min: number, max: number, otherwise: number): number {
   const value = textQuery(request, name)
   if (value === undefined) return otherwise
@@ -41,7 +53,10 @@ export function integerQuery(request: Request, name: string, min: number, max: n
   return number
 }
 
-/** A query parameter that is given at most once. @throws HttpError */
+/**
+ * Returns a query parameter, or undefined if it is absent.
+ * @throws HttpError if it is given more than once.
+ */
 export function textQuery(request: Request, name: string): string | undefined {
   const value = request.query[name]
   if (value === undefined) return undefined

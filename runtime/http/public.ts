@@ -18,10 +18,13 @@ import { hashOrHeight, hexParameter, integerQuery, onlyQuery, parameter, textQue
 import { routeUpgrades } from './upgrade.ts'
 import type { NodeReader } from './view.ts'
 
-/** Blocks of one answer. */
+/** One answer contains at most this many blocks. */
 export const MAX_BLOCKS = 100
 const DEFAULT_BLOCKS = 20
-/** One transaction as bytes, with room for any the chain may allow; as JSON in hex it takes twice that and a frame. */
+/**
+ * The limit on one transaction in bytes, with room for any that the chain may allow. The JSON form may be twice as
+ * large, because it is in hex.
+ */
 export const MAX_TRANSACTION_BODY_BYTES = 128 * 1024
 
 export interface PublicOptions extends Pick<StatusSource, 'whenRunning'> {
@@ -30,7 +33,7 @@ export interface PublicOptions extends Pick<StatusSource, 'whenRunning'> {
   readonly view: NodeReader
   /** The handler of sync-requests.ts. It is absent for the clients of other projects, whose chains our light node cannot follow. */
   readonly sync?: RequestHandler
-  /** undefined where it cannot be measured. */
+  /** Measures what the node uses of its machine. The result is undefined where that cannot be measured. */
   readonly usage?: (query: MetricsQuery) => Promise<NodeUsage | undefined>
   readonly metrics: { readonly registry: Registry; scrape(): Promise<string> }
   readonly events: EventStreamOptions
@@ -49,7 +52,7 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
 
   /** Serves a path that can only be read. */
   const get = (path: string, handler: RequestHandler) => app.route(path).get(handler).all(onlyMethods('GET', 'HEAD'))
-  /** The same for one that has no query parameters and answers with JSON. */
+  /** Serves a read-only path that has no query parameters and answers with JSON. */
   const getJson = (path: string, answer: (request: Request) => unknown) =>
     get(path, async (request, response) => {
       onlyQuery(request)

@@ -1,16 +1,16 @@
-// What the HTTP servers use of the node. They know nothing else of the chain.
+// The interfaces through which the HTTP servers read and control a node, and the types of their answers.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
 import type { BlockTransfers } from '../../api/workload/batches.ts'
 import type { HostLeases } from '../host/leases.ts'
 
-/** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
+/** A block in the answer of GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
 export interface BlockView {
   readonly hash: string
   readonly height: number
   readonly parents: readonly string[]
-  /** Producer's clock, milliseconds since the epoch. */
+  /** The time by the producer's clock, in milliseconds since the epoch. */
   readonly timestamp: number
   readonly producer: string
   readonly difficulty: number
@@ -70,13 +70,15 @@ export type Submission =
 export interface NodeReader {
   /** True when hashes and ids are in the notation of a client, and not 64 lowercase hex digits. */
   readonly hasOwnNotation?: boolean
-  /** Able to serve: the store is open, the stack listens. */
+  /** Returns whether the node can serve requests: its store is open, and its network stack listens. */
   ready(): boolean
   /** Why the store has failed; undefined while it works. The node opens it again by itself when it can. */
   storeFailure(): string | undefined
   /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
   problem?(): string | undefined
-  /** What keeps its client from being ready, where that may be a mistake but may also pass. */
+  /**
+   * Returns what the client waits for before it is ready. That may be a mistake in its settings, or may resolve itself.
+   */
   waitsFor?(): string | undefined
   /** Brings the status and the events up to date, where they come from polling a client. */
   refresh?(): Promise<void>
@@ -87,10 +89,10 @@ export interface NodeReader {
   /** Finds a block by hash (any known block) or by height (main chain). */
   block(id: string | number): Promise<BlockDetail | undefined>
   equivocations(): Promise<readonly EquivocationView[]>
-  /** undefined when the account never had a balance. */
+  /** Returns undefined if the account never had a balance. */
   account(address: string): Promise<AccountView | undefined>
   transaction(id: string): Promise<TransactionView | undefined>
-  /** Whether a transaction that it does not find is in none of its blocks. */
+  /** Returns true if a transaction that `transaction` does not find is certain to be in none of the node's blocks. */
   hasFullIndex?(): boolean
   /** Returns what a block of the built-in chain executed; undefined when the node does not know all of it. */
   transfers?(hash: string): Promise<BlockTransfers | undefined>
@@ -98,7 +100,9 @@ export interface NodeReader {
   submit(bytes: Uint8Array): Promise<Submission>
 }
 
-/** What the administration server acts on: runtime/links/link-rows.ts for the rows, the faults of its machine, the stack for peers. */
+/**
+ * What the admin server acts on: the link rules (runtime/links/link-rows.ts), the faults of the host, and the peers.
+ */
 export interface NodeControl {
   /** Returns the address for browsers (node/browsers). Absent for the clients of other projects. @throws HttpError */
   readonly listenForBrowsers?: (transport: string) => Promise<string>
@@ -115,6 +119,6 @@ export interface NodeControl {
   /** Holds back the node's share of `spec.load` for this time from now. */
   readonly yieldLoad?: (ms: number) => void
   readonly hostFaults: Pick<HostLeases, 'report' | 'put' | 'end'>
-  /** False when no such peer is connected. */
+  /** Returns false if no such peer is connected. */
   disconnect(peerId: string): Promise<boolean>
 }

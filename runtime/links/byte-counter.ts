@@ -1,5 +1,5 @@
-// Counts the bytes that wait in one direction of a connection, for each link row that holds or delays them. Rows begin,
-// change and end while bytes wait: a row counts each byte once, and none that only another row acts on.
+// Counts the bytes that wait in one direction of a connection, for each link rule that holds or delays them. Rules
+// begin, change and end while bytes wait. Each rule counts a byte only once, and only if the rule itself acts on it.
 import { dropsEverything, isOpen, type Link } from '../../api/control/link.ts'
 
 /** What was done to the bytes of one link, over all its connections. */
@@ -10,10 +10,10 @@ export interface ByteCounts {
 }
 export const noBytes = (): ByteCounts => ({ heldBytes: 0, delayedBytes: 0, leakedBytes: 0 })
 
-/** What a row does to the bytes of a link, and how many it has done it to. */
+/** What a link rule does to the bytes of a link, and how many bytes it has affected. */
 export interface Influence {
   readonly does: CountedBytes | 'nothing'
-  /** The same object as long as the row names the peer. */
+  /** This object stays the same for as long as the rule names the peer. */
   readonly counts: ByteCounts
 }
 type CountedBytes = 'heldBytes' | 'delayedBytes'
@@ -23,12 +23,15 @@ export const actionOf = (link: Link): Influence['does'] =>
 
 export class ByteCounter {
   readonly #totals: ByteCounts
-  /** Bytes that have waited so far, those that wait now included. */
+  /** The number of bytes that have ever waited, including those that wait now. */
   #last = 0
-  /** Up to which byte each row has counted. That is enough: bytes leave in order, and a row acts on all that wait. */
+  /**
+   * The position up to which each rule has counted. One number is enough, because bytes leave in order, and a rule acts
+   * on all that wait.
+   */
   readonly #counted = new WeakMap<ByteCounts, Record<CountedBytes, number>>()
 
-  /** `totals` count each byte once, however many rows act on it. */
+  /** `totals` count each byte once, however many link rules act on it. */
   constructor(totals: ByteCounts) {
     this.#totals = totals
   }
@@ -36,7 +39,7 @@ export class ByteCounter {
   /** Counts `arrived` further bytes; `waiting` is how many wait now, under these influences. */
   count(influences: readonly Influence[], arrived: number, waiting: number): void {
     this.#last += arrived
-    // Held bytes are not delayed as well: their delay begins when no row holds them any more.
+    // Held bytes do not also count as delayed. Their delay begins when no rule holds them any more.
     const counter = influences.some(({ does }) => does === 'heldBytes') ? 'heldBytes' : 'delayedBytes'
     const acting = influences.filter(({ does }) => does === counter)
     if (acting.length === 0) return

@@ -1,5 +1,5 @@
 // A connection below encryption whose bytes pass a shaper in each direction. It sits between a transport's own
-// connection and libp2p's upgrader. While no row names the peer, bytes go straight through.
+// connection and libp2p's upgrader. While no link rule names the peer, bytes go straight through.
 //
 // The end of a connection travels like its bytes: during a drop neither a FIN nor a reset gets through, and a
 // connection that this end closed lingers until the link lets the closing pass.
@@ -12,14 +12,14 @@ import type { LinkRows } from './link-rows.ts'
 import { Shaper } from './shaper.ts'
 import type { LinkDirection, LinkEffect, Remote } from './table.ts'
 
-/** Pieces a rate limit lets through one by one; larger ones are cut so that bytes flow evenly. */
+/** Under a rate limit, data are cut into pieces of at most this size, so that the bytes flow evenly. */
 const MAX_PIECE_BYTES = 16 * 1024
 /**
  * Bytes the transport's connection may hold unread while `in` is full. TCP stops reading instead; a WebSocket cannot,
  * and would close the connection at libp2p's default of 4 MiB.
  */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024
-/** IP and TCP headers of a SYN, with the options of Linux. */
+/** The size of a SYN: its IP and TCP headers, with the options of Linux. */
 const SYN_BYTES = 60
 
 type Bytes = Uint8Array | Uint8ArrayList
@@ -31,7 +31,7 @@ export interface ShapedOptions {
   readonly links: LinkRows
   readonly remote: Remote
   readonly rng: () => number
-  /** This end has closed the connection, and the link holds the closing back. */
+  /** Is called when this end has closed the connection, but the link holds the closing back. */
   readonly onLinger: (connection: ShapedConnection) => void
   /** The connection has ended at both ends. */
   readonly onGone: (connection: ShapedConnection) => void
@@ -77,12 +77,15 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     })
   }
 
-  /** True when a row holds all bytes of a direction, so that a new connection could not be established. */
+  /** True when a link rule holds all bytes of a direction, so that a new connection could not be established. */
   get dropped(): boolean {
     return this.#shapers.in.blocks || this.#shapers.out.blocks
   }
 
-  /** Counts an attempt that waits. The rows that drop count its SYN, as the kernel's do, and may see no other traffic. */
+  /**
+   * Counts a connection attempt that has to wait. The rules that drop count its SYN, as the kernel's would, because
+   * they may see no other traffic.
+   */
   countAttempt(): void {
     for (const direction of ['in', 'out'] as const) {
       const { blocks, heldBytes } = this.#shapers[direction]
@@ -90,12 +93,12 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     }
   }
 
-  /** One-way delay of what this end sends, milliseconds. */
+  /** The one-way delay of what this end sends. */
   get delayMs(): number {
     return this.#shapers.out.link.delayMs ?? 0
   }
 
-  /** Sets the peer id that the handshake proved: rows that name it apply from now on. */
+  /** Sets the peer id that the handshake proved: link rules that name it apply from now on. */
   identify(peerId: string): void {
     if (this.#remote.peerId === peerId) return
     this.#remote = { ...this.#remote, peerId }
@@ -198,7 +201,8 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
   #transmit(bytes: Bytes): boolean {
     if (this.#inner.status !== 'open') return true
     try {
-      // In one piece: TCP makes a system call and a packet for each part of a list, and Noise's length prefix is one.
+      // The bytes are sent in one piece. TCP would make a system call and a packet for each part of a list, and Noise's
+      // length prefix is such a part.
       return this.#inner.send(bytes.subarray())
     } catch (error) {
       this.log('could not send - %s', error instanceof Error ? error.message : String(error))
@@ -294,7 +298,7 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     const shaper = this.#shapers[direction]
     const { link, entries, line } = this.#effects[direction]
     shaper.relink(link, performance.now(), line)
-    // New rows act on bytes that are already waiting too.
+    // New link rules act on bytes that are already waiting too.
     this.#accounts[direction].count(entries, 0, shaper.heldBytes)
     this.#release(direction)
   }

@@ -1,4 +1,5 @@
-// The link rows in force on this node. They end by the node's own clock, without another request.
+// The link rules (`LinkRow`) that a node applies in userspace. Each ends by the node's own clock, without another
+// request.
 import type { LinkClass, LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
@@ -6,11 +7,11 @@ import { type ByteCounts, noBytes } from './byte-counter.ts'
 import { type LinkDirection, type LinkEffect, LinkTable, type Remote, type RowEntry } from './table.ts'
 
 export interface LinkRowsOptions {
-  /** Host this node listens on; peers on the same host are told apart by peer id. */
+  /** The host at which this node listens. Peers on the same host are told apart by their peer ids. */
   readonly ownHost: string
   /** Links that are always in force (standing.ts). */
   readonly standing?: readonly LinkClass[]
-  /** Called when a row is applied, replaced or ended: the node's `faults` event. */
+  /** Called when a link rule is applied, replaced or ended: the node's `faults` event. */
   readonly onRow?: (id: string, change: 'applied' | 'replaced' | 'ended') => void
 }
 
@@ -18,7 +19,7 @@ export class LinkRows {
   readonly #table: LinkTable
   readonly #onRow: NonNullable<LinkRowsOptions['onRow']>
   readonly #listeners = new Set<() => void>()
-  /** Bytes of all connections since the node started, by direction. */
+  /** The byte counts of all connections since the node started, by direction. */
   readonly totals: Readonly<Record<LinkDirection, ByteCounts>> = { in: noBytes(), out: noBytes() }
   readonly #leases = new LeaseKeeper({ undo: (_, id) => this.remove(id), unref: true })
 
@@ -33,7 +34,10 @@ export class LinkRows {
     this.#changed()
   }
 
-  /** Takes a row. @throws RowRefused (see LinkTable.apply) */
+  /**
+   * Applies or replaces a link rule.
+   * @throws RowRefused, as `LinkTable.apply` does.
+   */
   apply(row: LinkRow): 'applied' | 'replaced' {
     const change = this.#table.apply(row, Date.now())
     this.#leases.keep(row.id, undefined, row.endsAt)
@@ -42,7 +46,7 @@ export class LinkRows {
     return change
   }
 
-  /** Ends a row now. Returns its last counters, undefined when no row has that id. */
+  /** Ends a link rule now. Returns its last counters, undefined when no link rule has that id. */
   remove(id: string): FaultStatus | undefined {
     const status = this.#table.remove(id, Date.now())
     if (!status) return undefined
@@ -52,7 +56,7 @@ export class LinkRows {
     return status
   }
 
-  /** Ends every row from the administration port; the standing links stay. Returns the rows' last counters. */
+  /** Ends every link rule from the administration port; the standing links stay. Returns the link rules' last counters. */
   clear(): FaultStatus[] {
     return this.#table.rowIds.flatMap(id => this.remove(id) ?? [])
   }
@@ -69,25 +73,25 @@ export class LinkRows {
     return this.#table.effect(remote, direction)
   }
 
-  /** `listener` is called after any row began, changed or ended. Returns the function that unsubscribes it. */
+  /** `listener` is called after any link rule began, changed or ended. Returns the function that unsubscribes it. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Connections and other listeners; 0 when every connection is closed. */
+  /** The number of connections and other listeners. It is 0 when every connection is closed. */
   get subscribers(): number {
     return this.#listeners.size
   }
 
-  /** Counts delivered bytes. They are leaked when a drop was in force, which must not happen. */
+  /** Notes that bytes were delivered. If a drop was in force, they count as leaked, which must never happen. */
   delivered(entries: readonly RowEntry[], direction: LinkDirection, bytes: number): void {
     const holding = entries.filter(({ does }) => does === 'heldBytes')
     for (const { counts } of holding) counts.leakedBytes += bytes
     if (holding.length > 0) this.totals[direction].leakedBytes += bytes
   }
 
-  /** Stops the timers. Rows in force stay as they are. */
+  /** Stops the timers. Link rules in force stay as they are. */
   stop(): void {
     this.#leases.stop()
     this.#listeners.clear()

@@ -2,23 +2,31 @@
 // link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic clock) and `rng` are
 // arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for its retransmission.
 // Likewise a packet that overtakes others waits at the receiver until they have arrived.
+
 import { dropsEverything, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/control/link.ts'
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 
-/** Queued bytes of one direction from which on the caller must stop reading or accepting. Nothing is ever discarded. */
+/**
+ * With this many bytes queued in one direction, the caller must stop reading or accepting. Nothing is ever discarded.
+ */
 export const MAX_HELD_BYTES = 1024 * 1024
 /** Once full, the shaper has room again when it holds no more than this. */
 export const RESUME_HELD_BYTES = MAX_HELD_BYTES / 2
 /** First retransmission time-out, doubled for each further loss of the same packet. Source: Linux TCP_RTO_MIN. */
 export const RETRANSMISSION_TIMEOUT_MS = 200
-/** Losses of one packet in a row that are modelled; the next try gets through. */
+/** One packet is lost at most this many times, and the next try gets through. */
 const MAX_RETRANSMISSIONS = 6
-/** Payload of one packet on an Ethernet path: how many packets, each of which may be lost, a piece stands for. */
+/**
+ * The payload of one packet on Ethernet. It determines how many packets a piece stands for, each of which may be lost.
+ */
 export const PACKET_BYTES = 1_448
-/** Ethernet, IP and TCP headers of each of them: a rate counts bytes on the wire, as the kernel's does. */
+/** The Ethernet, IP and TCP headers of a packet. A rate counts the bytes on the wire, as the kernel's does. */
 const HEADER_BYTES = 66
 
-/** What a rate limits: the connections between two nodes share it, each way. */
+/**
+ * A *line* models the wire whose rate is limited. All connections between two nodes share one line in each direction.
+ */
 export interface SharedLine {
   /** When it will have sent everything it was given, by the shapers' clock. */
   busyUntil: number
@@ -32,7 +40,10 @@ interface QueueEntry<T> {
   sentAt: number
   /** The earliest time at which it leaves. The pieces ahead of it leave first, however long they take. */
   dueAt: number
-  /** The piece's own draws, kept so that a changed link reschedules it without drawing again. */
+  /**
+   * The random numbers that were drawn for the piece. They are kept, so that a changed link can reschedule it without
+   * drawing again.
+   */
   readonly deviation: number
   /** All its packets skip the delay, which is how netem reorders. */
   readonly overtakes: boolean
@@ -46,7 +57,10 @@ export class Shaper<T extends { readonly byteLength: number }> {
   #line = freeLine()
   #queue: QueueEntry<T>[] = []
   #first = 0
-  /** The first piece that is not given to the line yet. It gets one at a time, so that connections take turns. */
+  /**
+   * The index of the first piece that the line has not got yet. The line gets one piece at a time, so that connections
+   * take turns.
+   */
   #next = 0
   /** When the line has sent the piece before that. */
   #sentAt = Number.NEGATIVE_INFINITY
@@ -109,9 +123,9 @@ export class Shaper<T extends { readonly byteLength: number }> {
   }
 
   /**
-   * Changes the link. Pieces that the line has sent are on their way, and take as long as the new link says; the others
-   * are sent again, and after a drop all of them set out now, in order. `line`: the one that all connections with the
-   * same node use while it has a rate.
+   * Changes the link. Pieces that the line has already sent take as long as the new link says, and the others are sent
+   * again. After a drop, all pieces start now, in order. `line` is the line that all connections with the same node
+   * share while the link has a rate.
    */
   relink(link: Link, now: number, line = freeLine()): void {
     this.#line = line
@@ -125,25 +139,28 @@ export class Shaper<T extends { readonly byteLength: number }> {
     this.#isOpen = isOpen(link)
     this.#blocks = dropsEverything(link)
     let next = this.#first
-    for (; next < this.#next && !dropped && this.#queue[next]!.sentAt <= now; next++) this.#travel(this.#queue[next]!)
+    for (; next < this.#next && !dropped && this.#entryAt(next).sentAt <= now; next++) this.#travel(this.#entryAt(next))
     this.#next = next
     this.#sentAt = now
-    if (dropped) for (; next < this.#queue.length; next++) this.#queue[next]!.arrivedAt = now
+    if (dropped) for (; next < this.#queue.length; next++) this.#entryAt(next).arrivedAt = now
     this.#send(now)
   }
 
-  /** Milliseconds on the caller's clock when `take` has to be called again; null when nothing waits or the link drops. */
+  /**
+   * Returns when `take` must be called again, by the caller's clock. Returns null if nothing waits or the link drops
+   * everything.
+   */
   nextAt(): number | null {
     if (this.empty || this.#blocks) return null
-    const due = this.#first < this.#next ? this.#queue[this.#first]!.dueAt : Number.POSITIVE_INFINITY
+    const due = this.#first < this.#next ? this.#entryAt(this.#first).dueAt : Number.POSITIVE_INFINITY
     return this.#next < this.#queue.length ? Math.min(due, this.#sentAt) : due
   }
 
-  /** The next piece that is due, or undefined. Call until undefined. */
+  /** Removes and returns the next piece that is due. Call it until it returns undefined. */
   take(now: number): T | undefined {
     this.#send(now)
-    if (this.#blocks || this.#first === this.#next || this.#queue[this.#first]!.dueAt > now) return undefined
-    const { item } = this.#queue[this.#first]!
+    if (this.#blocks || this.#first === this.#next || this.#entryAt(this.#first).dueAt > now) return undefined
+    const { item } = this.#entryAt(this.#first)
     this.#first++
     if (this.empty || this.#first > 1_024) {
       this.#queue = this.#queue.slice(this.#first)
@@ -164,11 +181,15 @@ export class Shaper<T extends { readonly byteLength: number }> {
     this.#full = false
   }
 
+  #entryAt(index: number): QueueEntry<T> {
+    return required(this.#queue[index], 'the queued piece', index)
+  }
+
   /** Gives the line the next pieces while it is this connection's turn. */
   #send(now: number): void {
     const { rate } = this.#link
     while (!this.#blocks && this.#next < this.#queue.length && this.#sentAt <= now) {
-      const held = this.#queue[this.#next++]!
+      const held = this.#entryAt(this.#next++)
       if (rate === undefined) held.sentAt = held.arrivedAt
       else {
         const start = Math.max(held.arrivedAt, this.#sentAt, this.#line.busyUntil)
@@ -190,12 +211,12 @@ export class Shaper<T extends { readonly byteLength: number }> {
 
 const packetsOf = (bytes: number): number => Math.max(1, Math.ceil(bytes / PACKET_BYTES))
 
-/** Bytes on the wire for so many bytes of a connection. */
+/** Returns how many bytes these bytes of a connection take on the wire. */
 export const wireBytes = (bytes: number): number => bytes + Math.ceil(bytes / PACKET_BYTES) * HEADER_BYTES
 
 /**
- * Wait for the retransmissions of the unluckiest packet of a piece: the first loss may hit any packet of it, the next
- * only that one.
+ * Returns the wait for the retransmissions of a piece. The first loss may hit any of its packets, and further losses
+ * hit only that packet.
  */
 function retransmissionMs(bytes: number, loss: number, draws: readonly number[]): number {
   if (loss <= 0) return 0

@@ -8,7 +8,7 @@ export interface Self {
   readonly region: string
 }
 
-/** One class for each different link from the node's region; nodes of regions with open links are in none. */
+/** Returns one class for each different link from the node's region. Nodes whose link is not shaped are in no class. */
 export function standingLinks(self: Self, { roster, links }: Roster): LinkClass[] {
   const linkTo = new Map(links.flatMap(({ from, to, link }) => (from === self.region ? [[to, link]] : [])))
   const classes = new Map<string, LinkClass & { readonly peers: LinkPeer[] }>()

@@ -1,5 +1,6 @@
-// The table of link rows: what they do to the traffic with a peer in one direction, and what they have done.
+// The table of link rules: what they do to the traffic with a peer in one direction, and what they have done.
 // It reads no clock: `now` is milliseconds since the epoch.
+
 import {
   composeLinks,
   type Link,
@@ -10,16 +11,17 @@ import {
   whyKernelOnly,
 } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'
+import { required } from '../../foundation/required.ts'
 import { actionOf, type Influence, noBytes } from './byte-counter.ts'
 import { freeLine, type SharedLine } from './shaper.ts'
 
-/** Rows from the administration port that hold at one time. */
+/** At most this many link rules from the admin port are in force at one time. */
 export const MAX_ROWS = 64
-/** Peers and directions named by all rows together. */
+/** All link rules together name at most this many pairs of a peer and a direction. */
 export const MAX_ENTRIES = 50_000
-/** A row must end within a day, in case the client that set it is gone. */
+/** A link rule must end within a day, in case the client that set it is gone. */
 export const MAX_ROW_MS = 24 * 60 * 60 * 1_000
-/** Ended rows whose counters can still be read. */
+/** The counters of this many ended link rules can still be read. */
 export const MAX_ENDED_ROWS = 64
 /** Id under which the links that are always in force are counted. */
 const STANDING_ID = 'standing'
@@ -41,11 +43,11 @@ export class RowRefused extends Error {
   }
 }
 
-/** What one row does, and did, to the traffic with one peer in one direction. */
+/** What one link rule does, and did, to the traffic with one peer in one direction. */
 export interface RowEntry extends Influence {
   readonly peer: string
   readonly direction: LinkDirection
-  /** Empty when unknown: then the peer is recognised by its id alone. */
+  /** The peer's host. If it is unknown, it is empty, and the peer is recognised by its id alone. */
   readonly host: string
   readonly peerId: string
   readonly link: Link
@@ -92,9 +94,9 @@ export class LinkTable {
   }
 
   /**
-   * Takes a row; it replaces one with the same id, and the counters of peers that both name are kept.
-   * @throws RowRefused when it ends in the past, more than MAX_ROW_MS away, does not fit, or wants what a byte stream
-   * cannot do.
+   * Applies a link rule. It replaces a rule with the same id, and keeps the counters of the peers that both name.
+   * @throws RowRefused if it ends in the past or after more than `MAX_ROW_MS`, exceeds a limit, or asks for something
+   * that a byte stream cannot do.
    */
   apply(row: LinkRow, now: number): 'applied' | 'replaced' {
     if (row.id === STANDING_ID) throw new RowRefused('reserved', `row id "${STANDING_ID}" is the configuration's own`)
@@ -128,7 +130,7 @@ export class LinkTable {
     return old ? 'replaced' : 'applied'
   }
 
-  /** Ends a row. Returns its last counters, or undefined when no row has that id. */
+  /** Ends a link rule. Returns its last counters, or undefined when no link rule has that id. */
   remove(id: string, now: number): FaultStatus | undefined {
     const row = this.#rows.get(id)
     if (!row) return undefined
@@ -137,7 +139,7 @@ export class LinkTable {
     return statusOf(row)
   }
 
-  /** What applies to the traffic with `remote` in a direction. */
+  /** Returns what the link rules do to the traffic with `remote` in one direction. */
   effect(remote: Remote, direction: LinkDirection): LinkEffect {
     const host = normalHost(remote.host)
     const byHost = this.#isShared(host) ? undefined : this.#byHost.get(`${direction} ${host}`)
@@ -146,7 +148,9 @@ export class LinkTable {
     // Entries by id come first, so that all connections of an identified peer find the same line.
     const entries = [...new Set([...(byId ?? []), ...(byHost ?? [])])]
     const link = entries.reduce((composed, entry) => composeLinks(composed, entry.link), openLink)
-    return link.rate === undefined ? { link, entries } : { link, entries, line: this.#lineOf(entries[0]!, link) }
+    return link.rate === undefined
+      ? { link, entries }
+      : { link, entries, line: this.#lineOf(required(entries[0], 'the first entry of a link'), link) }
   }
 
   #lineOf({ direction, peerId, host }: RowEntry, link: Link): SharedLine {
@@ -158,13 +162,16 @@ export class LinkTable {
     return line
   }
 
-  /** Rows in force, with `ended` followed by the latest ended ones; the standing links are not among them. */
+  /** Returns the link rules in force, without the standing links. With `ended`, the latest ended rules follow. */
   status(options: { readonly ended?: boolean } = {}): FaultStatus[] {
     const rows = [...this.#rows.values(), ...(options.ended ? this.#ended.toReversed() : [])]
     return rows.map(statusOf)
   }
 
-  /** A row in force, or the last one of that id that ended (its `endsAt` is then the time when it did). */
+  /**
+   * Returns the link rule with this id that is in force, or else the last one that has ended. For that, `endsAt` is its
+   * actual end.
+   */
   find(id: string): FaultStatus | undefined {
     const row = this.#rows.get(id) ?? this.#ended.findLast(ended => ended.id === id)
     return row && statusOf(row)
@@ -211,7 +218,7 @@ export class LinkTable {
   }
 }
 
-/** One spelling of a host: lower case, without the IPv6 form of an IPv4 address. */
+/** Returns the canonical spelling of a host: in lower case, and without the IPv6 form of an IPv4 address. */
 export function normalHost(host: string): string {
   return host.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '')
 }

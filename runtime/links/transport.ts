@@ -1,4 +1,4 @@
-// Applies the node's link rows to every connection of a libp2p transport, dialled or accepted.
+// Applies the node's link rules to every connection of a libp2p transport, dialled or accepted.
 //
 // The transports' own idle time-outs would close a connection that a drop has silenced; give tcp()
 // `inboundSocketInactivityTimeout: 0` and `outboundSocketInactivityTimeout: 0`.
@@ -59,7 +59,7 @@ export function linkTransport(links: LinkRows, rng: () => number = Math.random):
         waiting.delete(connection)
       }
     }
-    // TCP's own handshake costs the dialler a round trip, which the rows do not delay. The delay of the way back
+    // TCP's own handshake costs the dialler a round trip, which the link rules do not delay. The delay of the way back
     // is unknown at this end, and assumed to be the same.
     if (connection.direction === 'outbound' && connection.delayMs > 0)
       await delay(2 * connection.delayMs, undefined, signal && { signal })
@@ -148,7 +148,7 @@ function until(connection: ShapedConnection, links: LinkRows, signal: AbortSigna
 
 const hostProtocols = new Set(['ip4', 'ip6', 'dns', 'dns4', 'dns6', 'dnsaddr'])
 
-/** Host and, when the address carries it, peer id of the other end. */
+/** Returns the host of the other end, and its peer id if the address has one. */
 export function remoteOf(address: Multiaddr): Remote {
   const components = address.getComponents()
   const host = components.find(({ name }) => hostProtocols.has(name))?.value ?? ''

@@ -6,7 +6,10 @@ export interface IpAddress {
   readonly text: string
 }
 
-/** Never in rules: loopback carries probes and administration, and multicast addresses belong to no single node. */
+/**
+ * Rules never name these addresses. Loopback carries probes and administration, and a multicast address belongs to no
+ * single node.
+ */
 const excluded = new BlockList()
 excluded.addSubnet('0.0.0.0', 8, 'ipv4')
 excluded.addSubnet('127.0.0.0', 8, 'ipv4')
@@ -15,7 +18,10 @@ excluded.addAddress('::', 'ipv6')
 excluded.addAddress('::1', 'ipv6')
 excluded.addSubnet('ff00::', 8, 'ipv6')
 
-/** The address in canonical spelling; an IPv4 address mapped into IPv6 as IPv4. Undefined when rules may not name it. */
+/**
+ * Returns the address in its canonical spelling, or undefined if rules may not name it. An IPv4 address that is mapped
+ * into IPv6 becomes IPv4.
+ */
 export function parseAddress(text: string): IpAddress | undefined {
   const version = isIP(text)
   if (version === 0 || text.includes('%')) return undefined

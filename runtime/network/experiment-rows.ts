@@ -1,4 +1,5 @@
-// The rows of all experiments, from which the agent plans the rules and timeouts of the kernel. Pure: times are arguments.
+// The link rules of all experiments in one network namespace, with their leases. `KernelLinks` plans the kernel's rules
+// and timeouts from them. Pure: times are arguments.
 //
 // Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall clock back
 // would otherwise lengthen every lease.
@@ -8,9 +9,9 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import { MAX_ENDED, MAX_EXPERIMENTS, MAX_MEMBERS } from './limits.ts'
 import type { ActiveRow } from './parts.ts'
 
-/** Whose rows these are, and how long they may last. */
+/** Whose link rules these are, and how long they may last. */
 export interface RunClaim {
-  /** Identifies the run, not the experiment's object, so that an ended run cannot continue. */
+  /** The name of the run, and not of the experiment's object, so that a run that has ended cannot continue. */
   readonly experiment: string
   /** Absolute end of the experiment, milliseconds since the epoch. */
   readonly notAfter: number
@@ -20,7 +21,7 @@ export interface RunClaim {
 export interface Now {
   /** Milliseconds since the epoch. */
   readonly wall: number
-  /** Milliseconds since the machine started; restarts of the agent do not affect it. */
+  /** Milliseconds since the machine started. A restart of this process does not affect it. */
   readonly monotonic: number
 }
 
@@ -79,7 +80,7 @@ export class ExperimentRows {
   }
 
   /**
-   * Replaces the experiment's rows. Rows that are in force already continue; rows whose end has passed do nothing.
+   * Replaces the experiment's link rules. Link rules that are in force already continue; link rules whose end has passed do nothing.
    * @throws LeaseRefused; then nothing has changed
    */
   put(claim: RunClaim, { until, rows, startsAt }: LeaseRequest, now: Now): void {
@@ -108,7 +109,7 @@ export class ExperimentRows {
     this.#held.set(experiment, { until: monotonic(until, now), untilWall: until, rows: held })
   }
 
-  /** Extends the lease of the experiment's rows. @throws LeaseRefused, also when it expired, so that the rows must be put again */
+  /** Extends the lease of the experiment's link rules. @throws LeaseRefused, also when it expired, so that the link rules must be put again */
   renew(claim: RunClaim, until: number, now: Now): void {
     this.#check(claim, until, now)
     const held = this.#held.get(claim.experiment)
@@ -127,7 +128,7 @@ export class ExperimentRows {
     dropOldest(this.#ended, MAX_ENDED)
   }
 
-  /** Removes and returns the rows that have ended. */
+  /** Removes and returns the link rules that have ended. */
   expire(at: number): { readonly experiment: string; readonly row: LinkRow }[] {
     const over: { experiment: string; row: LinkRow }[] = []
     for (const [experiment, held] of [...this.#held]) {
@@ -140,19 +141,19 @@ export class ExperimentRows {
     return over
   }
 
-  /** Experiments that have a lease. */
+  /** The number of experiments that have a lease. */
   get size(): number {
     return this.#held.size
   }
 
-  /** Rows in force, in the order of experiments and rows. */
+  /** Returns the link rules in force, in the order of their experiments. */
   active(): ActiveRow[] {
     return [...this.#held].flatMap(([experiment, { until, rows }]) =>
       rows.map(({ row, endsAt, startsAt }) => ({ experiment, row, end: Math.min(endsAt, until), startsAt })),
     )
   }
 
-  /** When the next row ends, of the monotonic clock; infinite when none holds. */
+  /** Returns when the next link rule ends, by the monotonic clock, or Infinity if none is in force. */
   nextEnd(): number {
     const ends = [...this.#held.values()].flatMap(({ until, rows }) => [until, ...rows.map(({ endsAt }) => endsAt)])
     return Math.min(Number.POSITIVE_INFINITY, ...ends)

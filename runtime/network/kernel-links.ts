@@ -1,8 +1,12 @@
-// The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
-// state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
+// `KernelLinks` keeps the link rules of one network namespace in force while their leases last, and removes them
+// afterwards. The net agent, the engine agent and the network process of a local testnet each have one for every node.
+// It makes one change at a time. It writes the state file before it changes the kernel, so that a successor can bring
+// the kernel to the state in the file if this process is killed in between.
+
 import type { Link, LinkRow } from '../../api/control/link.ts'
 import { monotonicNow } from '../../foundation/async/alarm.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
+import { required } from '../../foundation/required.ts'
 import { splitForLine } from './delay-line/delay-line.ts'
 import {
   ExperimentRows,
@@ -15,7 +19,7 @@ import {
 import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
-import { AgentMeters } from './metrics.ts'
+import { KernelLinksMeters } from './metrics.ts'
 import { gateScript } from './nftables/gate.ts'
 import { noCount } from './nftables/table-content.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
@@ -24,9 +28,12 @@ import { missingFor, type Primitive } from './preflight.ts'
 import type { PartReport, Report, RowReport } from './protocol.ts'
 import { loadState, saveState } from './state-file.ts'
 
-/** Queued changes at most. */
+/** At most this many changes wait in the queue. */
 const MAX_WAITING = 64
-/** The kernel removes members within one tick of their end (10 ms at 100 Hz); the agent removes the rest after that. */
+/**
+ * The kernel removes the members of its maps within one tick of their end (10 ms at 100 Hz). The rest of a rule is
+ * removed this long after its end.
+ */
 const SWEEP_AFTER_MS = 20
 const SWEEP_AGAIN_MS = 1_000
 
@@ -43,34 +50,37 @@ export class Unsupported extends Error {
   }
 }
 
-/** The agent has too much to do to accept the request. */
+/** The request was refused, because the kernel links have stopped or a limit is reached. */
 export class Busy extends Error {}
 
-/** Does for the agent's node what netem would, with a delay line. Its methods get all rows in force. */
-export interface AgentDelays {
+/** Does with a delay line what netem would do for one node. Its methods get all link rules in force. */
+export interface NodeDelays {
   /** Adds its devices, before these get their schedulers. */
   prepare?(rows: readonly ActiveRow[]): Promise<void>
-  /** `clock`: milliseconds, monotonic. */
+  /** Puts the delays in force. `clock` returns monotonic milliseconds. */
   apply(rows: readonly ActiveRow[], clock: () => number): Promise<void>
-  /** Returns why it has not done what the row says. */
+  /** Returns why the delays of this link rule were not applied as written, or undefined if they were. */
   failureOf(row: ActiveRow): string | undefined
 }
 
 export interface KernelLinksOptions {
-  /** Longest lease. */
+  /** The longest lease that a request may ask for. */
   readonly maxLeaseMs: number
   /**
-   * The kernel's timeouts end so much later than the leases, so that a small extension needs no `nft`. The agent still
-   * removes a row when its lease ends, so this is only for a namespace that ends with the agent.
+   * The kernel's timeouts end this much later than the leases, so that a small extension needs no call of `nft`. A link
+   * rule is still removed when its lease ends, but only while this process lives. So use it only for a namespace that
+   * ends with this process.
    */
   readonly graceMs?: number
-  /** Absent where the namespace is new and ends with the agent, so that there is nothing to continue. */
+  /**
+   * The file that keeps the leases across restarts. It is absent if the namespace is new and ends with this process.
+   */
   readonly stateFile?: string
-  /** The file of the network namespace in which it acts; that of this process when absent. */
+  /** The file of the network namespace. The default is the namespace of this process. */
   readonly namespace?: string
   /** Returns what the kernel supports. */
   readonly primitives: () => readonly Primitive[]
-  readonly delays?: AgentDelays | undefined
+  readonly delays?: NodeDelays | undefined
   /** Labels of its metrics. */
   readonly labels?: Readonly<Record<string, string>>
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void
@@ -82,11 +92,11 @@ export class KernelLinks {
   readonly #rules: KernelRules
   readonly #ended = new Map<string, { readonly experiment: string; readonly row: RowReport }>()
   #rows: ExperimentRows
-  /** Rows the kernel holds. */
+  /** The link rules that the kernel has. */
   #reported: readonly ActiveRow[] = []
   #numbering: Numbering
   #gateUntil = 0
-  /** The kernel's rules change as a whole, so they have one lease, which ends with the first of their rows. */
+  /** The kernel's rules change as a whole, so they have one lease, which ends with the first of their link rules. */
   readonly #keeper = new LeaseKeeper({
     undo: () => this.#exclusively(() => this.#sync()),
     now: monotonicNow,
@@ -96,7 +106,7 @@ export class KernelLinks {
   #turn: Promise<unknown> = Promise.resolve()
   #waiting = 0
   #stopped = false
-  readonly meters: AgentMeters
+  readonly meters: KernelLinksMeters
 
   private constructor(options: KernelLinksOptions, leases: LeasesState, numbering: Numbering) {
     this.#options = options
@@ -104,21 +114,24 @@ export class KernelLinks {
     this.#rules = new KernelRules(this.#run, options.graceMs)
     this.#rows = new ExperimentRows(options, leases)
     this.#numbering = numbering
-    this.meters = new AgentMeters(
+    this.meters = new KernelLinksMeters(
       () => this.#held(),
       () => this.#exclusively(async () => (await this.#rules.read()).meters),
       options.labels,
     )
   }
 
-  /** Starts an agent that continues the leases of an earlier one. @throws KernelRefused, and errors of reading the file */
+  /**
+   * Starts the kernel links of a namespace, and continues the leases in the state file.
+   * @throws KernelRefused, or the error of reading the file.
+   */
   static async start(options: KernelLinksOptions): Promise<KernelLinks> {
     if (options.stateFile === undefined) return new KernelLinks(options, noLeases, noNumbers)
     const { leases, numbering } = await loadState(options.stateFile)
-    const agent = new KernelLinks(options, leases, numbering)
-    await agent.#rules.takeUp()
-    await agent.#exclusively(() => agent.#sync())
-    return agent
+    const kernelLinks = new KernelLinks(options, leases, numbering)
+    await kernelLinks.#rules.takeUp()
+    await kernelLinks.#exclusively(() => kernelLinks.#sync())
+    return kernelLinks
   }
 
   /** What the kernel supports. */
@@ -126,25 +139,28 @@ export class KernelLinks {
     return this.#options.primitives()
   }
 
-  /** Whether it has no rows and no work. */
+  /** Whether it has no link rules and no work. */
   get isIdle(): boolean {
     return this.#reported.length === 0 && this.#waiting === 0
   }
 
-  /** Stops the agent, and resolves when it runs no more tools. Rows stay in force until their leases end. */
+  /** Stops, and resolves when no more tools run. Link rules stay in force until their leases end. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#keeper.stop()
     await this.#turn
   }
 
-  /** @throws LeaseRefused, Unsupported, Busy, KernelRefused, ForeignScheduler; then nothing has changed */
+  /**
+   * Replaces the link rules of an experiment, and returns its report.
+   * @throws LeaseRefused, Unsupported, Busy, KernelRefused or ForeignScheduler. Nothing has changed then.
+   */
   async put(claim: RunClaim, request: LeaseRequest): Promise<Report> {
     await this.hold(claim, request)
     return await this.report(claim)
   }
 
-  /** Works like `put`, but reads no counters, which takes a process. */
+  /** Works like `put`, but returns no report, because reading the counters starts another process. */
   async hold(claim: RunClaim, request: LeaseRequest): Promise<void> {
     for (const [index, { classes }] of request.rows.entries()) {
       for (const [position, { direction, link }] of classes.entries()) {
@@ -155,13 +171,19 @@ export class KernelLinks {
     await this.#change(claim, leases => leases.put(claim, request, now()))
   }
 
-  /** @throws LeaseRefused, Busy, KernelRefused */
+  /**
+   * Extends the lease of an experiment, and returns its report.
+   * @throws LeaseRefused, Busy or KernelRefused.
+   */
   async renew(claim: RunClaim, until: number): Promise<Report> {
     await this.#change(claim, leases => leases.renew(claim, until, now()))
     return await this.report(claim)
   }
 
-  /** Ends the experiment for good; no error if it has no rows. @throws Busy, KernelRefused; the agent then retries */
+  /**
+   * Ends the experiment permanently, and returns its final report. It is no error if it has no link rules.
+   * @throws Busy or KernelRefused. After KernelRefused, the removal is retried.
+   */
   async end(claim: RunClaim): Promise<Report> {
     return await this.#exclusively(async () => {
       this.#rows.end(claim, now())
@@ -175,7 +197,10 @@ export class KernelLinks {
     })
   }
 
-  /** @throws Busy, KernelRefused */
+  /**
+   * Returns the experiment's link rules with their counters.
+   * @throws Busy or KernelRefused.
+   */
   async report({ experiment }: RunClaim): Promise<Report> {
     return await this.#exclusively(() => this.#report(experiment))
   }
@@ -215,7 +240,7 @@ export class KernelLinks {
     }
     const { delays, stateFile } = this.#options
     if (stateFile) await saveState(stateFile, { leases: this.#rows.state(), numbering: plan.numbering })
-    const over = await this.#over(plan)
+    const over = await this.#finalReports(plan)
     await delays?.prepare?.(this.#rows.active())
     await this.#rules.apply(plan, monotonicNow)
     await delays?.apply(this.#rows.active(), monotonicNow)
@@ -228,7 +253,7 @@ export class KernelLinks {
     else this.#keeper.forget('rules')
   }
 
-  /** Returns the rows in force, without the properties that a delay line applies. */
+  /** Returns the link rules in force, without the properties that a delay line applies. */
   #inKernel(): ActiveRow[] {
     const rows = this.#rows.active()
     if (!this.#options.delays) return rows
@@ -242,8 +267,8 @@ export class KernelLinks {
     this.#keeper.keep('rules', undefined, monotonicNow() + ms)
   }
 
-  /** Final reports of the rows whose rules are about to be removed. */
-  async #over(next: KernelPlan): Promise<{ experiment: string; row: RowReport }[]> {
+  /** Returns the final reports of the link rules that are about to be removed from the kernel. */
+  async #finalReports(next: KernelPlan): Promise<{ experiment: string; row: RowReport }[]> {
     const active = new Set(this.#rows.active().map(({ experiment, row }) => rowKey(experiment, row.id)))
     const gone = this.#reported.filter(({ experiment, row }) => !active.has(rowKey(experiment, row.id)))
     const stays = new Set(next.parts.map(({ key }) => key))
@@ -271,7 +296,7 @@ export class KernelLinks {
         .flatMap(({ row }) => row.parts)
         .reduce((sum, part) => sum + (part.links?.length ?? 0), 0)
     while (this.#ended.size > MAX_ENDED || (this.#ended.size > 1 && links() > MAX_MEMBERS))
-      this.#ended.delete(this.#ended.keys().next().value!)
+      this.#ended.delete(required(this.#ended.keys().next().value, 'the oldest ended link rule'))
   }
 
   async #report(experiment: string): Promise<Report> {

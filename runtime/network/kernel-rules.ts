@@ -1,4 +1,5 @@
-// The agent's rules and schedulers in the kernel: applies plans and reads counters.
+// Writes a `KernelPlan` into the nftables rules and the schedulers of one network namespace, and reads their counters.
+import { required } from '../../foundation/required.ts'
 import { KernelRefused, type RunTool } from './kernel.ts'
 import {
   compileNft,
@@ -20,12 +21,12 @@ export interface LinkCount {
   readonly lost: Count
 }
 export interface PartCounts {
-  /** By the peer's name, or by its address after it has left the part. */
+  /** The counts by the peer's name, or by its address after the peer has left the part. */
   readonly links: ReadonlyMap<string, LinkCount>
   readonly shaped: Count & { readonly overflowed: number }
 }
 
-/** All links of the part together. */
+/** Returns the sum over all links of the part. */
 export const totalOf = ({ links }: Pick<PartCounts, 'links'>, tallied: keyof LinkCount): Count =>
   links.values().reduce((sum, link) => add(sum, link[tallied]), noCount)
 
@@ -38,7 +39,7 @@ export class KernelRules {
   #content: TableContent = emptyTable
   /** The script that declared the table's chains and sets; undefined when unknown. */
   #structure: string | undefined
-  /** Whether devices may have schedulers of the agent. */
+  /** Whether the devices may have schedulers of Trellis. */
   #scheduled = false
 
   /** `graceMs`: as in `KernelLinksOptions`. */
@@ -51,7 +52,7 @@ export class KernelRules {
     return this.#plan
   }
 
-  /** Reads the state that an earlier agent left in the kernel. */
+  /** Reads the state that an earlier process has left in the kernel. */
   async takeUp(): Promise<void> {
     this.#content = await readContent(this.#run)
     this.#structure = undefined
@@ -73,7 +74,7 @@ export class KernelRules {
     this.#scheduled = schedules
   }
 
-  /** The packets that each part acted on so far, by its key. */
+  /** Returns the packets that each part has acted on so far, by the part's key. */
   async counts(): Promise<Map<string, PartCounts>> {
     return (await this.read()).counts
   }
@@ -137,7 +138,7 @@ function byPeer(
   const peers = new Map(addresses.map(({ text, peer }) => [text, peer]))
   const links = new Map<string, LinkCount>()
   for (const [name, count] of counters) {
-    const { tallied, address } = parseCounterName(name)!
+    const { tallied, address } = required(parseCounterName(name), 'the counter', name)
     const peer = peers.get(address) ?? address
     const link = links.get(peer) ?? { met: noCount, lost: noCount }
     links.set(peer, { ...link, [tallied]: add(link[tallied], count) })

@@ -16,7 +16,7 @@ export class KernelRefused extends Error {
   }
 }
 
-/** Characters kept of an error message. */
+/** An error message is cut after this many characters. */
 const MAX_REASON_LENGTH = 500
 
 /** Where the tools are looked for. The PATH of an ordinary user often lacks their folders. */
@@ -40,7 +40,7 @@ export async function readDeviceAddresses(namespace: string) {
   const devices: { ifname: string; mtu: number; addr_info?: { local: string; scope: string }[] }[] = JSON.parse(
     await run(namespace, 'ip', ['-j', 'address'], ''),
   )
-  // The name of a device becomes part of scripts.
+  // Devices with unusual names are skipped, because the names become part of scripts.
   return devices
     .filter(({ ifname }) => /^[\w.-]+$/.test(ifname))
     .flatMap(({ ifname: name, mtu, addr_info = [] }) =>

@@ -1,21 +1,24 @@
-// Maximum sizes of everything that the agent stores or reads.
+// The limits on everything that `KernelLinks` and the net agent store or read.
 
-/** Experiments with rows at one time. A runner may use a separate name for each fault: 4 experiments of 64 faults. */
+/**
+ * The limit on experiments with link rules at one time. A runner may use a separate name for each fault, so this allows
+ * 4 experiments of 64 faults.
+ */
 export const MAX_EXPERIMENTS = 256
-/** Rows of one experiment: one for each of its faults. */
+/** The limit on the link rules of one experiment, which has one for each of its faults. */
 export const MAX_AGENT_ROWS = 64
-/** Peers named by all rows together. */
+/** The limit on the peers that all link rules together name. */
 export const MAX_MEMBERS = 65_536
 /**
- * Classes of the kernel at one time: one for each different link that delays, and one for each node whose link has a rate.
- * Their numbers, twice as many while classes are replaced, stay below INNER_HANDLES (tc-names.ts).
+ * The limit on traffic classes. There is one for each different link that delays, and one for each node whose link has
+ * a rate. Twice as many exist while they are replaced, and their numbers must stay below `INNER_HANDLES` (tc-names.ts).
  */
 export const MAX_CLASSES = 4_096
-/** Ended rows and ended experiments that are kept; the oldest are removed first. */
+/** This many ended link rules and ended experiments are kept. The oldest are removed first. */
 export const MAX_ENDED = 1_024
-/** A row of 10,000 peers takes about 1.5 MiB. */
+/** A link rule of 10,000 peers takes about 1.5 MiB. */
 export const MAX_AGENT_REQUEST_BYTES = 8 * 1024 * 1024
-/** Longest lease, unless configured otherwise. */
+/** The longest lease, unless another limit is configured. */
 export const DEFAULT_MAX_LEASE_MS = 60_000
 /** Largest output of the kernel's tools: the counters of 65,536 members that lose packets take about 18 MiB. */
 export const MAX_OUTPUT_BYTES = 32 * 1024 * 1024

@@ -1,4 +1,5 @@
-// The agent's metrics (api/metrics/agent.ts). /metrics needs no token, so they contain only numbers and the names of nodes.
+// The metrics of the kernel links, which the net agent serves (api/metrics/agent.ts). /metrics needs no token, so they
+// contain only numbers and the names of nodes.
 import { AggregatorRegistry } from 'prom-client'
 import { agentMetrics } from '../../api/metrics/agent.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics/metrics-registry.ts'
@@ -7,19 +8,19 @@ import { type PacketCounter, PacketTotals } from './nftables/tally.ts'
 /** Reading the kernel's counters starts processes: scrapes trigger it at most this often. */
 const READ_EVERY_MS = 1_000
 
-export interface AgentLoad {
+export interface KernelLinksLoad {
   readonly rows: number
   /** When the last lease ends, milliseconds since the epoch; 0 without one. */
   readonly until: number
 }
 
-export class AgentMeters {
+export class KernelLinksMeters {
   readonly #metrics: MetricsRegistry<typeof agentMetrics>
   readonly #totals = new PacketTotals()
 
   /** Every scrape calls `held`, and `read` at most once a second. When `read` fails, the counters keep their values. */
   constructor(
-    held: () => AgentLoad,
+    held: () => KernelLinksLoad,
     read: () => Promise<ReadonlyMap<string, PacketCounter>>,
     labels: Readonly<Record<string, string>> = {},
   ) {
@@ -57,14 +58,14 @@ export class AgentMeters {
     this.#metrics.get('trellis_agent_apply_seconds').observe(ms / 1_000)
   }
 
-  /** `code`: the error code of the answer. */
+  /** Counts a refused request by the error code of its answer. */
   refused(code: string): void {
     this.#metrics.get('trellis_agent_requests_refused_total').inc({ code })
   }
 
-  /** Returns the text for /metrics with the series of all agents, and those that belong to none of them. */
+  /** Returns the text for /metrics, with the series of all pods and those of the whole machine. */
   static async scrape(
-    all: readonly AgentMeters[],
+    all: readonly KernelLinksMeters[],
     others: Pick<MetricsRegistry<typeof agentMetrics>, 'registry'>,
   ): Promise<string> {
     await Promise.all(all.map(meters => meters.#metrics.scrape()))

@@ -1,5 +1,6 @@
-// A row with many peers names its classes by a digest, in the place of the list. `packed` has them as api/observing/compact.ts packs them, and
-// is left out once the agent has it, so that a renewal has no content.
+// Unpacks the link rules that the net agent gets for large testnets. A rule with many peers has a digest in place of
+// its list of classes. The field `packed` contains the list in the format of api/observing/compact.ts. It is left out
+// once the net agent has the list, which keeps renewals small.
 import { z } from 'zod'
 import { namedClassesSchema } from '../../api/observing/compact.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
@@ -13,7 +14,7 @@ const MAX_KEPT = 512
 
 const referenceSchema = z.strictObject({ digest: z.string(), packed: z.string().max(MAX_PACKED_CHARS).optional() })
 export type ClassesReference = z.infer<typeof referenceSchema>
-/** A request with such a row has no other. */
+/** A request with such a link rule has no other. */
 const requestSchema = z.looseObject({ rows: z.tuple([z.looseObject({ classes: referenceSchema })]) })
 
 export class PackedClasses {

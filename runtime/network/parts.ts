@@ -1,18 +1,22 @@
-// Splits rows into parts: one link in one direction of one row, with its addresses. Each part has its own sets and counters in
-// the kernel, so that overlapping rows are counted and end separately.
+// Splits link rules into *parts*. A part is one link in one direction of one rule, with the addresses of its peers.
+// Each part has its own maps and counters in the kernel, so that overlapping rules are counted separately and end
+// separately.
 import { type Link, type LinkRow, linkKey } from '../../api/control/link.ts'
 import { type IpAddress, parseAddress } from './address.ts'
 
-/** A row that is in force until `end`, milliseconds of the monotonic clock. */
+/** A link rule that is in force until `end`, milliseconds of the monotonic clock. */
 export interface ActiveRow {
   readonly experiment: string
   readonly row: LinkRow
   readonly end: number
-  /** Start of drops and losses: a whole second since the epoch, in milliseconds. At once when absent. */
+  /**
+   * When drops and losses start: a whole second, in milliseconds since the epoch. If it is absent, they start
+   * immediately.
+   */
   readonly startsAt?: number | undefined
 }
 
-/** One of a node's addresses: it may have several. With the family `port` it is a TCP port of the agent's own node. */
+/** One address of a peer, which may have several. With the family `port`, it is a TCP port inside the node itself. */
 export interface PeerIpAddress extends Pick<IpAddress, 'text'> {
   readonly family: IpAddress['family'] | 'port'
   readonly peer: string
@@ -30,7 +34,10 @@ export interface Part {
   readonly startsAt?: number | undefined
 }
 
-/** The parts of the rows, in their order. Classes of one row with the same direction and link are one part. */
+/**
+ * Returns the parts of the link rules, in their order. The classes of one rule with the same direction and link form
+ * one part.
+ */
 export function partsOf(rows: readonly ActiveRow[]): Part[] {
   const parts = new Map<string, Part & { addresses: PeerIpAddress[] }>()
   for (const { experiment, row, end, startsAt } of rows) {

@@ -1,5 +1,6 @@
 // The desired state of the kernel, with numbers for all parts. nft-script.ts and tc-commands.ts turn it into commands.
 
+import { required } from '../../foundation/required.ts'
 import { type Steering, steer } from './nftables/steering.ts'
 import { assignNumbers, type Numbers } from './numbers.ts'
 import { type ActiveRow, type Part, partsOf } from './parts.ts'
@@ -17,7 +18,10 @@ export interface KernelPlan {
   readonly numbering: Numbering
 }
 
-/** @param before the numbers in use, so that remaining counters and queues keep theirs */
+/**
+ * Plans the kernel's state for these link rules. `before` has the numbers in use, so that remaining counters and queues
+ * keep theirs.
+ */
 export function planKernel(rows: readonly ActiveRow[], before: Numbering): KernelPlan {
   const parts = partsOf(rows)
   const steering = steer(parts)
@@ -32,8 +36,14 @@ export function planKernel(rows: readonly ActiveRow[], before: Numbering): Kerne
     ),
   }
   return {
-    parts: parts.map(part => ({ ...part, number: numbering.parts.get(part.key)! })),
-    steering: steering.map(entry => ({ ...entry, minor: numbering.shapes.get(entry.key)! })),
+    parts: parts.map(part => ({
+      ...part,
+      number: required(numbering.parts.get(part.key), 'the number of part', part.key),
+    })),
+    steering: steering.map(entry => ({
+      ...entry,
+      minor: required(numbering.shapes.get(entry.key), 'the number of class', entry.key),
+    })),
     loses: parts.some(({ direction, link }) => direction === 'out' && !link.drop && (link.loss ?? 0) > 0),
     numbering,
   }

@@ -1,5 +1,6 @@
-// Finds out which primitives of faults this kernel offers by trying each: nft scripts in check mode, schedulers on a separate
-// pair of devices that are never up. A list of modules would show neither permissions nor built-in features.
+// Finds out which *primitives* this kernel has: the features that network faults need, such as netem. It tries each
+// one, because a list of modules would show neither permissions nor built-in features. nft scripts run in check mode,
+// and schedulers are tried on a separate pair of devices that are never up.
 import { givenProperties, type Link } from '../../api/control/link.ts'
 import { KernelRefused, type RunTool, toolsIn } from './kernel.ts'
 import { needsShaping } from './nftables/steering.ts'
@@ -100,7 +101,7 @@ const own: Record<keyof Link, readonly PrimitiveName[]> = {
   rate: ['tbf'],
 }
 
-/** The primitives that a link in this direction needs. */
+/** Returns the primitives that a link in this direction needs. */
 export function primitivesFor(link: Link, direction: 'in' | 'out'): PrimitiveName[] {
   const { drop, loss = 0 } = link
   const needed = new Set<PrimitiveName>(['timed-sets'])
@@ -112,7 +113,7 @@ export function primitivesFor(link: Link, direction: 'in' | 'out'): PrimitiveNam
   return primitiveNames.filter(name => needed.has(name))
 }
 
-/** The primitives that the link needs and this kernel lacks. */
+/** Returns the primitives that the link needs and this kernel lacks. */
 export function missingFor(link: Link, direction: 'in' | 'out', primitives: readonly Primitive[]): Primitive[] {
   const needed = primitivesFor(link, direction)
   return primitives.filter(({ name, present }) => !present && needed.includes(name))

@@ -1,10 +1,11 @@
-// The agent's HTTP API. Every request needs `authorization: Bearer TOKEN`; operator/agent/admission.ts says whose tokens count.
-// Paths begin with /v1/pods/:name/:uid, and the name of an experiment with the caller's run.
+// The HTTP API of the net agent, the privileged pod on each machine of a cluster.
+// Every request needs `authorization: Bearer TOKEN`, and operator/agent/admission.ts says whose tokens count.
+// Paths begin with /v1/pods/:name/:uid, and the name of an experiment must begin with the caller's run.
 //
-//   PUT    /experiments/:experiment         replaces all rows of the experiment              -> Report
-//   POST   /experiments/:experiment/lease   extends the lease of its rows                    -> Report
-//   GET    /experiments/:experiment         its rows, ended ones too, with their counters    -> Report
-//   DELETE /experiments/:experiment         ends it for good: later rows are refused         -> Report
+//   PUT    /experiments/:experiment         replaces all rules of the experiment             -> Report
+//   POST   /experiments/:experiment/lease   extends the lease of its rules                   -> Report
+//   GET    /experiments/:experiment         its rules, ended ones too, with their counters   -> Report
+//   DELETE /experiments/:experiment         ends it for good: later rules are refused        -> Report
 //   PUT    /gate                            lets the sidecar hold its client's peers (gate.ts)
 //   POST   /signal                          signals the node's container in a selected pod   -> ContainerReport
 //   PUT    /frozen                          extends the lease of a SIGSTOP                   -> whether there was one
@@ -56,11 +57,11 @@ const row = linkRowSchema.superRefine((value, context) => {
 })
 
 export const rowsSchema = z.strictObject({
-  /** When the lease ends unless it is renewed. Each row ends at its own `endsAt` at the latest. */
+  /** When the lease ends unless it is renewed. Each link rule ends at its own `endsAt` at the latest. */
   until: moment,
   /**
-   * New rows do not drop or lose anything before this time, a whole second, so that many agents begin together. Delays and
-   * rates act at once, and so do rows that are in force already. At once when absent.
+   * New link rules drop and lose nothing before this whole second, so that all nodes begin together. Delays and rates
+   * act immediately, and so do rules that are already in force. If it is absent, everything acts immediately.
    */
   startsAt: moment.multipleOf(1_000).optional(),
   rows: z
@@ -73,7 +74,10 @@ export const leaseSchema = z.strictObject({ until: moment })
 export const gateSchema = z.strictObject({ ports: z.array(z.int().min(1).max(65_535)).min(1).max(256) })
 
 export const frozenLeaseSchema = z.strictObject({ leaseMs: z.int().positive() })
-/** `id` is the container's in the status of its pod. SIGSTOP lasts as long as its lease, and any other signal ends it. */
+/**
+ * `id` is the container's id in the status of its pod. SIGSTOP lasts as long as its lease, and any other signal ends
+ * the stop.
+ */
 export const containerOrderSchema = frozenLeaseSchema.extend({
   id: z.string().max(128),
   signal: z.enum(['SIGSTOP', 'SIGKILL', ...stopSignals]),
@@ -81,7 +85,7 @@ export const containerOrderSchema = frozenLeaseSchema.extend({
 export type ContainerOrder = z.infer<typeof containerOrderSchema>
 
 export interface ContainerReport {
-  /** 0 when the container had already ended. */
+  /** The number of the container's processes, which is 0 if it had already ended. */
   readonly processes: number
   /** The mount points in which they had files open for writing. */
   readonly writesTo: readonly string[]
@@ -98,9 +102,9 @@ export interface PodReference {
 }
 
 export interface Report {
-  /** The agent's clock, milliseconds since the epoch, so that clients can compare theirs. */
+  /** The time of the report in milliseconds since the epoch, so that the caller can compare its clock. */
   readonly now: number
-  /** When the lease ends; absent when the experiment has no rows. */
+  /** When the lease ends; absent when the experiment has no link rules. */
   readonly until?: number | undefined
   readonly rows: readonly RowReport[]
 }
@@ -108,26 +112,26 @@ export interface Report {
 export interface RowReport {
   readonly id: string
   readonly endsAt: number
-  /** True when its rules are removed and the counts are final. */
+  /** True when the link rule has been removed from the kernel, and its counts are final. */
   readonly ended: boolean
-  /** In a final report: why the row has not done what it says. */
+  /** In a final report: why the link rule has not done what it says. */
   readonly failure?: string
   readonly parts: readonly PartReport[]
 }
 
-/** Classes of a row with the same direction and link count together. */
+/** Classes of a link rule with the same direction and link count together. */
 export interface PartReport {
   readonly direction: 'in' | 'out'
   readonly link: Link
-  /** Addresses it holds for. */
+  /** The number of addresses to which the part applies. */
   readonly addresses: number
   /**
-   * Packets from or to these addresses that it acted on: all when it blocks everything, otherwise those that remained after
-   * blocking parts and earlier losses.
+   * The packets from or to these addresses that the part has acted on. A part that blocks everything counts all of
+   * them. Any other counts those that blocking parts and earlier losses have left.
    */
   readonly met: Count
   readonly lost: Count
-  /** The same for each peer with traffic; only in the final report of a row, because it is long for a thousand peers. */
+  /** The same for each peer with traffic; only in the final report of a link rule, because it is long for a thousand peers. */
   readonly links?: readonly (LinkCount & { readonly peer: string })[]
   /** Packets that were delayed or limited, and how many of them exceeded the queue. */
   readonly shaped: Count & { readonly overflowed: number }

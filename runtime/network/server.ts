@@ -1,4 +1,4 @@
-// The agent's HTTP server (protocol.ts).
+// The HTTP server of the net agent. protocol.ts describes its API.
 
 import { type Express, json, type RequestHandler, type Response, Router } from 'express'
 import type { z } from 'zod'
@@ -13,7 +13,7 @@ import { LeaseRefused, type RunClaim } from './experiment-rows.ts'
 import { KernelRefused } from './kernel.ts'
 import { Busy, type KernelLinks, Unsupported } from './kernel-links.ts'
 import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
-import { AgentMeters } from './metrics.ts'
+import { KernelLinksMeters } from './metrics.ts'
 import { PackedClasses } from './packed-classes.ts'
 import {
   type ContainerOrder,
@@ -36,13 +36,13 @@ const EXPERIMENT = /^[-a-z0-9._]{1,253}$/
 export interface AgentRequest {
   readonly token: string
   readonly pod: PodReference
-  /** False when it only reads or ends rows. */
+  /** False when it only reads or ends link rules. */
   readonly changes: boolean
 }
 
 export interface AgentAdmitted {
   readonly agent: KernelLinks
-  /** Present for a pod without a supervisor. */
+  /** Sends signals to the node's container. It is present only for a pod without a node supervisor. */
   readonly container?: {
     send(order: ContainerOrder): Promise<ContainerReport>
     renew(leaseMs: number): Promise<boolean>
@@ -56,9 +56,12 @@ export interface AgentAdmitted {
 
 export interface ServerOptions {
   readonly port: number
-  /** Returns the agent of the pod. @throws HttpError */
+  /**
+   * Checks the caller's token, and returns the kernel links of the pod.
+   * @throws HttpError
+   */
   readonly admit: (request: AgentRequest) => Promise<AgentAdmitted>
-  /** Returns all agents, for the metrics. */
+  /** Returns the kernel links of all pods, for the metrics. */
   readonly agents: () => readonly KernelLinks[]
   /** Runs the preflight again. */
   readonly retry: () => Promise<void>
@@ -66,7 +69,10 @@ export interface ServerOptions {
   readonly onDefect: (error: unknown, path: string) => void
 }
 
-/** @throws the system's error: EADDRINUSE, EADDRNOTAVAIL */
+/**
+ * Starts listening.
+ * @throws The system's error, such as EADDRINUSE.
+ */
 export const startServer = (options: ServerOptions): Promise<RunningServer> =>
   listen(agentApp(options), { port: options.port, maxConnections: MAX_CONNECTIONS })
 
@@ -77,7 +83,7 @@ function agentApp(options: ServerOptions): Express {
   app.get('/healthz', (_request, response) => response.json({ status: 'ok', build: BUILD_ID }))
   app.get('/metrics', async (_request, response) => {
     const meters = options.agents().map(({ meters }) => meters)
-    const { type, body } = metricsAnswer(await AgentMeters.scrape(meters, ofMachine))
+    const { type, body } = metricsAnswer(await KernelLinksMeters.scrape(meters, ofMachine))
     response.set('content-type', type).end(body)
   })
   const admit: RequestHandler = async ({ method, headers, params }, response, next) => {

@@ -1,5 +1,5 @@
-// The agent's state across restarts: rows, their ends by the monotonic clock, and their numbers in the kernel. It is void after
-// the machine restarted, like the kernel's rules.
+// Keeps the state of a `KernelLinks` across restarts: the link rules, their ends by the monotonic clock, and their
+// numbers in the kernel. A reboot of the machine makes the file invalid, because the kernel's rules are gone too.
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { linkRowSchema } from '../../api/configs/node-config.ts'
@@ -7,11 +7,11 @@ import { type LeasesState, noLeases } from './experiment-rows.ts'
 import { isRecord } from './json.ts'
 import { type Numbering, noNumbers } from './plan.ts'
 
-export interface AgentState {
+export interface KernelLinksState {
   readonly leases: LeasesState
   readonly numbering: Numbering
 }
-const noState: AgentState = { leases: noLeases, numbering: noNumbers }
+const noState: KernelLinksState = { leases: noLeases, numbering: noNumbers }
 
 const numbers = z.array(z.tuple([z.string(), z.int().positive()])).transform(entries => new Map(entries))
 const held = z.strictObject({
@@ -31,8 +31,11 @@ const fileSchema = z.strictObject({
 /** Identifies the current boot of the machine. */
 const bootId = async (): Promise<string> => (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
 
-/** The state saved since the machine started; empty when there is no valid file. @throws errors of reading the file */
-export async function loadState(path: string): Promise<AgentState> {
+/**
+ * Returns the state that was saved since the machine started, or an empty state if there is no valid file.
+ * @throws The error of reading the file.
+ */
+export async function loadState(path: string): Promise<KernelLinksState> {
   try {
     const file = fileSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
     if (!file.success || file.data.boot !== (await bootId())) return noState
@@ -45,7 +48,7 @@ export async function loadState(path: string): Promise<AgentState> {
 }
 
 /** Replaces the file atomically. */
-export async function saveState(path: string, { leases, numbering }: AgentState): Promise<void> {
+export async function saveState(path: string, { leases, numbering }: KernelLinksState): Promise<void> {
   const { parts, shapes } = numbering
   const content = JSON.stringify({
     boot: await bootId(),

@@ -1,7 +1,7 @@
 // The node's recent events, numbered. GET /v1/events and the log read them; the node never waits for a reader.
 import type { NodeEvent, NodeEventKind } from '../../api/observing/observation.ts'
 
-/** Events kept for readers that come back. At ten a second this is about seven minutes. */
+/** This many events are kept for readers that reconnect. At ten a second, that is about seven minutes. */
 const MAX_KEPT_EVENTS = 4_096
 
 export interface NumberedEvent {
@@ -49,13 +49,13 @@ export class Events {
     for (const listener of [...this.#listeners]) listener(numbered)
   }
 
-  /** The event of a number, undefined when it is no longer kept or has not happened. */
+  /** Returns the event with this number, or undefined if it is no longer kept or has not happened yet. */
   at(number: number): NumberedEvent | undefined {
     if (number < this.oldest || number > this.#last) return undefined
     return this.#ring[(number - 1) % this.#max]
   }
 
-  /** Events after `number` that are still kept, oldest first, only of `kinds` when given. */
+  /** Returns the events after `number` that are still kept, oldest first. `kinds` limits them to those kinds. */
   after(number: number, kinds?: ReadonlySet<NodeEventKind>): NumberedEvent[] {
     const events: NumberedEvent[] = []
     for (let next = Math.max(number + 1, this.oldest); next <= this.#last; next++) {

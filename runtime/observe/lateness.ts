@@ -14,12 +14,12 @@ export class Lateness {
     this.#wait()
   }
 
-  /** Milliseconds by which a timer fired late at worst in the last seconds; one that is overdue now counts too. */
+  /** The worst delay of a timer in the last seconds. A timer that is overdue now counts too. */
   get worstMs(): number {
     return this.worstSince(Number.NEGATIVE_INFINITY)
   }
 
-  /** Returns the same, without the delay before this time. */
+  /** Returns `worstMs` without the part of any delay that lies before this time. */
   worstSince(from: number): number {
     const now = this.#now()
     const ticks = [...this.#recentTicks(), { at: now, lateMs: now - this.#due }]

@@ -1,15 +1,15 @@
-// Structured logs: one JSON line an event, of the form in api/observing/json-log.ts. Values of fields that look like
-// secrets are never written.
+// Structured logs, with one JSON line for each event in the form of api/observing/json-log.ts. The values of fields
+// that look like secrets are never written.
 import { isHeadField, type LogHead, type LogLevel, logLevels } from '../../api/observing/json-log.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 
 export type LogFields = Readonly<Record<string, unknown>>
 
-/** Longest line, in characters without the line break; longer ones lose their fields and say so. */
+/** The longest line, in characters without the line break. A longer one loses its fields, and says so. */
 export const MAX_LINE = 8_192
 /** Longest string of one field; the rest is cut off. */
 const MAX_STRING = 2_048
-/** Elements of an array or fields of an object that are written, and how deep they nest. */
+/** At most this many elements of an array or fields of an object are written, and only to this depth. */
 const MAX_ELEMENTS = 32
 const MAX_DEPTH = 3
 
@@ -33,7 +33,7 @@ export class Log {
     this.#level = logLevels.indexOf(parts.level ?? 'info')
   }
 
-  /** A log that adds `fields` to every line. */
+  /** Returns a log that adds `fields` to every line. */
   child(fields: LogFields, level: LogLevel | undefined = this.#parts.level): Log {
     const all = { ...this.#parts.fields, ...fields }
     return new Log({ ...this.#parts, ...(level && { level }), fields: all })

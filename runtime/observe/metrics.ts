@@ -1,4 +1,4 @@
-// The node's metrics: its catalogue (api/metrics/node.ts), registered, and the lag of its event loop.
+// Registers the metrics of a node (api/metrics/node.ts), and measures the lag of its event loop.
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { Gauge } from 'prom-client'
 import { type NodeMetrics, nodeMetrics } from '../../api/metrics/node.ts'
@@ -9,7 +9,7 @@ export type Metrics = MetricsRegistry<NodeMetrics>
 /** Interval of the histogram's timer, which fires in an idle node too. */
 const LAG_RESOLUTION_MS = 100
 
-/** Metrics of one node; `labels` are on every one. */
+/** Creates the metrics of a node that has its own process. Every series gets the `labels`. */
 export function createMetrics(
   labels: Readonly<Record<string, string>> = {},
   lagResolutionMs = LAG_RESOLUTION_MS,
@@ -19,7 +19,7 @@ export function createMetrics(
   delay.enable()
   const lag = metrics.get('trellis_node_event_loop_lag_seconds')
   metrics.onScrape(() => {
-    // The histogram counts whole intervals of the timer, whose resolution is not lag.
+    // The histogram measures whole intervals of the timer, so the planned interval is subtracted.
     for (const [quantile, percent] of [
       ['0.5', 50],
       ['0.99', 99],
@@ -37,7 +37,10 @@ export function createMetrics(
   }
 }
 
-/** The same for a node whose code shares a process with others. Of the metrics of a process it has only the time of its start. */
+/**
+ * Creates the metrics of a node that shares its process with others. Of the usual process metrics, it has only the
+ * start time.
+ */
 export function createSharedMetrics(labels: Readonly<Record<string, string>>): Metrics {
   const metrics = registerMetrics(nodeMetrics, { labels })
   markStart(metrics)

@@ -1,11 +1,16 @@
 // Turns what happens in the node into events (for people and the chaos runner), log lines and metrics.
+
 import { type PeerPenalty, UNSEEN, type ValidatorReports } from '../../api/observing/observation.ts'
+import { required } from '../../foundation/required.ts'
 import { ClockOffset } from './clock-offset.ts'
 import { Events } from './events.ts'
 import type { Log } from './log.ts'
 import type { Metrics } from './metrics.ts'
 
-/** Distinct reasons in the metrics; further ones, which are texts of the system, are counted as `other`. */
+/**
+ * The metrics have at most this many different reasons of a disconnect. Further ones, which are texts of the system,
+ * count as `other`.
+ */
 const MAX_REASONS = 24
 
 interface BlockId {
@@ -84,7 +89,10 @@ export class Observer {
     this.#log.warn('block rejected', { from, code: outcome.code, reason: outcome.message })
   }
 
-  /** `returned` to the pool and `dropped` count the transactions of the reverted blocks. */
+  /**
+   * Reports a new head, and a reorg if blocks were reverted. `returned` counts their transactions that went back to the
+   * pool, and `dropped` the others.
+   */
   head(
     head: HeadBlock,
     change: { readonly reverted: readonly string[]; readonly ancestor: BlockId; readonly fromHeight?: number },
@@ -103,7 +111,10 @@ export class Observer {
       kind: 'reorg',
       depth,
       ancestor: change.ancestor,
-      from: { hash: change.reverted[0]!, height: change.fromHeight ?? change.ancestor.height + depth },
+      from: {
+        hash: required(change.reverted[0], 'the first reverted block'),
+        height: change.fromHeight ?? change.ancestor.height + depth,
+      },
       to: { hash, height },
       returned,
       dropped,
@@ -163,9 +174,9 @@ export class Observer {
     this.#metrics.get('trellis_node_gossip_messages_total').inc({ topic, verdict })
   }
 
-  /** The part of a reason that may be a label value: without the system's free text, and at most MAX_REASONS of them. */
+  /** Returns the label for a reason: its part before the system's free text, or `other`. */
   #kindOf(reason: string): string {
-    const kind = reason.split(':')[0]!.trim()
+    const kind = required(reason.split(':')[0], 'the kind of reason', reason).trim()
     if (kind.length === 0 || kind.length > 32) return 'other'
     if (!this.#reasons.has(kind) && this.#reasons.size >= MAX_REASONS) return 'other'
     this.#reasons.add(kind)

@@ -1,6 +1,8 @@
 // Reads metrics in the text format of Prometheus.
+
 import { MAX_METRICS, MAX_SELECTOR_CHARS, type MetricsQuery } from '../../api/observing/usage.ts'
 import { requestText } from '../../foundation/net/http-request.ts'
+import { required } from '../../foundation/required.ts'
 
 const scrapeLimits = { withinMs: 1_500, maxBytes: 8 * 1_024 * 1_024 }
 const LABEL = /\b\w+="(?:[^"\\]|\\.)*"/g
@@ -14,7 +16,9 @@ export const scrapeClient = async (url: string | undefined): Promise<string> =>
 
 /** Returns the sum of the series that match each selector. One that matches none is left out, and so is a series with `NaN`. */
 export function selectMetrics(text: string, { selectors, withGauges }: MetricsQuery): Record<string, number> {
-  const gauges = withGauges ? text.matchAll(/^# TYPE ([\w:]+) gauge/gm).map(([, name]) => name!) : []
+  const gauges = withGauges
+    ? text.matchAll(/^# TYPE ([\w:]+) gauge/gm).map(([, name]) => required(name, 'the name of a gauge'))
+    : []
   const wanted = [...new Set([...selectors, ...gauges])].filter(({ length }) => length <= MAX_SELECTOR_CHARS)
   const byName = Map.groupBy(wanted.slice(0, MAX_METRICS), selector => selector.split('{')[0])
   const sums = new Map<string, number>()

@@ -10,7 +10,10 @@ import { selectMetrics } from './read-metrics.ts'
 
 /** A database has some hundred files. Those beyond this number are not counted. */
 const MAX_FILES = 20_000
-/** Other work gets its turn after so many files. The thread pool would take several times the CPU time for each. */
+/**
+ * The loop yields to other work after this many files. It uses synchronous calls, because the thread pool would take
+ * several times the CPU time.
+ */
 const FILES_AT_ONCE = 200
 
 /**
@@ -24,7 +27,8 @@ export function createUsageMeter(
 ): (query: MetricsQuery) => Promise<NodeUsage | undefined> {
   const waits = new CpuWaits()
   return async query => {
-    // These take longest, so they come first: the times are then those of the moment of the answer.
+    // The metrics and the disk take longest, so they come first. The CPU times are then those of the moment of the
+    // answer.
     const scraped = (query.withGauges || query.selectors.length > 0) && (await scrape())
     const metrics = scraped && selectMetrics(scraped, query)
     const diskBytes = await bytesBelow([data].flat())

@@ -1,4 +1,4 @@
-// Builds the command lines with which a supervisor starts the programs of a node.
+// Builds the command lines with which a node supervisor starts the programs of a node.
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// What the supervisor of a pod reads from its container, and leaves there.
+// What the node supervisor in a pod reads from its container, and the files that it leaves there.
 
 import type { ChildProcess } from 'node:child_process'
 import {
@@ -25,7 +25,10 @@ import { isLimitOutOfReach, oomKills, readMemory, wasKilledBelowLimit } from './
 /** A kubelet copies up to 4,096 bytes of this file into the status of the pod. */
 const TERMINATION_LOG = '/dev/termination-log'
 const MEMORY_POLL_MS = 500
-/** A process that has escaped from the node may keep its output open. */
+/**
+ * The output of an ended node is read only for this long, because a process that has escaped from the node may keep it
+ * open.
+ */
 const DRAINS_WITHIN_MS = 1_000
 
 /** Returns the result, or undefined after an error. */
@@ -44,7 +47,10 @@ const writeTerminationLog = (text: string): void =>
     writeFileSync(TERMINATION_LOG, text)
   })
 
-/** After an error the kubelet quotes the end of the log instead. */
+/**
+ * Writes to the termination log. If that is empty after an error, the kubelet quotes the end of the container's log
+ * instead.
+ */
 export const terminationLog = new Log({ write: writeTerminationLog })
 
 /**
@@ -89,10 +95,10 @@ export const finishedTaskFile = (dataDir: string) =>
 /** Remembers the other arguments of a client for the next container too. */
 export const otherCommandFile = (dataDir: string) => valueFile(dataDir, 'other-command', otherCommandSchema)
 
-/** Tells the supervisor that its node waits for DNS, because the node serves no requests before it has started. */
+/** Tells the node supervisor that its node waits for DNS, because the node serves no requests before it has started. */
 export const addressWaitFile = (dataDir: string) => valueFile<AddressWait>(dataDir, 'address-wait', addressWaitSchema)
 
-/** Tells the supervisor of a built-in node how its execution client has ended, also on one machine. */
+/** Tells the node supervisor of a built-in node how its execution client has ended, also on one machine. */
 export const clientReportFile = (dataDir: string) => valueFile(dataDir, 'client-report', clientReportSchema)
 
 function valueFile<T>(dataDir: string, name: string, schema: z.ZodType<T>) {

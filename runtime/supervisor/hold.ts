@@ -1,11 +1,12 @@
-// Holds a node down or frozen until a time. This is the one state machine behind every kill, pause and restart (ADR 3).
-// A site supplies only the four moves: signals, calls to a container engine, the user's commands, or simulated events.
+// A *hold* keeps a node down or frozen until a given time. `NodeHold` is the one state machine behind every kill, pause
+// and restart. A site supplies only the four *moves* (end, start, freeze and thaw), which it makes with signals, calls
+// to a container engine, the user's commands or simulated events. See ADR 3.
 
 import { type ActionOptions, type NodeAction, noProcess, type ProcessAct } from '../../api/control/node-action.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 
 const RETRY_MS = 1_000
-/** A node has only this lease. */
+/** The key of the node's only lease. */
 const HOLD = 'hold'
 
 export type HoldState = 'free' | 'frozen' | 'down'
@@ -19,11 +20,11 @@ export interface MoveTerms extends ActionOptions {
 export interface HoldMoves {
   /** Ends the process if there is one, frozen or not. Only a kill does so without a shutdown. */
   end(action: EndingAction, terms: MoveTerms): Promise<ProcessAct>
-  /** Starts the node, which is not frozen. A free one may have crashed. */
+  /** Starts the node, which is not frozen. If it was `free`, it may have crashed. */
   start(was: HoldState): unknown
   /** Freezes the node, which is not held down. */
   freeze(terms: MoveTerms): Promise<ProcessAct>
-  /** Continues the node, which is not held down. A lost runner may have frozen a free one. */
+  /** Continues the node, which is not held down. Even if it was `free`, a runner that has died may have frozen it. */
   thaw(was: HoldState): unknown
   /** Rejects if the node must be left alone. It comes before `end` and `freeze`. */
   admit?(was: HoldState): Promise<void>
@@ -52,7 +53,10 @@ export class NodeHold {
     })
   }
 
-  /** Makes the action after all earlier ones. A hold begins even if its move fails, because that may still have taken effect. */
+  /**
+   * Performs the action after all earlier ones. A hold begins even if its move fails, because the move may still have
+   * taken effect.
+   */
   act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     return this.#inTurn(() => this.#act(action, { ...options, was: this.#leases.get(HOLD) ?? 'free' }))
   }

@@ -1,9 +1,11 @@
 // A program that a tracer or a keeper starts for us, with the events of a ChildProcess.
+
 import { EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { PassThrough, pipeline } from 'node:stream'
 import { getSystemErrorName } from 'node:util'
+import { required } from '../../foundation/required.ts'
 import type { NodeChild } from '../node-child.ts'
 
 /** Returns the usual name of a signal. */
@@ -27,7 +29,7 @@ export class IndirectChild extends EventEmitter implements NodeChild {
   readonly stdout = new PassThrough()
   readonly stderr = new PassThrough()
   readonly #parts: IndirectChildParts
-  /** Events left before `close`: its end, and the end of each output. */
+  /** The number of events before `close`: the exit, and the end of each of the two outputs. */
   #awaited = 3
 
   constructor(parts: IndirectChildParts) {
@@ -39,7 +41,7 @@ export class IndirectChild extends EventEmitter implements NodeChild {
 
   /** Takes the connection for one of its three descriptors. */
   attach(descriptor: number, socket: Socket, onDefect: (error: Error) => void): void {
-    const stream = [this.stdin!, this.stdout, this.stderr][descriptor]!
+    const stream = required([this.stdin, this.stdout, this.stderr][descriptor], 'the stream of descriptor', descriptor)
     pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], error => {
       socket.destroy()
       // What a reader of the output throws arrives here too.
@@ -75,7 +77,7 @@ export class IndirectChild extends EventEmitter implements NodeChild {
     for (const stream of [this.stdin, this.stdout, this.stderr]) stream?.destroy()
   }
 
-  /** `status`: as wait(2) gives it. */
+  /** Reports the exit. `status` is in the form of wait(2). */
   ended(status: number): void {
     if (this.#hasEnded) return
     const signal = status & 0x7f

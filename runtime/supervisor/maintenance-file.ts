@@ -1,4 +1,4 @@
-// The file in which an order for maintenance outlives the process that has taken it, and in which the next one reports on it.
+// The file that passes an order for maintenance from one process of a node to the next, which writes its report there.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
@@ -16,7 +16,7 @@ type Content = z.infer<typeof contentSchema>
 export class MaintenanceFile {
   readonly #path: string
 
-  /** `dataDir`: the node's folder. */
+  /** `dataDir` is the node's folder. */
   constructor(dataDir: string) {
     this.#path = join(dataDir, HOST_FOLDER, 'maintenance.json')
   }

@@ -1,9 +1,11 @@
-// One life of a node or of one of its programs, from a start to its end, as its supervisor sees it.
+// A *life* is one run of a node or of one of its programs, from a start to its end, as the node supervisor sees it.
+
 import type { ChildProcess } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import type { ClientReport, EndRequest, ProcessExit, stopSignals } from '../../api/observing/node-exit.ts'
 import { freeze, thaw } from '../../foundation/process/freeze.ts'
 import { sendSignal, sendToGroup } from '../../foundation/process/signals.ts'
+import { required } from '../../foundation/required.ts'
 import { clientReportFile } from './container.ts'
 
 export interface LifeEnd {
@@ -27,12 +29,12 @@ export interface NodeLife {
   readonly closed: Promise<unknown>
   /** The signal with which `terminate` asks for a shutdown. Default: SIGTERM. */
   readonly stopSignal?: (typeof stopSignals)[number] | undefined
-  /** Returns the entry for its end. Without this, the supervisor reads that from the node's log. */
+  /** Returns the entry for its end. Without this, the node supervisor reads that from the node's log. */
   describe?(end: LifeEnd, request?: EndRequest): ProcessExit
   /** Begins a shutdown. */
   terminate(): void
   kill(): void
-  /** Stops all threads, and resolves with the number of those that run on. */
+  /** Stops all threads, and resolves with the number of threads that are still running. */
   pause(isWanted: () => boolean): Promise<number>
   resume(): void
 }
@@ -53,7 +55,7 @@ export function childLife(child: ChildProcess, dataDir: string): NodeLife {
   const reported = clientReportFile(dataDir)
   reported.remove()
   // An execution client must not outlive its node.
-  child.once('exit', () => sendSignal(-pid!, 'SIGKILL'))
+  child.once('exit', () => pid !== null && sendSignal(-pid, 'SIGKILL'))
   const ended = endOfChild(child).then(end => ({ ...end, client: reported.read() }))
   return {
     pid,
@@ -62,7 +64,7 @@ export function childLife(child: ChildProcess, dataDir: string): NodeLife {
     closed: pid === null ? ended : new Promise(resolve => child.once('close', resolve)),
     terminate: () => child.kill('SIGTERM'),
     kill: () => pid && sendToGroup(pid, 'SIGKILL'),
-    pause: isWanted => freeze(pid!, isWanted),
+    pause: isWanted => freeze(required(pid, 'the pid of the node'), isWanted),
     resume: () => pid && thaw(pid),
   }
 }

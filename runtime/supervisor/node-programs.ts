@@ -1,15 +1,19 @@
 // The programs of a client, each under a `NodeSupervisor`. This file decides only what depends on several of them:
 // their order, and whether one has ended because a fault took another from it.
+
 import type { HostFault, ProcessFault } from '../../api/control/host-faults.ts'
 import type { ProcessExit } from '../../api/observing/node-exit.ts'
+import { required } from '../../foundation/required.ts'
 import type { NodeProcess } from '../node-process.ts'
 import type { NewEvent } from '../observe/events.ts'
 import { NodeSupervisor } from './node-supervisor.ts'
 import type { ProgramLife } from './program-life.ts'
 
-/** A process may take so long after the end of a fault to give up. */
+/**
+ * If a process exits within this time after a fault on another process has ended, that fault still counts as the cause.
+ */
 const NOTICED_WITHIN_MS = 3_000
-/** Stands for a cut among the names of processes, because it acts on both of its ends. */
+/** The key of a cut in `#backAt`. It is no process's name, because a cut acts on both of its ends. */
 const CUT = ''
 
 export interface ClientEnd extends Partial<ProcessExit> {
@@ -25,7 +29,7 @@ interface NodeProgramsParts {
   /** In the order of their start. */
   readonly names: readonly string[]
   begin(name: string): ProgramLife
-  /** Resolves with true when the next program may start, or `isRunning` has returned false. */
+  /** Resolves with true when the next program may start. It stops waiting when `isRunning` returns false. */
   untilListening(name: string, isRunning: () => boolean): Promise<boolean>
   readonly stopTimeoutMs: number
   /** Gets the events of faults on single processes. */
@@ -39,12 +43,14 @@ type Program = NodeSupervisor<ProgramLife>
 export class NodePrograms {
   readonly #parts: NodeProgramsParts
   readonly #programs = new Map<string, Program>()
-  /** `down` also while they shut down, and after a crash. */
+  /** The state is also `down` while the programs shut down, and after a crash. */
   #state: 'down' | 'starting' | 'up' = 'down'
   #faults: readonly ProcessFault[] = []
   /** The ids of the restarts in force that have been made. */
   #restarted = new Set<string>()
-  /** When the others got each process back; Infinity while they have to do without it. */
+  /**
+   * When each process became available to the others again. It is Infinity while a fault keeps the process from them.
+   */
   readonly #backAt = new Map<string, number>()
   #changing = Promise.resolve()
 
@@ -68,7 +74,7 @@ export class NodePrograms {
     return this.#backAt.values().some(at => Date.now() < at + NOTICED_WITHIN_MS)
   }
 
-  /** Starts one after the other. Resolves once all run, or one cannot. */
+  /** Starts the programs one after the other. Resolves once all run, or one cannot. */
   async start(): Promise<void> {
     this.#state = 'starting'
     for (const [name, program] of this.#programs)
@@ -134,7 +140,10 @@ export class NodePrograms {
     this.#parts.onEnd({ ...exit, wasRunning, others })
   }
 
-  /** Gives each program the action that the faults ask for. While they are not up, the end of `start` does that. */
+  /**
+   * Gives each program the action that the faults ask for. While the programs are starting, this waits for the end of
+   * `start`.
+   */
   #reconcileSoon(): void {
     this.#changing = this.#changing.then(async () => {
       await this.#parts.node.untilRunning?.()
@@ -153,8 +162,8 @@ export class NodePrograms {
     this.#backAt.set(name, Infinity)
     if (kills || restarts.length > 0) {
       await program.act(kills ? 'kill' : 'halt', { graceMs: this.#parts.stopTimeoutMs })
-      const exit = program.exits[0]!
-      // It had ended before, and only its output was still open.
+      const exit = required(program.exits[0], 'the exit of process', name)
+      // The process had already crashed before the fault, and only its output was still open.
       if (!exit.sent) return this.#takeCrash(name, exit, life, true)
       this.#reportExit(name, { ...exit, askedBy: 'experiment' })
       return this.#report(name, kills ? 'killed' : 'stopped')
@@ -166,7 +175,7 @@ export class NodePrograms {
   async #restore(name: string, program: Program): Promise<void> {
     if (this.#on(name, 'kill').length > 0) return
     const { state } = program.status
-    // One that has ended without another waits until none is missing.
+    // A process that has exited because it lost another one restarts only when no process is missing.
     if (state === 'killed' || (state === 'waiting' && this.#faults.every(({ does }) => does === 'restart'))) {
       await this.#launch(name, program)
       if (program.life) this.#report(name, 'started')

@@ -1,5 +1,6 @@
-// Starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has ended. This is the
-// same for built-in nodes, clients, services and their commands, on one machine and in a pod (ADR 23).
+// The *node supervisor* starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has
+// ended. It is the same for built-in nodes, clients, services and their commands. On one machine it runs beside the
+// node, and in a pod or a container it runs in the first process (pod-supervisor.ts). See ADR 23.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,6 +17,7 @@ import { lastWords } from '../../api/observing/json-log.ts'
 import { type EndRequest, type ProcessExit, readExits, USUAL_STOP_TIMEOUT_MS } from '../../api/observing/node-exit.ts'
 import { memoryBytes } from '../../api/values/quantity.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
+import { required } from '../../foundation/required.ts'
 import type { DataPaths } from '../host/data-files.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import { storeJumps } from '../host/time-jumps.ts'
@@ -28,7 +30,10 @@ const MAX_REASON_CHARS = 300
 /** A shell ends with this code when SIGKILL has ended its command. */
 const KILLED_IN_SHELL = 137
 
-/** waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more. */
+/**
+ * A process is `waiting` between a crash and its restart. It is `killed` if it was ended on request and left down, and
+ * `failed` if it is no longer restarted.
+ */
 type SupervisedState = 'stopped' | 'running' | 'waiting' | 'paused' | 'killed' | 'failed'
 
 export interface ProcessStatus {
@@ -63,13 +68,13 @@ export interface ProcessSite<Life = NodeLife> extends DataPaths {
   awaitsPeers?(): boolean
   /** Whether all processes are being ended, so that an end is no crash. */
   isEnding?(): boolean
-  /** Makes sure that a pause ends even without the supervisor. Returns the function that cancels this. */
+  /** Makes sure that a pause ends even without the node supervisor. Returns the function that cancels this. */
   wakeAt?(pid: number, until: number): () => void
 }
 
 /** A program inside a node has no data and no log of its own, and its owner decides what follows a crash. */
 interface ProgramSite<Life> extends Pick<ProcessSite<Life>, 'begin'> {
-  /** Gets an end that nobody asked for. The program then waits for a start. */
+  /** Is called for an exit that was not requested. The program then waits for a start. */
   onCrash(exit: ProcessExit, life: Life, wasRunning: boolean): void
 }
 
@@ -81,11 +86,14 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   readonly #site: Pick<ProcessSite<Life>, 'begin'> & Partial<ProcessSite<Life> & ProgramSite<Life>>
   #state: SupervisedState = 'stopped'
   #reason: string | undefined
-  /** It stays until its output is complete. */
+  /** The present life, which is kept until its output is complete. */
   #life: Life | undefined
-  /** The same life, until it ends. */
+  /** The present life, but only until its process ends. */
   #running: Life | undefined
-  /** The build that runs instead of the node's own until it is restored, and the one that has become its own. */
+  /**
+   * `#otherBuild` runs in place of the node's own build until it is restored. `#keptBuild` has replaced the own build
+   * permanently.
+   */
   #otherBuild: OtherBuild | undefined
   #keptBuild: OtherBuild | undefined
   #exited: Promise<void> = Promise.resolve()
@@ -98,7 +106,10 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     dropOtherBuild: () => this.#dropOtherBuild(),
     extendOtherBuild: until => this.setBuild(this.#otherBuild, until),
   })
-  /** Ends another build, unless an action that is under way replaces it. */
+  /**
+   * Restores the node's own build when the lease of another one expires, unless an action that is under way replaces
+   * that.
+   */
   readonly #leases = new LeaseKeeper({
     undo: () => this.act('restore'),
     inTurn: expire => this.#hold.untilIdle().then(expire),
@@ -106,12 +117,12 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
-  /** The limit of the memory for which the supervisor has killed the process. */
+  /** The limit of the memory for which the node supervisor has killed the process. */
   #exceededLimit: string | undefined
   #oomKillsAtStart = 0
   /** Who has asked the process to end, and the signals that it got. */
   #request: EndRequest | undefined
-  /** True once the supervisor ends, so that a restart which still waits for a shutdown starts nothing. */
+  /** True once the node supervisor ends, so that a restart which still waits for a shutdown starts nothing. */
   #isOver = false
   /** Whether the process should run, so that its end is a crash. */
   #isWanted = false
@@ -136,7 +147,10 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     return this.#running?.pid ?? null
   }
 
-  /** Starts the process unless it is running. An error makes a node `failed`; that of a program is thrown. */
+  /**
+   * Starts the process unless it is running. After an error a node is `failed`, while for a program the error is
+   * thrown.
+   */
   start(): void {
     this.#isWanted = true
     clearTimeout(this.#restartTimer)
@@ -172,7 +186,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     const { dataDir } = this.#site
-    // A jump has its moment, so it must not wait for a shutdown that is under way.
+    // A jump is due at a fixed time, so it must not wait for a shutdown that is under way.
     if (action === 'store-jumps' && dataDir) storeJumps(dataDir, options.jumps)
     if (action === 'store-jumps' || this.#isOver) return noProcess
     return await this.#hold.act(action, options)
@@ -197,7 +211,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     life?.kill()
   }
 
-  /** Starts a node that has ended by itself, and does nothing to another. */
+  /** Starts the node if it has crashed, and otherwise does nothing. */
   #reviveCrashed(): void {
     // Earlier crashes may be due to the fault that has just ended.
     this.#crashes = []
@@ -218,7 +232,10 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     return hasOther
   }
 
-  /** Stops all threads. It does so again for a paused program, which the end of its node's pause has continued. */
+  /**
+   * Stops all threads. It also does so for a program that is already paused, because the end of a pause of the whole
+   * node may have continued it.
+   */
   async #freeze(until: number | undefined): Promise<ProcessAct> {
     const life = this.#life
     const pid = this.#state === 'paused' ? null : this.pid
@@ -228,7 +245,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     if (this.pid === null) return { pid }
     if (until !== undefined) this.#cancelWake = this.#site.wakeAt?.(this.pid, until)
     const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
-    return { pid, runningThreads: (await life!.pause(isPaused)) || undefined }
+    return { pid, runningThreads: (await required(life, 'the life of a running process').pause(isPaused)) || undefined }
   }
 
   #thaw(): void {
@@ -238,7 +255,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     this.#set('running')
   }
 
-  /** A kill at the end of a shutdown fails the run, so our own node gets as long as a client does. */
+  /** The time for a shutdown. A kill at its end fails the run, so the built-in node gets as long as a client does. */
   get #graceMs(): number {
     return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
   }
@@ -256,12 +273,17 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     // The time of another build counts from the end of the shutdown.
     if (build) this.setBuild(build, until && until + (Date.now() - began))
     if (wipe) this.#wipe()
-    return { pid, ...(loss && { lost: applyFileLoss(this.#site.dataDir!, loss, Date.now(), this.#site) }) }
+    return {
+      pid,
+      ...(loss && {
+        lost: applyFileLoss(required(this.#site.dataDir, 'the data folder of the node'), loss, Date.now(), this.#site),
+      }),
+    }
   }
 
   /** Marks the data folder. The node itself deletes its chain when it starts, because only it knows its files. */
   #wipe(): void {
-    writeFileSync(join(this.#site.dataDir!, WIPE_FILE), '')
+    writeFileSync(join(required(this.#site.dataDir, 'the data folder of the node'), WIPE_FILE), '')
   }
 
   /** Cancels all that would start or continue the process. */
@@ -311,7 +333,10 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     await life.closed.then(this.reportEnd)
   }
 
-  /** Returns the end of a node that was killed for memory. Only the supervisor knows its limit, so a kill by the kernel is for the machine's. */
+  /**
+   * Returns the exit of a node that was killed for memory, or undefined. The kernel does not know the node's own limit,
+   * so a kill by the kernel means that the machine was short of memory.
+   */
   #explainByMemory(exits: readonly ProcessExit[], at: number): ProcessExit | undefined {
     if (this.#exceededLimit) return memoryExit(at, { ownLimit: this.#exceededLimit })
     const isKilled = exits.some(({ sent, signal, code }) => !sent && (signal === 'SIGKILL' || code === KILLED_IN_SHELL))
@@ -331,7 +356,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     if (!hasCrashed || !this.#isWanted) return
     if (this.#site.onCrash) {
       this.#set('waiting')
-      this.#site.onCrash(this.exits[0]!, life, failure === undefined)
+      this.#site.onCrash(required(this.exits[0], 'the exit of the program'), life, failure === undefined)
       return
     }
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined

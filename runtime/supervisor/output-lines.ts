@@ -1,5 +1,7 @@
 // Splits one output of a client's process into lines, and writes each to the node's log with the time of its arrival.
+
 import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/observing/log-line.ts'
+import { required } from '../../foundation/required.ts'
 
 /** An unfinished line is logged after this time, because its end may never come. The rest follows as another line. */
 const UNFINISHED_MS = 250
@@ -25,7 +27,7 @@ export class OutputLines {
 
   take(output: string): void {
     const pieces = output.split('\n')
-    const rest = pieces.pop()!
+    const rest = required(pieces.pop(), 'the last piece of the output')
     const ended = pieces.map(piece => {
       const line = this.#append(piece)
       this.#open = { text: '', logged: 0, cut: 0 }

@@ -1,6 +1,7 @@
-// The supervisor in the first process of a node's container (pod-main.ts, or clients/sidecar/main.ts). It runs
-// the node, so that neither a fault nor a crash ends the container, and serves the requests of api/cluster/pod-supervisor.ts.
-// Exit codes: 0 after SIGTERM, 1 when the node has failed for good, 3 when the supervisor cannot run, and those of api/control/out-of-memory.ts.
+// Runs a node supervisor as the first process of a pod or a container (pod-main.ts, or clients/sidecar/main.ts). So
+// neither a fault nor a crash of the node ends the container. It serves the requests of api/cluster/pod-supervisor.ts.
+// The exit code is 0 after SIGTERM, 1 if the node has failed permanently, and 3 if the node supervisor cannot run.
+// api/control/out-of-memory.ts has the codes for a lack of memory.
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { dirname, join } from 'node:path'
@@ -22,6 +23,7 @@ import type { NodeAction, ProcessAct } from '../../api/control/node-action.ts'
 import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
 import { hasEndedByItself, hasFinishedTask, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { listen } from '../../foundation/net/http-listener.ts'
+import { required } from '../../foundation/required.ts'
 import { socketChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { readConfig } from '../config.ts'
@@ -32,7 +34,7 @@ import { HttpError } from '../http/errors.ts'
 import { isUpgraded, routeUpgrades } from '../http/upgrade.ts'
 import { Log } from '../observe/log.ts'
 import { readinessOf } from '../readiness.ts'
-import { SUPERVISOR_VARIABLE, type SupervisorTerms } from './become-supervisor.ts'
+import { type NodeSupervisorTerms, SUPERVISOR_VARIABLE } from './become-supervisor.ts'
 import {
   addressWaitFile,
   emptyMount,
@@ -48,8 +50,9 @@ import { EXIT_UNUSABLE } from './restart-policy.ts'
 import { explainTrouble } from './trouble.ts'
 
 /**
- * A node that has failed for good ends its container, so that Kubernetes reports it and tries again. That waits until a runner can
- * have noticed the failure, and for as long as one keeps polling, because the end of a fault starts the node again.
+ * A node that has failed permanently ends its container, so that Kubernetes reports the failure and tries again. The
+ * container first waits until a runner can have noticed the failure. It also stays while a runner keeps polling,
+ * because the end of a fault starts the node again.
  */
 const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
 /** Compose may start the peers of a service much later, after the health checks and one-off services that they depend on. */
@@ -82,7 +85,10 @@ export interface PodCalls {
   read(since: number): SupervisorReport
 }
 
-/** The further calls of a testnet's supervisor on one machine, which keeps its connection. */
+/**
+ * The further calls of the testnet supervisor on one machine. It is called the *follower*, because it keeps its
+ * connection and gets each change.
+ */
 export interface FollowerCalls extends PodCalls {
   /** Sends the state, the ends after this time, and from then on each change. `isStarting`: as in `ProcessSite`. */
   follow(since: number, isStarting: boolean): void
@@ -110,8 +116,8 @@ async function supervise(
   create: PodNode,
   configFolder: string,
 ) {
-  const { port, stopTimeoutMs, awaitsStart }: SupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
-  // Otherwise a built-in node would become a supervisor too.
+  const { port, stopTimeoutMs, awaitsStart }: NodeSupervisorTerms = JSON.parse(process.env[SUPERVISOR_VARIABLE] ?? '')
+  // The variable is removed, because a built-in node would otherwise become a node supervisor too.
   delete process.env[SUPERVISOR_VARIABLE]
   const { begin, lastLines } = create(dataDir)
   const log = rootLog.child({ node: name })
@@ -128,12 +134,14 @@ async function supervise(
   const { restarts = false, allowsExits, mayFinish, tmpfs = [] } = client?.entrypoint ?? {}
   let isFinished = mayFinish === true && hasFinishedTask(exits)
 
+  const mayPeersBeStarting = (): boolean =>
+    client?.startTimeoutMs !== undefined && Date.now() < startedAt + PEERS_START_WITHIN_MS + client.startTimeoutMs
+
   const node = new NodeSupervisor({
     dataDir,
     dataPaths,
     sharedPaths,
-    awaitsPeers: () =>
-      restarts && (allowsExits || Date.now() < startedAt + PEERS_START_WITHIN_MS + client!.startTimeoutMs!),
+    awaitsPeers: () => restarts && (allowsExits || mayPeersBeStarting()),
     isStarting: () => follower?.isStarting === true && !restarts,
     stopTimeoutMs,
     begin: build => {
@@ -156,10 +164,11 @@ async function supervise(
     onExits: (ended, _at, askedBy) => {
       exits = [...exits, ...ended].slice(-MAX_POD_EXITS)
       for (const exit of ended) follower?.rpc.notify('exit', exit)
-      log.info(`${name} ${ended[0]!.reason}`, askedBy && { askedBy })
+      log.info(`${name} ${required(ended[0], 'the exit of node', name).reason}`, askedBy && { askedBy })
       // Only its end shows that a service is a one-off task.
       const hasSucceeded = hasFinishedTask(exits)
-      // Compose would leave it down too. Once the testnet runs, a fault may be the cause of its end.
+      // A service that fails at the start stays down, as it would under Compose. Once the testnet runs, a fault may be
+      // the cause of its end.
       const hasFailedAtStart = !restarts && follower?.isStarting !== false && hasEndedByItself(exits)
       isFinished = mayFinish === true && (hasSucceeded || hasFailedAtStart)
       if (!isFinished) return
@@ -179,9 +188,9 @@ async function supervise(
       else node.start()
     },
     stop: force => node.stop(force),
-    user: () => `${process.getuid!()}:${process.getgid!()}`,
+    user: () => `${required(process.getuid, 'process.getuid')()}:${required(process.getgid, 'process.getgid')()}`,
     async act(action, options) {
-      // Both callers keep that end outside the container.
+      // This action is never needed here, because both callers keep the end of another build outside the container.
       if (action === 'extend-build') throw new Error('the supervisor of a container cannot move the end of a build')
       if (action === 'store-jumps') return await node.act(action, { jumps: timeJumpsSchema.parse(options?.jumps) })
       const missed = options?.wipe && whyWipeMisses({ dataDir, dataPaths, sharedPaths }, node.life?.roots ?? [])
@@ -240,7 +249,7 @@ async function supervise(
 
   const server = await listen(
     (request, response) => answer(request, response).catch(error => answerError(response, error)),
-    // A shutdown may take longer than any limit here.
+    // Connections have no idle timeout, because a shutdown may take any time.
     { host, port, idleTimeoutMs: 0 },
   )
   routeUpgrades(server, POD_CALLS.protocol)
@@ -283,7 +292,7 @@ export async function supervisePod(create: PodNode): Promise<void> {
   }
 }
 
-/** Sends an error in the form of http/app.ts, without loading Express into every pod's supervisor. */
+/** Sends an error in the form of http/app.ts, without loading Express into every pod's node supervisor. */
 function answerError(response: ServerResponse, error: unknown): void {
   const { status, code, message } = error instanceof HttpError ? error : new HttpError('internal', String(error))
   if (response.headersSent) return void response.destroy()

@@ -1,5 +1,5 @@
-// Lowers the priority of the nodes of a large testnet in namespaces. One process observes them all and one injects all their faults, and on a saturated
-// machine each would otherwise get the CPU time of a single node.
+// Lowers the priority of the nodes of a large testnet in namespaces. One process observes all nodes, and one injects
+// all faults. On a saturated machine, each of the two would otherwise get only as much CPU time as a single node.
 import { writeFileSync } from 'node:fs'
 import { pause } from '../../foundation/async/pause.ts'
 

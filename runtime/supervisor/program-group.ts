@@ -1,5 +1,7 @@
-// All programs of one life of a client: its processes, and the commands that prepare and query it. They are paused and
-// killed together. Where the machine has the native tracer, they are its children; otherwise they are ours.
+// A `ProgramGroup` has all programs of one life of a client: its processes, and the commands that prepare and query it.
+// They are paused and killed together. If the machine has the tracer, they are its children, and otherwise those of
+// this process. The *leader* is the tracer, or an idle process in the node's namespaces.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import type { Duplex } from 'node:stream'
@@ -10,6 +12,7 @@ import { isProcessRunning, processTree } from '../../foundation/process/process-
 import { sendToGroup } from '../../foundation/process/signals.ts'
 import type { FoundTracer } from '../../foundation/programs/native-program.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
+import { required } from '../../foundation/required.ts'
 import { type AskTracer, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -58,7 +61,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   readonly opened: Promise<unknown>
   /** The owner replaces this once it has something to shut down. */
   terminate = (): void => this.exit(0)
-  /** The owner's last chance to end this life in another way. */
+  /** Is called before a kill, so that the owner can still end this life in another way. */
   beforeKill = (): void => {}
   readonly #place: GroupPlace
   readonly #leader: ChildProcess | undefined
@@ -79,9 +82,14 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     const leader = command && this.#lead(command)
     const ask = leader && tracerAt(leader.stdio[4] as Duplex)
     this.#leader = leader
-    this.askTracer = 'problem' in tracer ? async () => tracer.problem : ask!
-    if ('program' in tracer) this.#traced = new TracerPrograms(leader!.stdio[3] as Duplex, this.untilRunning, onDefect)
-    // Either answers a line once it runs.
+    this.askTracer = 'problem' in tracer ? async () => tracer.problem : required(ask, 'the connection to the tracer')
+    if ('program' in tracer)
+      this.#traced = new TracerPrograms(
+        required(leader, 'the process of the tracer').stdio[3] as Duplex,
+        this.untilRunning,
+        onDefect,
+      )
+    // Both kinds of leader answer an empty line once they run.
     this.opened = Promise.race([ask?.(''), this.ended])
   }
 
@@ -91,7 +99,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   }
 
   get procFolder(): string {
-    return `/proc/${this.#place.enter ? this.#leader!.pid : 'self'}`
+    return `/proc/${this.#place.enter ? required(this.#leader, 'the leader of the programs').pid : 'self'}`
   }
 
   get roots(): number[] {
@@ -112,7 +120,9 @@ export class ProgramGroup implements NodeLife, NodeProcess {
 
   spawn(command: readonly string[], options: ChildOptions): NodeChild {
     if (this.gone.aborted)
-      return new IndirectChild({ program: command[0]!, hasInput: true, sendSignal() {} }).refuse(constants.errno.ESRCH)
+      return new IndirectChild({ program: command[0] ?? '', hasInput: true, sendSignal() {} }).refuse(
+        constants.errno.ESRCH,
+      )
     const { enter, nice = 0 } = this.#place
     const words = withNode(withScriptPaths(command, podLayout.scripts), { ...process.env, ...options.env })
     const changes = { ...this.#place.env, ...(words[0] !== process.execPath && imageEnv), ...options.env }
@@ -122,10 +132,10 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     const line = enter ? commandLine(words, { enter, nice }) : command
     const child = podProcess.spawn(line, { ...options, env: changes, detached: true })
     child.once('spawn', () => {
-      if (this.isPaused) sendToGroup(child.pid!, 'SIGSTOP')
+      if (this.isPaused) sendToGroup(required(child.pid, 'the pid of the program'), 'SIGSTOP')
       if (!options.isClient) return
       if (!this.#leader) this.#pid ??= child.pid
-      void niceSession(child.pid!, nice, () => this.#children.has(child))
+      void niceSession(required(child.pid, 'the pid of the program'), nice, () => this.#children.has(child))
     })
     return this.#track(child)
   }
@@ -168,7 +178,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     leader.on('error', ({ message }) => this.#end({ code: null, signal: null, failure: message }))
     // A client may kill its whole process group.
     leader.once('exit', (code, signal) => this.#end({ code, signal, ...(signal !== 'SIGKILL' && { isDefect: true }) }))
-    leader.stderr!.on('data', write)
+    required(leader.stderr, 'the error output of the leader').on('data', write)
     if (leader.pid === undefined) return leader
     this.#pid = outerPid(leader.pid)
     void niceSession(leader.pid, nice, () => !this.gone.aborted)
@@ -188,12 +198,12 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     this.#ended.resolve({ at: Date.now(), ...end })
     this.#gone.abort()
     this.#traced?.close()
-    // One that waits for its container has no pid yet.
+    // A program that still waits for its container has no pid, so the kill above has missed it.
     for (const child of this.#children) if (child instanceof IndirectChild) child.kill('SIGKILL')
     this.resume()
   }
 
-  /** Waits until no process can change a file any more, and their last words are in the log. */
+  /** Waits until no process can change a file any more, and their last output is in the log. */
   async #drain(): Promise<void> {
     const from = performance.now()
     const isWithin = (ms: number): boolean => performance.now() - from < ms

@@ -1,16 +1,18 @@
 // One life of a single program of a client: passes on what it writes, and gives its signals to its descendants too.
+
 import { describeExit, type EndRequest, type ProcessExit, signalsOf } from '../../api/observing/node-exit.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { freeze, thaw } from '../../foundation/process/freeze.ts'
 import { isProcessRunning, processTree } from '../../foundation/process/process-usage.ts'
 import { sendSignal } from '../../foundation/process/signals.ts'
+import { required } from '../../foundation/required.ts'
 import type { NodeChild } from '../node-child.ts'
 import { endOfChild, type LifeEnd, type NodeLife } from './node-life.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
 
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
-/** After a program's end its output is read for so long, although another that it started keeps it open. */
+/** After a program has ended, its output is read only for this long, even if one of its children keeps it open. */
 const LAST_WORDS_MS = 1_000
 const STOP_POLL_MS = 50
 
@@ -79,7 +81,7 @@ export class ProgramLife implements NodeLife {
   }
 
   pause(isWanted: () => boolean): Promise<number> {
-    return freeze(this.pid!, isWanted)
+    return freeze(required(this.pid, 'the pid of the program'), isWanted)
   }
 
   resume(): void {
@@ -101,8 +103,8 @@ export class ProgramLife implements NodeLife {
   }
 
   /**
-   * Waits for the process, and in a shutdown for its descendants too. They get the signal when it has ended before
-   * them, as a shell script does that has started the client without `exec`.
+   * Waits for the process, and in a shutdown for its descendants too. If the process ends before them, they get the
+   * signal themselves. That happens with a shell script that has started the client without `exec`.
    */
   async #awaitEnd(): Promise<LifeEnd> {
     const exited = endOfChild(this.#child)
@@ -116,7 +118,7 @@ export class ProgramLife implements NodeLife {
     return { ...(await exited), at: Date.now() }
   }
 
-  /** Returns those that run, including earlier ones that have lost their parent since. */
+  /** Returns the descendants that still run, including those that have lost their parent since an earlier call. */
   #findDescendants(): number[] {
     const all = new Set(processTree([...this.roots, ...this.#descendants]))
     this.#descendants = [...all].filter(pid => pid !== this.#child.pid && isProcessRunning(pid))

@@ -7,7 +7,7 @@ export const RESTART_CAP_MS = 10_000
 /** After more crashes within the window the node is not restarted. */
 export const MAX_CRASHES = 5
 export const CRASH_WINDOW_MS = 60_000
-/** A node has so long after SIGTERM to end, besides the time of its client. */
+/** A node has this long to end after SIGTERM, in addition to the stop timeout of its client. */
 export const STOP_GRACE_MS = 5_000
 /** Exit code of a node that cannot run as configured, so that a restart is useless. */
 export const EXIT_UNUSABLE = 3
@@ -20,8 +20,9 @@ export type RestartDecision =
   | { readonly kind: 'give-up'; readonly reason: string }
 
 /**
- * `crashes`: times of earlier crashes in milliseconds; `now`: time of this one. Half of the delay is random, so that nodes
- * that crashed together do not restart together. `isStarting`: somebody still waits for the testnet to be ready.
+ * Decides about a crash at the time `now`. `crashes` has the times of the earlier ones, and `isStarting` is true while
+ * the testnet is not ready yet. Half of the delay is random, so that nodes that crashed together do not restart
+ * together.
  */
 export function decideRestart(
   crashes: readonly number[],

@@ -44,7 +44,7 @@ export class TracerPrograms {
     return child
   }
 
-  /** Reports all programs as killed, which a tracer that was killed with them cannot do. */
+  /** Reports all programs as killed. The tracer cannot do that, because it was killed with them. */
   close(): void {
     this.#channel.destroy()
     for (const id of this.#children.keys()) this.#take(`ended ${id} ${constants.signals.SIGKILL}`)
@@ -61,7 +61,7 @@ export class TracerPrograms {
     else child.ended(value)
   }
 
-  /** Opens the other ends of the child's pipes, and lets it become its program. */
+  /** Opens the other ends of the child's pipes, and then signals it to execute its program. */
   #connect(child: IndirectChild, pid: number): void {
     try {
       for (const descriptor of child.stdin ? [0, 1, 2] : [1, 2]) {

@@ -1,4 +1,5 @@
-// Why the node of a pod is not ready. A kubelet reports only the status code of a probe, so the operator asks the supervisor.
+// Explains why the node of a pod is not ready. A kubelet reports only the status code of a probe, so the operator asks
+// the node supervisor.
 
 import { type PodTrouble, podTroubleSchema, TROUBLE_PATH } from '../../api/cluster/pod-supervisor.ts'
 import { crashesOf, type ProcessExit } from '../../api/observing/node-exit.ts'
@@ -29,7 +30,7 @@ export function explainTrouble(
   return waitsFor ? { kind: 'waiting', reason: waitsFor } : undefined
 }
 
-/** Asks a pod's supervisor. Resolves with undefined when it knows no reason, or does not answer. */
+/** Asks a pod's node supervisor. Resolves with undefined when it knows no reason, or does not answer. */
 export async function requestTrouble(host: string, port: number, withinMs: number): Promise<PodTrouble | undefined> {
   const options = { agent: false, withinMs, maxBytes: MAX_ANSWER_BYTES }
   const answer = await requestText({ host, port, path: TROUBLE_PATH }, options).catch(() => undefined)

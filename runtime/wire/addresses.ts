@@ -2,19 +2,19 @@
 import { withNatMark } from '../../api/configs/nat-address.ts'
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 
-/** `/ip4/..`, `/ip6/..` or `/dns/..` of a host. */
+/** Returns the first component of a host's multiaddr: `/ip4/..`, `/ip6/..` or `/dns/..`. */
 export function hostComponent(host: string): string {
   if (host.includes(':')) return `/ip6/${host}`
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(host) ? `/ip4/${host}` : `/dns/${host}`
 }
 
-/** The address at which other nodes dial a node that listens on `port`. */
+/** Returns the address at which other nodes dial a node that listens on `port`. */
 export function announcedAddress(config: Pick<NodeConfig, 'listen' | 'announce' | 'nat'>, port: number): string {
   const address = `${hostComponent(config.announce ?? config.listen.host)}/tcp/${port}`
   return config.nat === 'inside' ? withNatMark(address) : address
 }
 
-/** The address without the identity at its end. */
+/** Returns the address without the peer id at its end. */
 export const withoutPeer = (address: string): string => address.replace(/\/p2p\/[^/]+$/, '')
 
 /** Nodes on loopback hosts bind their dials to the host, so that peers see the node's own address and not 127.0.0.1. */

@@ -1,14 +1,20 @@
-// Shares the places for inbound connections whose peer has not proved its identity yet between their hosts.
+// Limits the inbound connections whose peer has not proved its identity yet, and shares their places fairly between
+// hosts.
 import type { Defences } from '../../api/control/attack.ts'
 import { isShared } from '../../foundation/net/address-host.ts'
 
-/** Inbound connections whose peer has not proved its identity yet. */
+/** At most this many inbound connections may be in their handshake. */
 export const MAX_PENDING_INBOUND = 64
-/** The same from one host, so that one host cannot block all others. */
+/** One host may have at most this many of them, so that it cannot block all others. */
 export const MAX_PENDING_INBOUND_PER_HOST = 16
-/** New connections per second from one host; nodes on one machine may share a host. */
+/**
+ * One host may open this many connections a second. The limit is high, because nodes on one machine may share a host.
+ */
 export const MAX_INBOUND_PER_HOST_PER_SECOND = 64
-/** Longer than any handshake may take. A connection that fails while a link row holds its bytes reports no `close`. */
+/**
+ * A place expires after this time, which is longer than any handshake. The expiry is needed, because a connection that
+ * fails while a link rule holds its bytes reports no `close`.
+ */
 export const HANDSHAKE_PLACE_MS = 15_000
 
 export class PendingHandshakes {
@@ -32,7 +38,7 @@ export class PendingHandshakes {
     this.#places.delete(connection)
   }
 
-  /** The second half of the places is for hosts that have none, so it takes 34 hosts to fill all. */
+  /** The second half of the places is reserved for hosts that have none yet, so it takes 34 hosts to fill them all. */
   #hasRoomFor(host: string): boolean {
     const { size } = this.#places
     if (size >= MAX_PENDING_INBOUND) return false

@@ -1,4 +1,4 @@
-// Carries the connections of a testnet's programs to other testnets, under the link rows of a run.
+// Carries the connections of a testnet's programs to other testnets, under the link rules of a run.
 
 import { type Duplex, pipeline } from 'node:stream'
 import type { TestnetRelay } from '../../api/testnet/several-testnets.ts'
@@ -11,7 +11,7 @@ const MAX_CONNECTIONS = 4_096
 const OWN_HOST = '127.0.0.1'
 
 export class TestnetRelays {
-  /** A row names another testnet as a peer, with its name as the identity. */
+  /** A link rule names another testnet as a peer, with its name as the identity. */
   readonly rows = new LinkRows({ ownHost: OWN_HOST })
   readonly #transport = linkTransport(this.rows)
   readonly #wire = new Wire({
@@ -43,7 +43,7 @@ export class TestnetRelays {
     }
   }
 
-  /** Ends a row, and returns its counters, also if it has expired. */
+  /** Ends a link rule, and returns its counters, also if it has expired. */
   endRow(id: string) {
     return this.rows.remove(id) ?? this.rows.find(id)
   }

@@ -1,5 +1,5 @@
-// Connections below encryption, for the stacks that are not libp2p's: its TCP transport without its upgrader. So the
-// node's link rows apply to them as to every other (runtime/links/transport.ts wraps that transport).
+// Plain TCP connections for the built-in node's stacks other than libp2p. They use libp2p's TCP transport without its
+// upgrader, so the node's link rules apply to them too (runtime/links/transport.ts wraps that transport).
 
 import type { Duplex } from 'node:stream'
 import type { Connection, Listener, MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
@@ -11,11 +11,12 @@ import { withoutNatMark } from '../../api/configs/nat-address.ts'
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { hostOf } from '../../foundation/net/address-host.ts'
+import { required } from '../../foundation/required.ts'
 import { hostComponent, isLoopback, withoutPeer } from './addresses.ts'
 import { duplexOf } from './duplex.ts'
 import { MAX_INBOUND_PER_HOST_PER_SECOND, PendingHandshakes } from './handshakes.ts'
 
-/** Hosts whose rate of new connections is remembered. */
+/** The rate of new connections is remembered for at most this many hosts. */
 const MAX_HOSTS = 4_096
 
 /** A libp2p transport factory, as `tcp()` returns it. */
@@ -28,7 +29,7 @@ export interface RawConnection {
   readonly host: string
   readonly direction: 'inbound' | 'outbound'
   /**
-   * Call it once a handshake has proved the peer id: link rows that name the peer then apply, and the connection is not
+   * Call it once a handshake has proved the peer id: link rules that name the peer then apply, and the connection is not
    * pending any more.
    */
   identify(peer: string): void
@@ -83,7 +84,7 @@ export class Wire {
       }),
     })
     await this.#listener.listen(multiaddr(`${hostComponent(host)}/tcp/${p2p}`))
-    return Number(this.#listener.getAddrs()[0]!.toString().split('/')[4])
+    return Number(required(this.#listener.getAddrs()[0], 'the address of the listener').toString().split('/')[4])
   }
 
   /** Rejects when the address does not answer, or the signal aborts. */
@@ -103,7 +104,7 @@ export class Wire {
     } finally {
       signal.removeEventListener('abort', onAbort)
     }
-    return raw!
+    return required(raw, 'the connection to', address)
   }
 
   /** Closes the wire, and with it all inbound connections. */

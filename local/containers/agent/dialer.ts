@@ -1,5 +1,6 @@
-// Runs in the network of a container, and opens connections there for the agent. A socket stays in the namespace in which it
-// was created, so no data passes this process. The connections use loopback, which no fault touches.
+// The *dialer*: a child process of the engine agent that opens connections in the network namespace of one container.
+// It hands each socket to the engine agent. A socket stays in the namespace in which it was created, so no data pass
+// through the dialer. The connections use loopback, which no fault touches.
 
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
@@ -19,7 +20,7 @@ const agent = connectRpc<{ take(id: string, socket: Socket): void; accept(port: 
     },
     async dial(id: string, hosts: readonly string[], port: number): Promise<void> {
       for (const host of hosts) {
-        // Without the pause, this process could read a server's greeting.
+        // Without the pause, this process could consume a server's greeting before it hands the socket over.
         const socket = connect({ host, port, noDelay: true }).pause()
         try {
           await once(socket, 'connect', { signal: AbortSignal.timeout(MAX_CONNECT_MS) })

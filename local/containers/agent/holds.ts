@@ -9,14 +9,17 @@ import { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import { unlessMissing } from '../engine.ts'
 import type { HoldKind } from './protocol.ts'
 
-/** Lets the container run again. One that somebody has stopped during a pause stays stopped. */
+/** Lets the container run again. If somebody has stopped it during a pause, it stays stopped. */
 export async function undoHold(container: Dockerode.Container, how: HoldKind): Promise<void> {
   const state = (await unlessMissing(container.inspect()))?.State
   if (state?.Paused) await container.unpause()
   else if (state && !state.Running && how !== 'pause') await container.start()
 }
 
-/** Returns the hold of a container, which counts in monotonic time. It refuses one that somebody else has stopped or paused. */
+/**
+ * Returns the `NodeHold` of a container, whose leases use monotonic time. The hold refuses a container that somebody
+ * else has stopped or paused.
+ */
 export const containerHold = (container: Dockerode.Container): NodeHold =>
   new NodeHold(
     {

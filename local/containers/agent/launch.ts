@@ -1,4 +1,4 @@
-// Starts the agent's container, and connects to it.
+// Starts the container of the engine agent, and connects to it.
 
 import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'
@@ -24,7 +24,10 @@ const NAME_PREFIX = 'trellis-agent-'
 const MAX_POLLS = 120
 const POLL_MS = 250
 
-/** SELinux would deny the engine's socket and the namespaces of other containers. A log would store all that the tunnels carry. */
+/**
+ * The settings of Trellis' helper containers. SELinux is off, because it would deny access to the engine's socket and
+ * to the namespaces of other containers. The log is off, because it would store all traffic of the tunnels.
+ */
 export const HELPER_SETTINGS = {
   AutoRemove: true,
   CapDrop: ['ALL'],
@@ -35,7 +38,7 @@ export const HELPER_SETTINGS = {
 export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'keepVolumes' | 'hasTools'>> {
   readonly owner: string
   readonly testnet: string
-  /** Further labels of the agent's container. */
+  /** Further labels for the container of the engine agent. */
   readonly claims?: Readonly<Record<string, string>>
   readonly progress?: (line: string) => void
 }
@@ -52,7 +55,7 @@ async function runAgent(
   const labels = ownedLabels(settings.owner, testnet)
   const mounts = [
     socket && { Type: 'bind', Source: socket, Target: MOUNTED_SOCKET },
-    // The engine fills a volume without a name from the image, and removes it with the container.
+    // The engine fills an anonymous volume from the image, and removes it together with the container.
     settings.hasTools && { Type: 'volume', Target: TOOLS_FOLDER, VolumeOptions: { Labels: labels } },
   ]
   const container = await docker.createContainer({
@@ -70,7 +73,8 @@ async function runAgent(
       Mounts: mounts.filter(Boolean) as Dockerode.MountConfig,
     },
   })
-  // The library's `attach` also sends its options as a body, which can end up in the container's input.
+  // The request is built by hand. Dockerode's `attach` also sends its options as a body, which can end up in the
+  // container's input.
   const options = { stream: true, stdin: true, stdout: true, stderr: true }
   const request = { path: `/containers/${container.id}/attach?`, method: 'POST', options, file: Buffer.alloc(0) }
   const wire = await new Promise<Duplex>((resolve, reject) =>
@@ -104,21 +108,28 @@ async function runAgent(
   }
 }
 
-/** Waits until the owner's agent has cleaned up after a supervisor that was killed, and removes one that takes too long. */
+/**
+ * Waits until an earlier engine agent of this owner has cleaned up after a killed testnet supervisor. Removes that
+ * engine agent if it takes too long.
+ */
 export async function awaitEarlierAgent({ docker }: Engine, owner: string): Promise<void> {
   const filters = { label: [`${OWNER_LABEL}=${owner}`], name: [NAME_PREFIX] }
   for (let poll = 0; ; poll++) {
     const found = await unlessMissing(docker.listContainers({ filters }))
     if (found?.length === 0) return
-    if (found && poll >= MAX_POLLS) return await docker.getContainer(found[0]!.Id).remove({ force: true, v: true })
+    const earlier = found?.[0]
+    if (earlier && poll >= MAX_POLLS) return await docker.getContainer(earlier.Id).remove({ force: true, v: true })
     await pause(POLL_MS)
   }
 }
 
-/** Starts the agent, with the engine's socket if that can be mounted. @throws LocalError */
+/**
+ * Starts the engine agent, with the engine's socket if that can be mounted.
+ * @throws LocalError
+ */
 export async function launchAgent(engine: Engine, launch: AgentLaunch): Promise<LaunchedAgent> {
   const { owner, testnet, keepVolumes = false, hasTools = false } = launch
-  // An earlier agent would remove the new containers.
+  // An earlier engine agent must be gone first, because it would remove the new containers.
   const [image] = await Promise.all([toolkitImage(engine, launch.progress), awaitEarlierAgent(engine, owner)])
   let problem: unknown
   for (const socket of new Set([engine.socket, DOCKER_SOCKET, undefined])) {

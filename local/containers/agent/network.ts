@@ -1,4 +1,4 @@
-// The network namespace of a container, as the agent sees it.
+// Gives the engine agent access to the network namespace of a container.
 import { spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -14,7 +14,10 @@ import type { NetworkEntry } from './protocol.ts'
 const MAX_LOOKUPS = 500
 const LOOKUP_PAUSE_MS = 20
 
-/** Opens the network namespace of the process with the token, and ends that process. */
+/**
+ * Opens the network namespace of the process that has the token in its environment, and kills that process. Returns the
+ * file descriptor.
+ */
 async function takeNamespace(token: string): Promise<number> {
   for (let lookup = 0; lookup < MAX_LOOKUPS; lookup++) {
     for (const pid of readdirSync('/proc').map(Number).filter(Boolean)) {
@@ -30,9 +33,12 @@ async function takeNamespace(token: string): Promise<number> {
 
 export type EnteredNetwork = Awaited<ReturnType<typeof enterNetwork>>
 
-/** `accept` gets each connection to a relay port. @throws KernelRefused if the agent has no permission for that namespace */
-export async function enterNetwork(life: NetworkEntry, accept: (port: number, socket: Socket) => void) {
-  const descriptor = await takeNamespace(life.token)
+/**
+ * Enters the network of a container, and starts a dialer there. `accept` gets each connection to a relay port.
+ * @throws KernelRefused if the engine agent has no permission for the namespace.
+ */
+export async function enterNetwork(entry: NetworkEntry, accept: (port: number, socket: Socket) => void) {
+  const descriptor = await takeNamespace(entry.token)
   const file = `/proc/${process.pid}/fd/${descriptor}`
   const addresses = await readDeviceAddresses(file).catch(error => {
     closeSync(descriptor)
@@ -54,26 +60,29 @@ export async function enterNetwork(life: NetworkEntry, accept: (port: number, so
         ),
     },
   )
-  // Once it answers, it is in the namespace.
+  // This empty call shows that the dialer runs, and so has entered the namespace.
   await dialer.call.dial('', [], 0)
-  for (const port of life.relayPorts ?? []) await dialer.call.listen(port)
+  for (const port of entry.relayPorts ?? []) await dialer.call.listen(port)
   return {
-    ...life,
+    ...entry,
     file,
     addresses,
     inode: fstatSync(descriptor).ino,
     enteredAt: Date.now(),
     sockets: () => readSockets({ procFolder: `/proc/${child.pid}` }, 'tcp'),
-    /** Returns undefined if nothing listens at the port. */
+    /** Connects to a port of the container. Returns undefined if nothing listens there. */
     async dial(port: number): Promise<Socket | undefined> {
       const id = crypto.randomUUID()
-      const own = this.addresses.flatMap(({ address, isGlobal }) => (isGlobal ? address : []))
-      await dialer.call.dial(id, ['127.0.0.1', ...own, '::1'], port).catch(() => {})
+      const globalHosts = this.addresses.flatMap(({ address, isGlobal }) => (isGlobal ? address : []))
+      await dialer.call.dial(id, ['127.0.0.1', ...globalHosts, '::1'], port).catch(() => {})
       const socket = taken.get(id)
       taken.delete(id)
       return socket
     },
-    /** No tool may run afterwards, because the descriptor's number may then mean another container. */
+    /**
+     * Leaves the network. No tool may use `file` afterwards, because its descriptor may then belong to another
+     * container.
+     */
     close(): void {
       child.kill('SIGKILL')
       closeSync(descriptor)

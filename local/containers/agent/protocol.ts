@@ -1,6 +1,8 @@
-// The supervisor and the agent speak HTTP/2 over the agent's standard input and output. The stream of `/` carries these calls,
-// and each stream of `/NODE/PORT` carries one TCP connection. A stream of `/*/PORT` waits for one that a node opens to
-// a relay port. Times are on the engine's clock.
+// The protocol between the testnet supervisor and the engine agent: HTTP/2 over the container's standard input and
+// output. All times are by the engine's clock. There are three kinds of streams:
+// - `/` carries the calls of `EngineAgentCalls`.
+// - `/NODE/PORT` carries one TCP connection to a node.
+// - `/*/PORT` waits for a connection that any node opens to a relay port.
 
 import type { Socket } from 'node:net'
 import { type Duplex, finished } from 'node:stream'
@@ -8,12 +10,15 @@ import type { NodeAction } from '../../../api/control/node-action.ts'
 import type { LinkedTestnet } from '../../network/links.ts'
 import type { LinkCalls } from '../../network/protocol.ts'
 
-/** The path at which the agent has the engine's socket. */
+/** The path at which the engine's socket is mounted in the engine agent. */
 export const MOUNTED_SOCKET = '/engine.sock'
 export const ANY_NODE = '*'
 export const AGENT_HEARTBEAT_MS = 2_000
 
-/** HTTP/2 would take the many refused connections to a stopped node for an attack. The memory is in megabytes. */
+/**
+ * The limits are high, because HTTP/2 would take the many refused connections to a stopped node for an attack.
+ * `maxSessionMemory` is in megabytes.
+ */
 export const TUNNEL_LIMITS = {
   maxSessionMemory: 512,
   streamResetBurst: 1e9,
@@ -24,7 +29,7 @@ export const TUNNEL_LIMITS = {
 export type HoldKind = Extract<NodeAction, 'pause' | 'kill' | 'halt'>
 
 export interface EngineAgentSettings {
-  /** The name of the agent's container. */
+  /** The name of the engine agent's container. */
   readonly name: string
   readonly owner: string
   readonly keepVolumes: boolean
@@ -32,35 +37,35 @@ export interface EngineAgentSettings {
   readonly hasTools: boolean
 }
 
-/** What the gate of a node holds while its client starts. */
+/** Describes the *gate* of a node: the kernel rules that keep the packets of peers from a client while it starts. */
 export interface GateTerms {
-  /** The ports at which clients listen for peers. Without any, it holds all ports. */
+  /** The ports at which clients listen for peers. If the list is empty, the gate blocks all ports. */
   readonly ports: readonly number[]
   /** The tracked containers whose traffic always passes, by their names. */
   readonly spared?: readonly string[]
 }
 
-/** What the agent needs to enter the network of a container that has started. */
+/** What the engine agent needs to enter the network of a container that has started. */
 export interface NetworkEntry {
   /** The process with this text in its environment is in the container's network. */
   readonly token: string
   readonly startedAt: number
-  /** The TCP ports of the engine's host that lead to it. */
+  /** The TCP ports of the engine's host that lead to the container. */
   readonly published: readonly number[]
-  /** Why no rule may be written in its network. */
+  /** Why no rule may be written in the container's network, or undefined if rules are allowed. */
   readonly refusal: string | undefined
-  /** If present, it gets the gate of runtime/network/nftables/gate.ts. */
+  /** If present, the container gets the gate of runtime/network/nftables/gate.ts. */
   readonly gate: GateTerms | undefined
-  /** The ports on its loopback that lead to other testnets. */
+  /** The ports on the container's loopback interface that lead to other testnets. */
   readonly relayPorts?: readonly number[] | undefined
 }
 
 export interface EngineAgentCalls extends LinkCalls {
-  /** Returns whether the agent reaches the engine in which it runs. */
+  /** Returns whether the engine agent can reach the engine in which it runs. */
   hasEngine(): Promise<boolean>
-  /** Returns the time. It is also the heartbeat. */
+  /** Returns the engine's time in milliseconds since the epoch. The call also serves as the heartbeat. */
   now(): number
-  enter(node: string, life: NetworkEntry): Promise<void>
+  enter(node: string, entry: NetworkEntry): Promise<void>
   leave(node: string): Promise<void>
   listeningPorts(node: string): number[]
   linkRegions(testnet: LinkedTestnet): Promise<void>
@@ -70,7 +75,7 @@ export interface EngineAgentCalls extends LinkCalls {
   undoAll(): Promise<boolean>
 }
 
-/** Carries bytes both ways, also after one way has ended. A failure of either side resets the other. */
+/** Carries bytes in both directions, also after one direction has ended. A failure of either side resets the other. */
 export function joinStreams(socket: Socket, stream: Duplex): void {
   socket.pipe(stream).pipe(socket)
   finished(socket, error => error && stream.destroy(error))

@@ -1,8 +1,12 @@
-// The link rows of one container. They name peers by node, and outlive the container's network, which is new after each start.
+// Keeps the link rules of one container in the engine agent. A container gets a new network namespace, and possibly new
+// addresses, at each start. So the rules are stored here with the names of their peers, and are written into each new
+// namespace through `KernelLinks`.
+
 import { rmSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
 import pLimit from 'p-limit'
 import { dropsEverything, type LinkRow } from '../../../api/control/link.ts'
+import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { slowLinks } from '../../../runtime/network/delay-line/line-delays.ts'
 import { type MachineLine, PodDelays } from '../../../runtime/network/delay-line/pod-delays.ts'
@@ -11,19 +15,22 @@ import { readDeviceAddresses, runIp, toolsIn } from '../../../runtime/network/ke
 import type { KernelLinks, KernelLinksOptions } from '../../../runtime/network/kernel-links.ts'
 import { gateScript } from '../../../runtime/network/nftables/gate.ts'
 import type { PartReport, Report } from '../../../runtime/network/protocol.ts'
-import type { RowHolder } from '../../network/links.ts'
+import type { LinkRuleHolder } from '../../network/links.ts'
 import type { EnteredNetwork } from './network.ts'
 
-/** The devices of the delay line stay this long after the last row, so that the packets in the line arrive. */
+/** The devices of the delay line stay this long after the last link rule, so that the delayed packets still arrive. */
 const DRAIN_MS = 3_000
-/** A slow or lossy link may be normal for this long after a start. A cut may never be open. */
+/**
+ * After a container has started again, a slow or lossy link may be unshaped for this long without failing the fault. A
+ * cut link must never be open.
+ */
 const MAX_UNSHAPED_MS = 5_000
 const GATE_LASTS_MS = 30 * 24 * 3_600_000
 
-interface KeptRow {
+interface KeptRule {
   readonly claim: RunClaim
   readonly putAt: number
-  /** The counts of the networks that have had the row. */
+  /** The packet counts from the earlier network namespaces in which the rule was installed. */
   readonly parts: PartReport[]
   row: LinkRow
   startsAt: number | undefined
@@ -33,18 +40,18 @@ interface KeptRow {
 const linksOf = ({ classes }: LinkRow) =>
   classes.flatMap(({ peers, ...rest }) => peers.flatMap(({ name, port }) => (port ? [] : { ...rest, peer: name })))
 
-export class ContainerRules implements RowHolder {
+export class ContainerRules implements LinkRuleHolder {
   readonly #node: string
   readonly #all: ReadonlyMap<string, ContainerRules>
-  readonly #rows = new Map<string, KeptRow>()
+  readonly #rows = new Map<string, KeptRule>()
   readonly #inOrder = pLimit(1)
-  #kernel: { readonly agent: KernelLinks; readonly delays: readonly PodDelays[] } | undefined
+  #kernel: { readonly links: KernelLinks; readonly delays: readonly PodDelays[] } | undefined
   #idleTimer: NodeJS.Timeout | undefined
-  /** The addresses stay while the container is down, because it usually gets them again. */
+  /** The container's addresses. They are kept while it is down, because it usually gets the same ones again. */
   #hosts: readonly string[] = []
-  /** It is absent while the container is down. */
+  /** The container's network, which is undefined while the container is down. */
   network: EnteredNetwork | undefined
-  /** It is set before the first row. */
+  /** The options for the container's kernel links, which are set before the first link rule. */
   setup: { readonly options: KernelLinksOptions; readonly line: MachineLine | undefined } | undefined
 
   constructor(node: string, all: ReadonlyMap<string, ContainerRules>) {
@@ -52,7 +59,9 @@ export class ContainerRules implements RowHolder {
     this.#all = all
   }
 
-  /** Moves the rows into the container's new network, or out of the old one. */
+  /**
+   * Moves the link rules into the container's new network. Without an argument, it only takes them out of the old one.
+   */
   async move(network?: EnteredNetwork): Promise<void> {
     await this.#inOrder(async () => {
       await this.#withdraw()
@@ -61,7 +70,7 @@ export class ContainerRules implements RowHolder {
       for (const kept of this.#inForce()) kept.failure ??= this.#refusal()
     })
     if (!network) return
-    // At its first entry, its MAC address is not new.
+    // At the first entry, the peers cannot have an outdated MAC address for this container.
     const peers = this.#hosts.length > 0 ? [...this.#all.values()].filter(each => each !== this) : []
     const hasMoved = this.#takeAddresses(network)
     await Promise.all(peers.map(each => each.#forgetNeighbours(this.#hosts)))
@@ -72,14 +81,18 @@ export class ContainerRules implements RowHolder {
         const hasLapsed = linksOf(kept.row).some(({ peer, link, direction }) => {
           if (lapseMs <= (dropsEverything(link) ? 0 : MAX_UNSHAPED_MS)) return false
           if (each !== this) return hasMoved && peer === this.#node
-          return hasMoved || !this.#all.get(peer)!.#hasCut(this.#node, direction, network.startedAt)
+          return hasMoved || !this.#rulesOf(peer).#hasCut(this.#node, direction, network.startedAt)
         })
         if (hasLapsed)
           kept.failure ??= `the container of ${this.#node} started again, and ran for ${span(lapseMs)} without the rules`
       }
   }
 
-  /** Prepares a run. `getsRows`: the container must accept rules, and loses those of an agent that was killed. */
+  /**
+   * Prepares the container for a run. With `getsRows`, it also starts the kernel links, which removes the rules of an
+   * engine agent that was killed.
+   * @throws Error if `getsRows` is true and the container cannot have rules.
+   */
   prepare(getsRows: boolean): Promise<void> {
     return this.#inOrder(async () => {
       const { network } = this
@@ -88,7 +101,7 @@ export class ContainerRules implements RowHolder {
       if (refusal || !network) return
       network.addresses = await readDeviceAddresses(network.file)
       this.#takeAddresses(network)
-      // The gate holds only IPv4. Without one, the verdict knows that a starting node may have synced.
+      // The gate blocks only IPv4. If there is no gate, the verdict allows for a node that has synced while it started.
       if (network.gate && !this.#hasIpv6()) {
         const { ports, spared = [] } = network.gate
         const hosts = [...this.#all].flatMap(([name, rules]) => (spared.includes(name) ? rules.#hosts : []))
@@ -100,9 +113,9 @@ export class ContainerRules implements RowHolder {
 
   hold(claim: RunClaim, { rows, startsAt }: LeaseRequest): Promise<void> {
     return this.#inOrder(async () => {
-      const row = rows[0]!
+      const row = required(rows[0], 'the link rule of the request')
       for (const name of [this.#node, ...linksOf(row).map(({ peer }) => peer)]) {
-        const refusal = this.#all.has(name) ? this.#all.get(name)!.#refusal() : `${name} has no container`
+        const refusal = this.#all.has(name) ? this.#rulesOf(name).#refusal() : `${name} has no container`
         if (refusal) throw new Error(refusal)
       }
       const kept = this.#rows.getOrInsert(claim.experiment, { claim, row, startsAt, putAt: Date.now(), parts: [] })
@@ -128,7 +141,11 @@ export class ContainerRules implements RowHolder {
     })
   }
 
-  #inForce(): KeptRow[] {
+  #rulesOf(node: string): ContainerRules {
+    return required(this.#all.get(node), 'the container of node', node)
+  }
+
+  #inForce(): KeptRule[] {
     return [...this.#rows.values()].filter(({ row }) => row.endsAt > Date.now())
   }
 
@@ -140,7 +157,7 @@ export class ContainerRules implements RowHolder {
     return reason && `network faults are not possible for ${this.#node}, because its container ${reason}`
   }
 
-  /** Returns whether peers can reach the container at an address that it did not have before. */
+  /** Stores the container's addresses, and returns whether peers can now reach it at a new one. */
   #takeAddresses({ addresses }: EnteredNetwork): boolean {
     const hasMoved = addresses.some(({ address, isGlobal }) => isGlobal && !this.#hosts.includes(address))
     this.#hosts = addresses.map(({ address }) => address)
@@ -157,17 +174,19 @@ export class ContainerRules implements RowHolder {
     })
   }
 
-  /** Returns whether this end has dropped, since that time, what `node` sends (`out`) or receives (`in`). */
+  /**
+   * Returns whether this container has dropped what `node` sends (`out`) or receives (`in`) ever since the given time.
+   */
   #hasCut(node: string, direction: 'in' | 'out', since: number): boolean {
     if (!this.network) return true
     const links = this.network.enteredAt < since ? this.#inForce().flatMap(({ row }) => linksOf(row)) : []
     return links.some(own => own.peer === node && own.direction !== direction && dropsEverything(own.link))
   }
 
-  /** Returns how the traffic with a peer gets around the row. */
+  /** Returns a message if traffic with a peer bypasses the link rule, and otherwise undefined. */
   #bypass(row: LinkRow): string | undefined {
     const direct = new Set(['127.0.0.1', '[::1]', ...this.#all.values().flatMap(each => each.#hosts)])
-    for (const peer of new Set(linksOf(row).map(({ peer }) => this.#all.get(peer)!)))
+    for (const peer of new Set(linksOf(row).map(({ peer }) => this.#rulesOf(peer))))
       for (const [from, to] of [
         [this, peer],
         [peer, this],
@@ -194,40 +213,49 @@ export class ContainerRules implements RowHolder {
     })
   }
 
-  async #apply({ claim, row, startsAt }: KeptRow): Promise<void> {
+  async #apply({ claim, row, startsAt }: KeptRule): Promise<void> {
     if (!this.network || this.#refusal()) return
-    // Containers on separate networks can have the same address, and a rule for its own address would hit the tunnels.
-    const hostsOf = (name: string) => this.#all.get(name)!.#hosts.filter(host => !this.#hosts.includes(host))
+    // The container's own addresses are left out, because a rule for them would hit the tunnels. A peer on a separate
+    // network can have the same address.
+    const hostsOf = (name: string) => this.#rulesOf(name).#hosts.filter(host => !this.#hosts.includes(host))
     const classes = row.classes.map(({ peers, ...rest }) => ({
       ...rest,
       peers: peers.flatMap(peer => (peer.port ? peer : hostsOf(peer.name).map(host => ({ ...peer, host })))),
     }))
     this.#kernel ??= await this.#startKernel(this.network)
     await this.#unlessEnded(
-      this.#kernel.agent.hold(claim, { until: row.endsAt, startsAt, rows: [{ ...row, classes }] }),
+      this.#kernel.links.hold(claim, { until: row.endsAt, startsAt, rows: [{ ...row, classes }] }),
     )
   }
 
-  /** A command fails when the container ends meanwhile, because the engine removes its devices. */
+  /**
+   * Ignores the failure of `work` if the container has ended meanwhile, because the engine then removes its devices.
+   */
   #unlessEnded<T>(work: Promise<T>): Promise<T | undefined> {
     return work.catch(async error =>
-      (await readDeviceAddresses(this.network!.file)).length > 0 ? Promise.reject(error) : undefined,
+      (await readDeviceAddresses(required(this.network, 'the network of node', this.#node).file)).length > 0
+        ? Promise.reject(error)
+        : undefined,
     )
   }
 
   async #startKernel({ file, addresses, token }: EnteredNetwork) {
-    const { options, line } = this.setup!
+    const { options, line } = required(this.setup, 'the link setup of node', this.#node)
     const devices = Map.groupBy(
       addresses.filter(({ address }) => isIPv4(address)),
       ({ device }) => device.name,
     )
-    const delays = line ? [...devices.values()].map(([own], at) => new PodDelays(line, { ...own!, file }, `${at}`)) : []
+    const delays = line
+      ? [...devices.values()].map(
+          ([own], at) => new PodDelays(line, { ...required(own, 'the address of a device'), file }, `${at}`),
+        )
+      : []
     const forAll = async (work: (each: PodDelays) => Promise<void>) =>
       void (await Promise.all(delays.map(each => this.#unlessEnded(work(each)))))
     await forAll(each => each.close(true))
-    // It is loaded on demand, so that a testnet starts sooner.
+    // The module is loaded on demand, so that a testnet starts sooner.
     const { KernelLinks } = await import('../../../runtime/network/kernel-links.ts')
-    const agent = await KernelLinks.start({
+    const links = await KernelLinks.start({
       ...options,
       namespace: file,
       stateFile: `/tmp/${token}`,
@@ -237,23 +265,23 @@ export class ContainerRules implements RowHolder {
         failureOf: row => delays[0]?.failureOf(row),
       },
     })
-    return { agent, delays }
+    return { links, delays }
   }
 
-  /** Ends the row in the kernel, and keeps its counts. */
-  async #collect(kept: KeptRow): Promise<void> {
-    const report = this.#kernel && (await this.#unlessEnded(this.#kernel.agent.end(kept.claim)))?.rows[0]
+  /** Ends the link rule in the kernel, and keeps its packet counts. */
+  async #collect(kept: KeptRule): Promise<void> {
+    const report = this.#kernel && (await this.#unlessEnded(this.#kernel.links.end(kept.claim)))?.rows[0]
     kept.parts.push(...(report?.parts ?? []))
     kept.failure ??= report?.failure
   }
 
-  /** Removes all that the rows have put into the container. */
+  /** Removes everything that the link rules have put into the container's network. */
   async #withdraw(): Promise<void> {
     if (!this.#kernel) return
     for (const kept of this.#rows.values()) await this.#collect(kept).catch(error => (kept.failure ??= error.message))
-    await this.#kernel.agent.stop()
+    await this.#kernel.links.stop()
     await Promise.all(this.#kernel.delays.map(each => each.close()))
-    rmSync(`/tmp/${this.network!.token}`, { force: true })
+    rmSync(`/tmp/${required(this.network, 'the network of node', this.#node).token}`, { force: true })
     this.#kernel = undefined
   }
 

@@ -1,4 +1,5 @@
-// Serves the supervisor's calls and tunnels, and cleans up when the supervisor is gone.
+// The main loop of the engine agent. It serves the calls and tunnels of the testnet supervisor (protocol.ts). When that
+// is gone, it undoes all faults and removes everything that has the owner's label.
 
 import { EventEmitter, once } from 'node:events'
 import { performServerHandshake } from 'node:http2'
@@ -7,6 +8,7 @@ import Dockerode from 'dockerode'
 import { monotonicNow } from '../../../foundation/async/alarm.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { duplexFrom } from '../../../foundation/net/duplex-from.ts'
+import { required } from '../../../foundation/required.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { type MachineLine, startMachineLine } from '../../../runtime/network/delay-line/pod-delays.ts'
@@ -26,22 +28,30 @@ import {
 } from './protocol.ts'
 import { ContainerRules } from './rules.ts'
 
-/** Heartbeats are counted, because a clock would jump when a laptop wakes. */
+/**
+ * The engine agent gives up after this many missed heartbeats. It counts them, because a clock would jump when a laptop
+ * wakes.
+ */
 const MAX_MISSED_HEARTBEATS = 60
-/** The engine may still be creating what the supervisor or Compose asked for, so the clean-up ends only after quiet sweeps. */
+/**
+ * The clean-up ends only after `quiet` sweeps in a row have found nothing, because the engine may still be creating
+ * what the testnet supervisor or Compose asked for.
+ */
 const SWEEPS = { quiet: 4, max: 60, pauseMs: 1_000 }
 const MAX_WAITING = 1_024
-/** Docker's resolver listens there, at a random port. */
+/** Docker's DNS resolver listens at this address in each container, at a random port. */
 const ENGINE_RESOLVER = '127.0.0.11'
 
-const { name, owner, keepVolumes, hasTools }: EngineAgentSettings = JSON.parse(process.argv[2]!)
+const { name, owner, keepVolumes, hasTools }: EngineAgentSettings = JSON.parse(
+  required(process.argv[2], 'the argument with the settings'),
+)
 const docker = new Dockerode({ socketPath: MOUNTED_SOCKET })
-/** Another engine behind the socket does not know this name. */
+/** The engine agent's own container. It is undefined if the socket is missing or leads to another engine. */
 const self = docker
   .getContainer(name)
   .inspect()
   .catch(() => undefined)
-/** By the id of the container. */
+/** The hold of each container, by the container's id. */
 const holds = new Map<string, NodeHold>()
 const nodes = new Map<string, ContainerRules>()
 const rulesOf = (node: string) => nodes.getOrInsertComputed(node, () => new ContainerRules(node, nodes))
@@ -57,25 +67,30 @@ function links(testnet: LinkedTestnet = { nodes: [] }): Promise<Links> {
         line = await startMachineLine()
         return line.line
       },
-      startAgent: async (node, options) => Object.assign(rulesOf(node), { setup: { options, line } }),
+      startKernelLinks: async (node, options) => Object.assign(rulesOf(node), { setup: { options, line } }),
     }),
   )
   return started
 }
 
-/** The connections to each relay port that the supervisor has yet to take. */
+/** The connections to each relay port that the testnet supervisor has not taken yet. */
 const accepted = new Map<number, Socket[]>()
 const arrivals = new EventEmitter()
 
 function accept(port: number, socket: Socket): void {
   const waiting = accepted.getOrInsert(port, [])
-  if (waiting.push(socket.on('error', () => {})) > MAX_WAITING) waiting.pop()!.destroy()
+  socket.on('error', () => {})
+  if (waiting.length < MAX_WAITING) waiting.push(socket)
+  else socket.destroy()
   arrivals.emit(String(port))
 }
 
 async function nextAccepted(port: number): Promise<Socket> {
-  while (!accepted.get(port)?.length) await once(arrivals, String(port))
-  return accepted.get(port)!.shift()!
+  for (;;) {
+    const socket = accepted.get(port)?.shift()
+    if (socket) return socket
+    await once(arrivals, String(port))
+  }
 }
 
 const calls: EngineAgentCalls = {
@@ -84,15 +99,15 @@ const calls: EngineAgentCalls = {
     missedHeartbeats = 0
     return Date.now()
   },
-  async enter(node, life) {
-    await rulesOf(node).move(await enterNetwork(life, accept))
+  async enter(node, entry) {
+    await rulesOf(node).move(await enterNetwork(entry, accept))
     if (started) await rulesOf(node).prepare(false)
   },
   leave: node => rulesOf(node).move(),
   listeningPorts(node) {
     const sockets = nodes.get(node)?.network?.sockets() ?? []
-    const own = sockets.filter(({ state, localHost }) => state === 'listening' && localHost !== ENGINE_RESOLVER)
-    return [...new Set(own.map(({ localPort }) => localPort))].sort((a, b) => a - b)
+    const served = sockets.filter(({ state, localHost }) => state === 'listening' && localHost !== ENGINE_RESOLVER)
+    return [...new Set(served.map(({ localPort }) => localPort))].sort((a, b) => a - b)
   },
   linkRegions: async testnet => void (await links(testnet)),
   async begin(request) {
@@ -113,8 +128,10 @@ const calls: EngineAgentCalls = {
 const session = performServerHandshake(duplexFrom(process.stdin, process.stdout), TUNNEL_LIMITS)
 session.on('stream', async (stream, headers) => {
   stream.on('error', () => {})
-  const [, node, port] = headers[':path']!.split('/')
-  const socket = await (node === ANY_NODE ? nextAccepted(Number(port)) : nodes.get(node!)?.network?.dial(Number(port)))
+  const [, node, port] = required(headers[':path'], 'the path of a stream').split('/')
+  const socket = await (node === ANY_NODE
+    ? nextAccepted(Number(port))
+    : nodes.get(required(node, 'the node in the path of a stream'))?.network?.dial(Number(port)))
   if (stream.destroyed || stream.closed) return socket?.destroy()
   if (node && !socket) return stream.respond({ ':status': 502 }, { endStream: true })
   stream.respond()
@@ -131,14 +148,17 @@ const reason = await new Promise(end => {
 if (reason) console.error(reason)
 session.destroy()
 await calls.undoAll()
-const own = await self
-for (let sweep = 0, quiet = 0; own && sweep < SWEEPS.max && quiet < (hasTools ? SWEEPS.quiet : 2); sweep++) {
+const ownContainer = await self
+for (let sweep = 0, quiet = 0; ownContainer && sweep < SWEEPS.max && quiet < (hasTools ? SWEEPS.quiet : 2); sweep++) {
   if (sweep > 0) await pause(SWEEPS.pauseMs)
   try {
     const found = await docker.listContainers({ all: true, filters: { label: [`${OWNER_LABEL}=${owner}`] } })
     quiet = (await releaseAll()) && found.length === 1 ? quiet + 1 : 0
-    // The engine removes the agent and its volume when this process ends.
-    await removeOwned({ docker }, owner, { keepVolumes, except: [own.Id, ...own.Mounts.map(({ Name = '' }) => Name)] })
+    // The engine itself removes this container and its volume when this process ends.
+    await removeOwned({ docker }, owner, {
+      keepVolumes,
+      except: [ownContainer.Id, ...ownContainer.Mounts.map(({ Name = '' }) => Name)],
+    })
   } catch {
     quiet = 0
   }

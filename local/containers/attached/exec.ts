@@ -11,8 +11,9 @@ const EXIT_CODE_WITHIN_MS = 5_000
 const POLL_MS = 50
 
 /**
- * An engine cannot kill such a command. So a shell kills its process group when the input ends, which also happens when this process
- * dies. Otherwise it waits for both its children, because the container's first process may reap no orphans.
+ * The shell script around each command. An engine cannot kill a command that it has started with `exec`. So the script
+ * kills its process group when its input ends, which also happens when this process dies. It waits for both of its
+ * children, because the container's first process may not reap orphans.
  */
 const WRAPPER = `exec 3<&0
 "$@" </dev/null 3<&- &
@@ -53,7 +54,7 @@ export const containerExec =
     return await command.finish().finally(() => connection.destroy())
   }
 
-/** The engine may close the output before it has stored the code. */
+/** Polls for the exit code, because the engine may close the output before it has stored the code. */
 async function exitCodeOf(exec: Dockerode.Exec): Promise<number> {
   for (const deadline = Date.now() + EXIT_CODE_WITHIN_MS; Date.now() < deadline; await pause(POLL_MS)) {
     const { Running, ExitCode } = await exec.inspect()

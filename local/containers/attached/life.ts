@@ -1,4 +1,5 @@
-// Decides from the engine's events who has ended or paused a container: a fault, a person, the engine, or nobody. Pure.
+// Decides from the engine's events why an attached container has ended or paused: because of a fault, a person, the
+// engine or a crash. Pure.
 
 import { memoryExit } from '../../../api/control/out-of-memory.ts'
 import type { ProcessExit } from '../../../api/observing/node-exit.ts'
@@ -6,11 +7,11 @@ import { changeAt } from '../../../chaos/history/nodes/interruptions.ts'
 import type { Interruption } from '../../../chaos/journal/record.ts'
 import { MAX_RECORDED_EXITS } from '../../state/record.ts'
 
-/** An end within this time of somebody's signal is its consequence. */
+/** If a container ends within this time after somebody has sent it a signal, the signal counts as the cause. */
 const SIGNAL_EXPLAINS_MS = 60_000
 /** The engine reports all events of one kill for memory within this time. */
 const MEMORY_KILL_MS = 5_000
-/** SIGHUP, SIGUSR1, SIGUSR2 and SIGWINCH ask for something else than an end. */
+/** The numbers of SIGHUP, SIGUSR1, SIGUSR2 and SIGWINCH, which do not ask a program to end. */
 const HARMLESS_SIGNALS = ['1', '10', '12', '28']
 /** Podman reports no signal before the end by `podman stop`, so these codes prove no crash there. */
 const CODES_OF_A_STOP = ['0', '130', '137', '143']
@@ -21,11 +22,14 @@ export interface ContainerLife {
   readonly phase: 'running' | 'paused' | 'down' | 'removed'
   /** The event that a fault is about to cause. */
   readonly expects?: 'die' | 'pause' | undefined
-  /** Who has asked for its last end; absent after a crash. */
+  /** Who asked for the container's last end. It is undefined after a crash. */
   readonly endedBy?: 'experiment' | 'user' | undefined
   readonly interruptions: Interruption[]
   readonly memoryLimit?: string | undefined
-  /** The last kill under that limit since its start. The container runs on if that has spared its first process. */
+  /**
+   * The last kill for exceeding `memoryLimit` since the container started. The container keeps running if the kill
+   * spared its first process.
+   */
   readonly memoryCrash?: ProcessExit | undefined
 }
 
@@ -33,7 +37,7 @@ export interface ContainerLife {
 export const followsMemoryCrash = ({ memoryCrash }: ContainerLife, at: number): boolean =>
   memoryCrash !== undefined && at < memoryCrash.at + MEMORY_KILL_MS
 
-/** Returns the life after an event that has arrived at this time. */
+/** Returns the container's state after an event of the engine that has arrived at the time `at`. */
 export function afterEngineEvent(
   life: ContainerLife,
   action: string,
@@ -84,7 +88,8 @@ export function afterEngineEvent(
         : life
     case 'destroy':
     case 'remove':
-      // It must not excuse the crash after which the engine removes a container with --rm.
+      // The removal is dated a moment later, so that it cannot excuse the crash after which the engine removes a
+      // container with --rm.
       return { ...adding(changeAt(at + 1, node, 'removed')), phase: 'removed' }
     default:
       return life

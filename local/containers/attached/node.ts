@@ -1,4 +1,5 @@
-// A container that somebody else has started. The engine reports its ends and its output, and the agent holds its faults (ADR 28).
+// A node in a container that somebody else has started. The engine reports its exits and its output, and the engine
+// agent pauses, kills and restarts it for faults. See ADR 28.
 
 import { constants } from 'node:os'
 import { ASSERTION_ALARM } from '../../../api/client/alarm.ts'
@@ -14,6 +15,7 @@ import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
 import type { TestnetGroup } from '../../../api/testnet/testnet.ts'
 import { Alarms } from '../../../clients/sidecar/alarms/alarms.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
@@ -33,7 +35,7 @@ import { afterEngineEvent, type ContainerLife, followsMemoryCrash } from './life
 const EVENT_WITHIN_MS = 10_000
 const POLL_MS = 20
 const LAST_LINES_WITHIN_MS = 500
-/** These pass a signal on to their child. */
+/** Matches the init programs, which pass a signal on to their child. */
 const INIT = /^\S*\b(docker-init|podman-init|tini(-static)?|dumb-init|catatonit) /
 const SHELL = /^(\{.*\} )?(\S*\/)?(ba|da|a|z)?sh /
 
@@ -44,11 +46,11 @@ export class AttachedContainer extends AttachedNode {
   #id = ''
   #life!: ContainerLife
   #stopSignal: (typeof stopSignals)[number] = 'SIGTERM'
-  /** What a fault does to it. `isDeaf`: the signal of a stop may not reach the client. */
+  /** What a fault is doing to the container. `isDeaf` is true if the stop signal may not reach the client. */
   #hold: { readonly how: HoldKind; readonly at: number; readonly isDeaf: boolean } | undefined
   #alarms: Alarms | undefined
   #log = { from: 0, copied: Promise.resolve() }
-  /** The time of its last end by the engine's clock, in seconds. */
+  /** When the container last ended, in seconds by the engine's clock. */
   #endedAt: number | undefined
   #startedAt = 0
   #exitNoted = Promise.resolve()
@@ -61,18 +63,17 @@ export class AttachedContainer extends AttachedNode {
   }
 
   /**
-   * Finds the container, and serves its port on this machine. From then on, only its id counts. Returns its command and its
-   * environment, whose secrets its log may repeat. @throws LocalError
+   * Finds the container by its name, and serves its port on this machine. From then on, only its id is used. Returns
+   * its command and its environment, because its log may repeat secrets from them.
+   * @throws LocalError if the container no longer runs.
    */
   async open(): Promise<{ command: string[]; env: Record<string, string> }> {
     const { engine, agent, events } = this.#session
     const { name } = this.record
-    const source = this.#group.nodes!.find(node => node.name === name)!.source!
+    const selection = required(this.#group.containers, 'the containers of group', this.#group.name)
+    const source = required(this.#group.nodes?.find(node => node.name === name)?.source, 'the container of node', name)
     const info = await unlessMissing(engine.docker.getContainer(source).inspect())
-    if (
-      info?.State.Status !== 'running' ||
-      !selectsContainer(this.#group.containers!, info.Name.slice(1), info.Config.Labels)
-    )
+    if (info?.State.Status !== 'running' || !selectsContainer(selection, info.Name.slice(1), info.Config.Labels))
       throw new LocalError('node-failed', `the container ${source} no longer runs`, 'start it')
     const { Id: id, Config } = info
     this.#stopSignal = containerStopSignal((Config as { StopSignal?: string }).StopSignal) ?? 'SIGTERM'
@@ -86,7 +87,7 @@ export class AttachedContainer extends AttachedNode {
     }
     events.on('container', (other, action, details) => other === id && this.#onEvent(action, details))
     await this.#session.track(name, id)
-    await this.#session.forward(this.record, { client: { api: this.#group.containers!.port } })
+    await this.#session.forward(this.record, { client: { api: selection.port } })
     this.update({
       container: containerPlace(info),
       programs: [{ path: Config.Image, digest: (await findImage(engine, info.Image))?.digest ?? info.Image }],
@@ -110,7 +111,7 @@ export class AttachedContainer extends AttachedNode {
   }
 
   protected override onObserving(): void {
-    const { observer } = this.attached!
+    const { observer } = required(this.attached, 'the observer of node', this.record.name)
     this.#alarms = new Alarms({
       dataDir: nodeDataFolder(this.#session.folder, this.record.name),
       settings: { ...alarmSettingsOf(this.#group.client?.exec), [ASSERTION_ALARM]: false },
@@ -163,10 +164,11 @@ export class AttachedContainer extends AttachedNode {
       .top()
       .catch(() => undefined)
     const [first = '', second = '']: string[] = top?.Processes?.map((fields: string[]) => fields.at(-1)) ?? []
-    // Behind an init, the signal ends the shell, and then the kernel kills the client.
+    // If the shell runs under an init program, the signal ends the shell, and the kernel then kills the client.
     const isShellBehindInit = INIT.test(first) && SHELL.test(second)
     const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(first) || isShellBehindInit
-    const { pid } = await this.#begin('halt', Date.now() + this.record.stopTimeoutMs! + EVENT_WITHIN_MS, isDeaf)
+    const stopTimeoutMs = required(this.record.stopTimeoutMs, 'the stop timeout of node', this.record.name)
+    const { pid } = await this.#begin('halt', Date.now() + stopTimeoutMs + EVENT_WITHIN_MS, isDeaf)
     if (pid === null) return { pid }
     await this.#exitNoted
     const { signal } = this.record.exits?.at(-1) ?? {}
@@ -206,7 +208,7 @@ export class AttachedContainer extends AttachedNode {
     if (!observer) return
     observer.reset()
     void observer.start()
-    this.#copyLog({ since: this.#endedAt! })
+    this.#copyLog({ since: this.#endedAt })
   }
 
   async #noteExit(code: number, at: number): Promise<void> {
@@ -233,9 +235,9 @@ export class AttachedContainer extends AttachedNode {
     this.update({ exits: [...(this.record.exits ?? []), exit].slice(-MAX_RECORDED_EXITS) })
   }
 
-  #copyLog(range: { tail: number } | { since: number }): void {
+  #copyLog(range: { tail: number } | { since: number | undefined }): void {
     const { engine, signal } = this.#session
-    const { stream, close } = this.#alarms!.watch(undefined)
+    const { stream, close } = required(this.#alarms, 'the alarm watch of node', this.record.name).watch(undefined)
     const copied = copyContainerLog(engine, this.#id, this.#logFile, { ...range, signal, lineReader: stream })
     this.#log = { from: sizeOf(this.#logFile), copied: copied.then(close) }
   }

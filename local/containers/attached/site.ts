@@ -1,4 +1,7 @@
+// The site of a testnet that attaches to containers that somebody else has started.
+
 import type { Testnet } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { downAdvice } from '../../advice.ts'
 import { LocalError } from '../../errors.ts'
@@ -12,12 +15,17 @@ import { AttachedContainer } from './node.ts'
 
 const ATTACHED_LABEL = 'trellis.dev/attached'
 
-/** Two testnets would replace each other's rules. Our agent already runs, so two that start together cannot both miss the other. */
+/**
+ * Refuses containers to which another testnet is attached, because the two would replace each other's link rules. Our
+ * own engine agent already runs and has the label, so two testnets that start together cannot both miss the other.
+ */
 async function refuseShared({ engine, labels }: EngineSession, sources: readonly string[]): Promise<void> {
   for (const { Labels } of await engine.docker.listContainers({ filters: { label: [ATTACHED_LABEL] } })) {
-    const shared = Labels[ATTACHED_LABEL]!.split(' ').find(name => sources.includes(name))
+    const shared = required(Labels[ATTACHED_LABEL], 'the label', ATTACHED_LABEL)
+      .split(' ')
+      .find(name => sources.includes(name))
     if (!shared || Labels[OWNER_LABEL] === labels[OWNER_LABEL]) continue
-    const other = Labels[TESTNET_OF_OWNER_LABEL]!
+    const other = required(Labels[TESTNET_OF_OWNER_LABEL], 'the label', TESTNET_OF_OWNER_LABEL)
     const fix = `use that testnet; ${downAdvice(other, true)}`
     throw new LocalError('refused', `the testnet ${other} is already attached to the container ${shared}`, fix)
   }
@@ -26,7 +34,9 @@ async function refuseShared({ engine, labels }: EngineSession, sources: readonly
 /** Returns the site of containers that already run. Its `close` ends all faults, and leaves the containers. */
 export function attachedSite(options: SiteOptions): NodeSite {
   const { groups } = (options.record.testnet as Testnet).spec
-  const sources = groups.flatMap(({ nodes = [] }) => nodes.map(({ source }) => source!))
+  const sources = groups.flatMap(({ nodes = [] }) =>
+    nodes.map(({ name, source }) => required(source, 'the container of node', name)),
+  )
   const session = new EngineSession(options, { claims: { [ATTACHED_LABEL]: sources.join(' ') } })
   const nodes: AttachedContainer[] = []
   return {
@@ -40,8 +50,10 @@ export function attachedSite(options: SiteOptions): NodeSite {
     },
     readFile: (id, path) => readSmallFile(session.engine, id, path),
     attach(node) {
-      nodes.push(new AttachedContainer(node, session, groups.find(({ name }) => name === node.record.group)!))
-      return nodes.at(-1)!
+      const group = groups.find(({ name }) => name === node.record.group)
+      const container = new AttachedContainer(node, session, required(group, 'group', node.record.group))
+      nodes.push(container)
+      return container
     },
     handle() {
       throw new Error('an attached container has no supervisor')

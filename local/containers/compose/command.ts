@@ -1,14 +1,16 @@
-// Runs the user's Compose, which alone interprets their files.
+// Runs the user's installation of Docker Compose. Trellis never interprets Compose files itself.
+
 import { execFile } from 'node:child_process'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
+import { required } from '../../../foundation/required.ts'
 import { LocalError } from '../../errors.ts'
 import { dropUnneeded } from './dropped.ts'
 import { type ComposeModel, parseComposeModel, printComposeModel } from './model.ts'
 
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']]
 const MAX_OUTPUT_BYTES = 64 << 20
-/** An error quotes so many lines of an output. */
+/** An error message quotes at most this many lines of a program's output. */
 export const SHOWN_LINES = 12
 
 export const OUTSIDE_ADVICE = 'a service that needs the internet needs `spec.compose.connectOutside: true`'
@@ -23,7 +25,7 @@ export interface ComposeFiles {
 
 export interface ComposeProject {
   readonly model: ComposeModel
-  /** The settings of the user's files that the model lacks, for people. */
+  /** Describes, for the user, each setting that was dropped from the model (dropped.ts). */
   readonly dropped: readonly string[]
   /** Runs a command on this project, or on a derived one, against the engine that `env` names. @throws LocalError */
   run(args: readonly string[], options: RunTerms & { readonly derived?: ComposeModel }): Promise<unknown>
@@ -34,31 +36,35 @@ interface RunTerms {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Reads a project, for which no engine is needed. @throws LocalError */
+/**
+ * Reads a project with `compose config`, which needs no engine.
+ * @throws LocalError if Compose is missing or refuses the files.
+ */
 export async function readComposeProject(
   { files, profiles = [], envFiles = [] }: ComposeFiles,
   env: NodeJS.ProcessEnv,
 ): Promise<ComposeProject> {
+  const projectFolder = dirname(required(files[0], 'the first Compose file'))
   const each = (flag: string, values: readonly string[]) => values.flatMap(value => [flag, value])
-  const common = ['--ansi', 'never', '--project-directory', dirname(files[0]!), ...each('--env-file', envFiles)]
+  const common = ['--ansi', 'never', '--project-directory', projectFolder, ...each('--env-file', envFiles)]
   const original = [...each('--file', files), ...each('--profile', profiles)]
   let found = 'Compose is not installed'
   for (const program of PROGRAMS) {
     const run = (args: readonly string[], { derived, ...terms }: Parameters<ComposeProject['run']>[1] = {}) => {
       const source = derived ? ['--file', '-', '--project-name', derived.name] : original
-      // Files write `${PWD}` for their own folder, in which people run Compose.
-      const all = { ...terms, env: { ...env, ...terms.env, PWD: dirname(files[0]!) } }
-      return output([...program, ...common, ...source, ...args], all, derived).catch(error => {
+      // Compose files often use `${PWD}` for their own folder, because people run Compose there.
+      const all = { ...terms, env: { ...env, ...terms.env, PWD: projectFolder } }
+      return outputOf([...program, ...common, ...source, ...args], all, derived).catch(error => {
         terms.signal?.throwIfAborted()
         const lines = `${error.stderr || error.message}`.trim().split('\n').slice(-SHOWN_LINES)
-        const message = `\`${program.join(' ')} ${args[0]}\` failed for ${files[0]}: ${lines.pop()!.trim()}`
+        const message = `\`${program.join(' ')} ${args[0]}\` failed for ${files[0]}: ${required(lines.pop(), 'the last line of the error').trim()}`
         throw new LocalError('refused', message, 'correct the project, so that Compose alone can start it', lines)
       })
     }
     try {
       return { ...dropUnneeded(parseComposeModel(await run(['config', '--format', 'json']))), run }
     } catch (error) {
-      const version = (await output([...program, 'version', '--short'], { env }).catch(() => '')).trim()
+      const version = (await outputOf([...program, 'version', '--short'], { env }).catch(() => '')).trim()
       if (/^v?1\./.test(version)) found = `${program.join(' ')} has the version ${version}`
       else if (version) throw error
     }
@@ -67,9 +73,16 @@ export async function readComposeProject(
   throw new LocalError('refused', `${files[0]} needs Docker Compose 2 or later, but ${found}`, fix)
 }
 
-/** If this process is killed, Compose ends by SIGPIPE when it reports its next step. */
-async function output([program, ...args]: readonly string[], terms: RunTerms, input?: ComposeModel): Promise<string> {
-  const ran = promisify(execFile)(program!, args, { ...terms, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' })
+/**
+ * Runs a command and returns its output. If this process is killed, Compose ends by SIGPIPE when it reports its next
+ * step.
+ */
+async function outputOf([program, ...args]: readonly string[], terms: RunTerms, input?: ComposeModel): Promise<string> {
+  const ran = promisify(execFile)(required(program, 'the program of Compose'), args, {
+    ...terms,
+    maxBuffer: MAX_OUTPUT_BYTES,
+    killSignal: 'SIGKILL',
+  })
   ran.child.stdin?.on('error', () => {}).end(input && printComposeModel(input))
   return (await ran).stdout
 }

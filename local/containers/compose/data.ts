@@ -11,9 +11,9 @@ import { fillVolume, readVolume, type TestnetVolumes, VOLUMES_FOLDER } from '../
 import type { ComposeMachine } from './isolation.ts'
 import type { BindSource, FreshVolume } from './mounts.ts'
 
-/** The volume with the configurations and the folders of the supervisors. */
+/** The key of the volume that has the configuration and the folder of each sidecar. */
 const STATE_VOLUME = 'state'
-/** A copy that takes longer gets a line that says so. */
+/** If a copy takes longer than this, the user is told why. */
 const SLOW_COPY_MS = 10_000
 
 export function bindSourceAt(path: string): BindSource {
@@ -37,36 +37,42 @@ export function composeMachine(env: NodeJS.ProcessEnv): ComposeMachine {
 export const putState = (engine: Engine, writer: string, files: readonly ContainerFile[]) =>
   putFiles(engine, writer, `${VOLUMES_FOLDER}/${STATE_VOLUME}`, files)
 
-/** Returns the volumes, and the container through which `putState` writes. Those with `from` get their copy. */
+/**
+ * Creates the volumes, and fills each one that has `from` with a copy. Returns the volumes, and the id of the helper
+ * container through which `putState` writes.
+ */
 export async function createData(
   engine: Engine,
-  own: TestnetVolumes,
+  testnetVolumes: TestnetVolumes,
   wanted: readonly FreshVolume[],
   { signal, progress }: { readonly signal: AbortSignal; readonly progress: (line: string) => void },
 ) {
-  const created = [...wanted, { key: STATE_VOLUME }].map(async ({ key }) => [key, await own.ensure(key)] as const)
+  const created = [...wanted, { key: STATE_VOLUME }].map(
+    async ({ key }) => [key, await testnetVolumes.ensure(key)] as const,
+  )
   const volumes = Object.fromEntries(await Promise.all(created))
   const copies = wanted.flatMap(({ key, from }) => (from ? { key, from } : []))
-  const writer = await own.open([STATE_VOLUME, ...copies.map(({ key }) => key)])
+  const writer = await testnetVolumes.open([STATE_VOLUME, ...copies.map(({ key }) => key)])
 
   async function copy(key: string, { path, kind }: NonNullable<FreshVolume['from']>): Promise<void> {
     if (kind === 'missing') return
     const cwd = kind === 'file' ? dirname(path) : path
     const entry = kind === 'file' ? basename(path) : '.'
     try {
-      // The engine would create a volume that is missing.
+      // This call throws if the volume is missing. Mounting it would silently create it.
       if (kind === 'volume') await engine.docker.getVolume(path).inspect()
       else if (!engine.isRootless)
         return await fillVolume(writer, packFiles([`./${entry}`], { cwd, prefix: key }) as never, signal)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
     }
-    // Only the engine can read the keys that a container has made, and knows the owners in a user namespace.
-    const reader = await own.open([], [`${path}:${join(VOLUMES_FOLDER, key, entry)}:ro`])
+    // The copy goes through a helper container. Only the engine can read the keys that a container has created, and
+    // only it knows the owners of files in a user namespace.
+    const reader = await testnetVolumes.open([], [`${path}:${join(VOLUMES_FOLDER, key, entry)}:ro`])
     await fillVolume(writer, await readVolume(reader, key), signal)
   }
 
-  // The engine locks a container for each archive.
+  // The copies run one at a time, because the engine locks a container for each archive.
   for (const { key, from } of copies) {
     const note = `still copying ${from.path}: each run copies it, unless all mounts of it and of its parts have :ro`
     const timer = setTimeout(progress, SLOW_COPY_MS, note)

@@ -1,16 +1,22 @@
-// Derives from the user's project the one that a run starts: with names, networks and data of its own (ADR 27). Pure.
+// Derives the private copy that Trellis starts from the user's Compose project. The copy has its own names, networks
+// and data. Pure. See ADR 27.
+
 import { posix } from 'node:path'
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
+import { required } from '../../../foundation/required.ts'
 import type { ComposeMember, ComposeModel, ComposeMount, ComposeService } from './model.ts'
 import type { MountPlan, PlannedMount } from './mounts.ts'
 
-/** Names and ports would collide with another copy, and another driver could hide the log. */
+/**
+ * The fields that the copy leaves out. Names and ports would collide with another copy, and another logging driver
+ * could hide the log.
+ */
 const DROPPED = [
   'container_name',
   'ports',
   'external_links',
   'logging',
-  // These have been applied already.
+  // The fields below have already been applied.
   'profiles',
   'scale',
   'volumes_from',
@@ -28,9 +34,15 @@ const DO_NOTHING = [`${TOOLS_FOLDER}/node`, '--version']
 export interface RunPlace {
   readonly project: string
   readonly labels: Readonly<Record<string, string>>
-  /** Without it, a copy of a validator cannot reach the user's real network, where it would sign with the same key. */
+  /**
+   * Lets the copy reach other networks. It is off by default, so that the copy of a validator cannot reach the user's
+   * real network and sign there with the same key.
+   */
   readonly connectOutside?: boolean | undefined
-  /** Present when the data already have what the setup services make. This image, the toolkit, then runs in their place. */
+  /**
+   * The image that runs in place of the setup services, and does nothing. It is set if the data already contain their
+   * results.
+   */
   readonly setupStandIn?: string | undefined
   /** Our volumes by their keys, as the engine describes them. */
   readonly volumes: Readonly<Record<string, { readonly Name: string; readonly Mountpoint?: string }>>
@@ -39,7 +51,7 @@ export interface RunPlace {
 const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (value: A) => B): Record<string, B> =>
   Object.fromEntries(Object.entries(all).map(([key, value]) => [key, map(value)]))
 
-/** `change` returns the service of a member as it shall start. */
+/** Returns the private copy of the project. `change` may adjust the service of each member. */
 export function deriveProject(
   model: ComposeModel,
   plan: MountPlan,
@@ -56,7 +68,7 @@ export function deriveProject(
     const nocopy = mount.type === 'bind' || mount.volume?.nocopy === true
     if (below.length === 0) return { type: 'volume', source: key, target, read_only, volume: { nocopy } }
     // Before Docker 26, this is the only way to mount a part of a volume.
-    const source = posix.join(volumes[key]!.Mountpoint!, ...below)
+    const source = posix.join(required(volumes[key]?.Mountpoint, 'the mount point of volume', key), ...below)
     return { type: 'bind', source, target, read_only, bind: { create_host_path: true } }
   }
 
@@ -64,8 +76,10 @@ export function deriveProject(
     const { written, hostNames, image } = member
     const { networks, depends_on = {}, deploy, links } = written
     const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
-    const awaited = Object.fromEntries(needed.map(({ key, service }) => [key, depends_on[service]!]))
-    // It stays in the project, because the order of the other services may depend on it.
+    const awaited = Object.fromEntries(
+      needed.map(({ key, service }) => [key, required(depends_on[service], 'the dependency on', service)]),
+    )
+    // The setup service stays in the project, because the start order of the other services may depend on it.
     if (member.isSetup && setupStandIn)
       return {
         image: setupStandIn,
@@ -90,7 +104,7 @@ export function deriveProject(
       depends_on: awaited,
       // A service with `scale: 0` is no part of the derived project, so Compose would refuse a link to it.
       ...(links && { links: links.filter(link => members.some(({ key }) => key === link.split(':')[0])) }),
-      volumes: plan.mounts.get(member)!.map(mountOf),
+      volumes: required(plan.mounts.get(member), 'the mounts of', member.key).map(mountOf),
     }
   }
 

@@ -1,17 +1,22 @@
-// Divides the containers of one Compose project among the Testnets that name it (ADR 26). Pure.
+// Divides the containers of one Compose project among the Testnets that name it. The testnet to which a container
+// belongs is its *owner*. Pure. See ADR 26.
+
 import { didYouMean } from '../../../api/parsing/explain.ts'
 import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { type ComposeMember, dialsMember, needsMember } from './model.ts'
 import { type ComposeProblem, inService, reset } from './problems.ts'
 
 const LIST_IT = 'in `spec.compose.services` of the Testnet to which it belongs'
 type Refuse = (what: string, fix: string) => void
-const nodeServices = ({ spec }: Testnet): string[] => spec.groups.flatMap(({ containers }) => containers!.services!)
+/** Returns the Compose services that the groups of a Testnet name as their nodes. */
+const nodeServices = ({ spec }: Testnet): string[] =>
+  spec.groups.flatMap(({ name, containers }) => required(containers, 'the containers of group', name).services ?? [])
 
-/** A member of the testnet `owner` that `dependsOn` of `testnet` must name. */
+/** A member of the testnet `owner` that is missing in `dependsOn` of `testnet`. */
 interface LackingDependency {
   readonly testnet: string
   readonly owner: string
@@ -20,13 +25,18 @@ interface LackingDependency {
 }
 
 /**
- * Returns the testnet that starts the project, that of each member, what each relayer uses, and the problems. Among those are the
- * services that are `unclear`, and the dependencies that are `lacking`.
+ * Divides the project, and returns:
+ * - `startedBy`: the testnet that starts the project.
+ * - `owners`: the testnet of each member.
+ * - `usesOf`: a function that lists the members that a relayer uses.
+ * - `problems`: all reasons to refuse the project.
+ * - `unclear` and `lacking`: the services without an owner and the missing dependencies, which are also among the
+ * problems.
  */
 export function divideProject(testnets: readonly Testnet[], members: readonly ComposeMember[]) {
   const problems: ComposeProblem[] = []
   const refuse: Refuse = (what, fix) => problems.push({ what, fix })
-  // The order of the file must not count, because a search changes it.
+  // The testnets are sorted, because a search changes their order in the file, and that must not change the result.
   const sorted = testnets.toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
   const upstream = new Map(
     sorted.map(({ metadata, spec }) => [metadata.name, foreignNamesIn(spec.dependsOn).map(it => it.testnet)]),
@@ -40,7 +50,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   const ownersOf = (some: readonly ComposeMember[]) => order.filter(name => some.some(it => owners.get(it) === name))
   const beside = (member: ComposeMember) => running.filter(({ namespace }) => namespace === member.namespace)
 
-  /** Returns all that a service needs, also through these other members. */
+  /** Returns the service and all members that it needs, directly or through the members in `among`. */
   function reach(service: ComposeMember, among: readonly ComposeMember[]): ComposeMember[] {
     const reached = new Set([service])
     for (const from of reached)
@@ -54,7 +64,8 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     for (const service of unowned()) {
       const owner =
         ownersOf(beside(service))[0] ??
-        // One setup may prepare all chains, so it counts only if nothing else shows a chain.
+        // One setup service may prepare all chains. So paths through setup services count only if no other path leads
+        // to a chain.
         [running, members]
           .map(among => ownersOf(reach(service, among).filter(member => named.has(member))).at(-1))
           .find(Boolean) ??
@@ -62,7 +73,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       if (owner) owners.set(service, owner)
     }
   }
-  // After a wrong guess, a fault on one chain's database would fail the other chain.
+  // An unclear owner is not guessed. After a wrong guess, a fault on one chain's database would fail the other chain.
   const unclear = [...new Set(unowned().map(({ service }) => service))]
   if (unclear[0]) refuse(`the Compose file shows no chain for ${listed(unclear)}`, `list each ${LIST_IT}`)
   for (const { service, key, namespace } of running.filter(member => ownersOf(beside(member))[1]))
@@ -79,7 +90,12 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     const { name } = metadata
     const { dependsOn = [] } = spec
     function refuseWithout(member: ComposeMember, what: string, fix: string): void {
-      lacking.push({ testnet: name, owner: owners.get(member)!, member, isNode: nodes.includes(member) })
+      lacking.push({
+        testnet: name,
+        owner: required(owners.get(member), 'the owner of', member.name),
+        member,
+        isNode: nodes.includes(member),
+      })
       refuse(what, fix)
     }
     const foreign = running.filter(member => (owners.get(member) ?? name) !== name)
@@ -97,12 +113,14 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
             `${fullName(node)} needs ${fullName(service)}, a service of another testnet`,
             `add that to \`spec.dependsOn\` of ${name}, or list ${service.service} ${LIST_IT}`,
           )
-    // The order of starts alone makes no chain depend on another.
+    // Only addresses count here, because `depends_on` alone does not make one chain depend on another.
     const dialled = new Set(nodes.filter(member => !foreign.includes(member)))
     for (const from of dialled)
       for (const to of running.filter(member => dialsMember(from, member)))
         if (!foreign.includes(to)) dialled.add(to)
-        else if (!upstream.get(name)!.includes(owners.get(to)!))
+        else if (
+          !required(upstream.get(name), 'testnet', name).includes(required(owners.get(to), 'the owner of', to.name))
+        )
           refuseWithout(
             to,
             `${fullName(from)} dials ${fullName(to)}, so its chain may wait for that`,
@@ -111,9 +129,12 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   }
 
   const bridges = bridgesOf(joinTestnets(testnets)).filter(({ from, to }) => order.includes(from) && order.includes(to))
-  // Only the user knows what is a relayer. A guess would let a fault on a mere monitor excuse stuck transfers.
-  const relayers = new Map(testnets.flatMap(({ spec }) => Object.entries(spec.compose!.relayers ?? {})))
-  function usedBy(service: ComposeMember): ComposeMember[] {
+  // Only the user knows which service is a relayer. After a wrong guess, a fault on a monitor would excuse stuck
+  // transfers.
+  const relayers = new Map(
+    testnets.flatMap(({ spec }) => Object.entries(required(spec.compose, 'spec.compose').relayers ?? {})),
+  )
+  function membersUsedBy(service: ComposeMember): ComposeMember[] {
     const all = running.filter(member => relayers.get(service.service)?.includes(member.service))
     if (all[0] && !all.some(member => nodes.includes(member) && owners.get(member) === owners.get(service)))
       refuse(
@@ -122,12 +143,12 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       )
     return all
   }
-  const used = new Map(services.map(service => [service, usedBy(service)]))
+  const used = new Map(services.map(service => [service, membersUsedBy(service)]))
   const connected = [
     ...used.entries().map(([service, all]) => ownersOf([service, ...all])),
     ...upstream.entries().map(entry => entry.flat()),
   ]
-  // The judge must know which faults hinder a bridge.
+  // Each bridge needs a declared connection, because the judge must know which faults hinder it.
   const unconnected = bridges.filter(
     ({ from, to }) => !connected.some(ends => ends.includes(from) && ends.includes(to)),
   )
@@ -137,8 +158,17 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
       'name its relayer in `spec.compose.relayers` of one of them, or write `dependsOn`',
     )
   const usesOf = (service: ComposeMember): string[] =>
-    used.get(service)!.map(member => (owners.get(member) === owners.get(service) ? member.name : fullName(member)))
-  return { startedBy: order[0]!, owners, usesOf, problems, unclear, lacking }
+    required(used.get(service), 'the service', service.name).map(member =>
+      owners.get(member) === owners.get(service) ? member.name : fullName(member),
+    )
+  return {
+    startedBy: required(order[0], 'the first testnet of the project'),
+    owners,
+    usesOf,
+    problems,
+    unclear,
+    lacking,
+  }
 }
 
 /** Returns the testnet of each member that a Testnet names. */
@@ -150,9 +180,9 @@ function namedOwners(
   const owners = new Map<ComposeMember, string>()
   for (const testnet of testnets) {
     const { name } = testnet.metadata
-    const { services = [], relayers = {} } = testnet.spec.compose!
-    const own = [...nodeServices(testnet), ...services, ...Object.keys(relayers)]
-    for (const member of members.filter(({ service }) => own.includes(service)))
+    const { services = [], relayers = {} } = required(testnet.spec.compose, 'spec.compose of', name)
+    const namedServices = [...nodeServices(testnet), ...services, ...Object.keys(relayers)]
+    for (const member of members.filter(({ service }) => namedServices.includes(service)))
       if (owners.getOrInsert(member, name) !== name)
         refuse(
           `the Compose service ${member.service} is in both ${owners.get(member)} and ${name}`,

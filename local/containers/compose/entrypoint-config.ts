@@ -1,8 +1,11 @@
-// Makes the configuration of a sidecar around the entrypoint that an image or a Compose file has written (ADR 27). Pure.
+// Builds the configuration of a sidecar that runs a container's own entrypoint, as its image or its Compose file
+// defines it. Pure. See ADR 27.
+
 import { timeoutsOf } from '../../../api/client/exec.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../../../api/configs/sidecar-config.ts'
 import { describeApi } from '../../../clients/families/specs.ts'
 import type { ObservedNode } from '../../../clients/observer/observed-node.ts'
+import { required } from '../../../foundation/required.ts'
 import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
 
@@ -11,18 +14,21 @@ interface WrittenEntrypoint
   readonly name: string
   /** The entrypoint with its arguments. It inherits the working folder, the user and the variables of the container. */
   readonly command: readonly string[]
-  /** How to read the node from inside of its container. Absent for a service that is only a target. */
+  /** How to read the node from inside its container. It is absent for a service that is only a target of faults. */
   readonly observed?: ObservedNode['client'] | undefined
   readonly stopSignal?: SidecarConfig['client']['stopSignal']
   readonly stopTimeoutMs: number
-  /** Whether it has a restart policy. */
+  /** Whether the service has a restart policy. */
   readonly restarts: boolean
   readonly tmpfs: readonly string[]
   /** The IP address of each node, as far as they are known. */
   readonly hosts?: Readonly<Record<string, string>> | undefined
 }
 
-/** A running sidecar takes over the identities, weights and addresses of a later result. */
+/**
+ * Returns the sidecar's configuration. It may be built again later, and a running sidecar then takes over the new
+ * identities, weights and addresses.
+ */
 export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntrypoint): SidecarConfig {
   const { command, observed, stopSignal, stopTimeoutMs, restarts, tmpfs, hosts, ...place } = written
   const { name, listen } = place
@@ -39,7 +45,7 @@ export function entrypointConfig(testnet: ExpandedTestnet, written: WrittenEntry
   const { stored, cleanExitCodes, keep = [] } = exec ?? {}
   const { mayFinish = !observed, allowsExits } = services.find(it => it.name === name)?.settings ?? {}
   const filled = (text: string): string => text.replaceAll('{name}', name).replaceAll('{index}', `${node?.index}`)
-  const url = observed && new URL(observed.speaks!.url!)
+  const url = observed && new URL(required(observed.speaks?.url, 'the URL of node', name))
   const api = url && Number(url.port || (url.protocol === 'https:' ? 443 : 80))
   return sidecarConfigSchema.parse({
     ...place,

@@ -1,4 +1,5 @@
-// Finds all that keeps a copy of a Compose project from running apart from the user's own containers. Pure.
+// Finds the settings that would keep the private copy of a Compose project from being isolated from the user's own
+// containers. Pure.
 import { posix } from 'node:path'
 import { containerStopSignal } from '../inspected.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, wordsOf } from './model.ts'
@@ -12,7 +13,10 @@ export interface ComposeMachine {
 }
 
 const SOCKET_NAME = /\/(docker|podman|containerd)(\.raw)?\.sock(\.raw)?$/
-/** The folders that usually have such a socket below them. The engine may run on another machine, so nobody looks into them. */
+/**
+ * Matches the folders that usually contain an engine's socket. They are matched by name, because the engine may run on
+ * another machine.
+ */
 const SOCKET_FOLDER = /^(\/|\/var|(\/var)?\/run(\/user(\/\d+)?)?(\/docker)?(\/podman|\/containerd)?)$/
 const SOCKET_DANGER = 'so it could change your containers, or start some that no fault reaches'
 
@@ -74,7 +78,7 @@ function* networkProblems(
         fix: [{ path: ['networks', name], value: { driver: 'bridge', driver_opts: reset() } }],
       }
     if (external && joined?.ipv4_address) {
-      // Other files may have that address, so it stays, and the copy gets a subnet for it.
+      // Other files may contain that address. So the fix keeps it, and gives the copy a subnet that includes it.
       const subnet = subnetAround(Object.values(services).flatMap(it => it.networks?.[name]?.ipv4_address ?? []))
       yield {
         what: `has a fixed address in the external network ${name}`,
@@ -120,14 +124,14 @@ function* socketProblems(
   if (written.use_api_socket)
     yield { what: through('`use_api_socket`'), fix: inService(service, { use_api_socket: false }) }
   for (const { type, source = '', target, place } of mounts) {
-    // A socket also works in a read-only mount. The copy of a folder has none.
+    // A socket can also be used through a read-only mount. A folder that Trellis copies has no sockets.
     if (type === 'bind' && spellings(source).some(path => isSocket(path) || (!place && hasSocket(path))))
       yield {
         what: through(`the mount ${source}:${target}`),
         fix: inService(service, { volumes: [{ type: 'tmpfs', target }] }),
       }
   }
-  // Compose mounts the files of these too.
+  // Compose also mounts the files of configs and secrets.
   for (const kind of ['configs', 'secrets'] as const)
     for (const { source } of written[kind] ?? []) {
       const file = model[kind]?.[source]?.file

@@ -1,5 +1,6 @@
 // A Compose project as `compose config` prints it, and the containers that it starts. Fields that are not declared here
 // are passed on unchanged. Pure.
+import { required } from '../../../foundation/required.ts'
 import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
 
@@ -70,24 +71,27 @@ export interface ComposeModel {
   readonly secrets?: Readonly<Record<string, Resource>>
 }
 
-/** One container of the project. */
+/** A *member* is one container of the project: a node, another service or a setup service. */
 export interface ComposeMember {
-  /** Its name in faults and verdicts. */
+  /** The member's name in faults and verdicts. */
   readonly name: string
   readonly service: string
-  /** Its service in the derived project, in which each replica has its own. */
+  /** The name of the member's service in the private copy, in which each replica is a separate service. */
   readonly key: string
   readonly image: string
   /** The names by which other containers may reach it. */
   readonly hostNames: readonly string[]
   /** The key of the member whose network namespace it uses. */
   readonly namespace: string
-  /** Whether another service waits for its end. */
+  /** Whether it is a *setup service*, which means that another service waits until it has completed. */
   readonly isSetup: boolean
   readonly written: ComposeService
 }
 
-/** Compose writes each `$` of a value twice, so that it can read its output again. */
+/**
+ * Parses the output of `compose config`. Compose doubles each `$` in a value there, so that it can read its output
+ * again.
+ */
 export const parseComposeModel = (json: string): ComposeModel =>
   JSON.parse(json, (_, value) => (typeof value === 'string' ? value.split('$$').join('$') : value))
 export const printComposeModel = (model: ComposeModel): string =>
@@ -109,12 +113,17 @@ export function restartPolicyOf({ restart = 'no', deploy }: ComposeService): 'no
 
 const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
 
-/** Returns 0 for a service that sets none. */
+/** Returns the service's `stop_grace_period` in milliseconds, or 0 if it sets none. */
 export const gracePeriodMs = ({ stop_grace_period: grace = '' }: ComposeService): number =>
-  grace.matchAll(/([\d.]+)(ms|[hms])/g).reduce((sum, [, count, unit]) => sum + Number(count) * UNIT_MS[unit!]!, 0)
+  grace
+    .matchAll(/([\d.]+)(ms|[hms])/g)
+    .reduce(
+      (sum, [, count, unit]) => sum + Number(count) * required(UNIT_MS[required(unit, 'the unit')], 'the unit', unit),
+      0,
+    )
 
 export const tmpfsPaths = ({ tmpfs = [], volumes = [] }: ComposeService): string[] => [
-  ...tmpfs.map(each => each.split(':')[0]!),
+  ...tmpfs.map(each => required(each.split(':')[0], 'the path of a tmpfs')),
   ...volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? target : [])),
 ]
 
@@ -127,7 +136,10 @@ export const imageBuilders = (model: ComposeModel): Pick<ComposeMember, 'service
     .filter(([, written]) => written.build)
     .map(([service, written]) => ({ service, image: imageOf(model, service), written }))
 
-/** Returns a text that is equal for the images of one Dockerfile and stage; undefined for one that the project does not build. */
+/**
+ * Returns a text that is equal for all images that are built from the same Dockerfile and stage. Returns undefined for
+ * an image that the project does not build.
+ */
 export function recipeOf(model: ComposeModel, image: string): string | undefined {
   const builder = imageBuilders(model).find(each => each.image === image)
   if (!builder) return undefined
@@ -136,7 +148,7 @@ export function recipeOf(model: ComposeModel, image: string): string | undefined
   return JSON.stringify([context, dockerfile, dockerfile_inline, target])
 }
 
-/** Returns the containers that the project starts. None gets the name of a group. */
+/** Returns the containers that the project starts. Their names never collide with the name of one of the `groups`. */
 export function composeMembers(
   model: ComposeModel,
   groups: readonly { readonly name: string }[] = [],
@@ -173,10 +185,14 @@ export function composeMembers(
 export const wordsOf = ({ entrypoint, command, environment = {} }: ComposeService): string =>
   [entrypoint, command, Object.values(environment)].flat().join(' ')
 
-/** Whether the file shows that one member needs the other: by `depends_on`, or by its address in a command or a variable. */
+/**
+ * Returns whether `member` needs `other`, because it names it in `depends_on`, or has its address in a command or a
+ * variable.
+ */
 export const needsMember = (member: ComposeMember, other: ComposeMember): boolean =>
   other.service in (member.written.depends_on ?? {}) || dialsMember(member, other)
 
+/** Returns whether the command or a variable of a member contains an address of `other`. */
 export function dialsMember({ written }: ComposeMember, other: ComposeMember): boolean {
   const joined = Object.values(other.written.networks ?? {})
   const hosts = [...other.hostNames, ...joined.flatMap(it => [it?.aliases ?? [], it?.ipv4_address ?? []].flat())]

@@ -1,10 +1,13 @@
-// Gives a run fresh data: decides which volume of ours takes the place of each mount that a service could write. Pure.
+// Plans the mounts of a Compose project's private copy. Each mount that a service could write is replaced by a volume
+// of Trellis, so that a run gets fresh data and never changes the user's. Pure.
+
 import { posix } from 'node:path'
 import type { TestnetGroup } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths } from './model.ts'
 import { type ComposeProblem, inService, refuseProject } from './problems.ts'
 
-/** These belong to the engine's machine, and hold no data of the project. */
+/** Matches the paths that belong to the engine's machine and contain no data of the project. */
 const SYSTEM_PATH =
   /^\/($|(dev(?!\/shm\/)|proc|sys|run(?!\/(media|desktop\/mnt|user\/\d+)\/)|var\/run|var\/lib\/docker(?!\/volumes\/.)|lib\/modules)(\/|$))/
 
@@ -16,7 +19,7 @@ export interface BindSource {
 
 export interface FreshVolume {
   readonly key: string
-  /** The path or the external volume of which it starts as a copy. */
+  /** The path or the external volume whose content is copied into the new volume. */
   readonly from?: BindSource | { readonly path: string; readonly kind: 'volume' } | undefined
 }
 
@@ -28,7 +31,10 @@ export interface PlannedMount extends ComposeMount {
 const contains = (outer: string, inner: string): boolean => `${inner}/`.startsWith(`${outer}/`)
 const overlap = (a: string, b: string): boolean => contains(a, b) || contains(b, a)
 
-/** `imageVolumes` returns the paths that the member's image declares as volumes. */
+/**
+ * Returns the planned mounts of each member, and the volumes that they need. `imageVolumes` returns the paths that a
+ * member's image declares as volumes.
+ */
 export function planMounts(
   model: ComposeModel,
   members: readonly ComposeMember[],
@@ -60,7 +66,7 @@ export function planMounts(
   }
 
   const all = members.flatMap(mountsOf)
-  // The engine would create a missing folder, and relabel one with `z`, even for a read-only mount.
+  // Even a read-only mount can change the user's files: the engine creates a missing folder, and relabels one with `z`.
   const changed = all.flatMap(mount =>
     dataAt(mount).filter(({ kind }) => !mount.read_only || kind === 'missing' || 'selinux' in (mount.bind ?? {})),
   )
@@ -74,7 +80,8 @@ export function planMounts(
 
   function plan(mount: ComposeMount): PlannedMount {
     if (mount.type === 'volume') {
-      const { external, name = mount.source! } = model.volumes?.[mount.source!] ?? {}
+      const source = required(mount.source, 'the source of the volume at', mount.target)
+      const { external, name = source } = model.volumes?.[source] ?? {}
       const key = keyOf(name, external ? { kind: 'volume', path: name } : undefined)
       return { ...mount, place: posix.join(key, mount.volume?.subpath ?? '') }
     }
@@ -90,7 +97,7 @@ export function planMounts(
 }
 export type MountPlan = ReturnType<typeof planMounts>
 
-/** Where in our volumes each mount lies, by `SERVICE:PATH`. */
+/** The place of each mount in Trellis' volumes, by `SERVICE:PATH`. */
 export type DataLayout = Readonly<Record<string, string>>
 
 export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
@@ -100,12 +107,14 @@ export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
     ),
   )
 
-/** Returns the mounts that would not find what they had. */
+/** Returns the mounts whose place has changed, so that they would not find their earlier data. */
 export const movedData = (before: DataLayout, now: DataLayout): string[] =>
   Object.keys(now).filter(mount => now[mount] !== before[mount])
 
 const uncopiedMounts = ({ mounts }: MountPlan, member: ComposeMember): PlannedMount[] =>
-  mounts.get(member)!.filter(({ type, place, read_only }) => type === 'bind' && !place && !read_only)
+  required(mounts.get(member), 'the mounts of', member.key).filter(
+    ({ type, place, read_only }) => type === 'bind' && !place && !read_only,
+  )
 
 /** Returns the data paths that the Testnet names for a node of this group. They may have placeholders. */
 export function namedDataPaths({ client, containers }: TestnetGroup, { name, service }: ComposeMember): string[] {
@@ -113,7 +122,7 @@ export function namedDataPaths({ client, containers }: TestnetGroup, { name, ser
   return [...(client?.dataPaths ?? []), ...(byNode.get(name) ?? byNode.get(service) ?? [])]
 }
 
-/** Returns where a fault on the `named` data paths could change files that are no copy. */
+/** Returns a problem for each mount in which a fault on the `named` data paths would change the user's own files. */
 export const dataPathProblems = (
   plan: MountPlan,
   member: ComposeMember,
@@ -135,10 +144,13 @@ export function writablePaths(plan: MountPlan, member: ComposeMember, named?: re
   refuseProject(dataPathProblems(plan, member, named))
   const { mounts } = plan
   const kept = uncopiedMounts(plan, member)
-  const writable = (each: ComposeMember) => mounts.get(each)!.filter(({ place, read_only }) => place && !read_only)
+  const writable = (each: ComposeMember) =>
+    required(mounts.get(each), 'the mounts of', each.key).flatMap(({ place, target, read_only }) =>
+      place && !read_only ? { place, target } : [],
+    )
   const others = [...mounts.keys()].filter(each => each !== member && !each.isSetup).flatMap(writable)
   const { own = [], shared = [] } = Object.groupBy(writable(member), ({ place }) =>
-    others.some(other => overlap(place!, other.place!)) ? 'shared' : 'own',
+    others.some(other => overlap(place, other.place)) ? 'shared' : 'own',
   )
   const spared = kept.filter(({ target }) => own.some(outer => contains(outer.target, target)))
   return { dataPaths: own.map(({ target }) => target), sharedPaths: [...shared, ...spared].map(({ target }) => target) }

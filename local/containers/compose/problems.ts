@@ -1,8 +1,12 @@
-// Turns all that is wrong with a Compose project into one error, with a Compose file that corrects what a file can. Pure.
+// Turns all problems of a Compose project into one error. The error includes an override file that corrects as many of
+// them as a file can. Pure.
 import { Document, Scalar, YAMLSeq } from 'yaml'
 import { LocalError } from '../../errors.ts'
 
-/** A value at its path in a Compose file that is merged over the user's. Compose merges lists, so several may have one path. */
+/**
+ * One value of the override file, which Compose merges over the user's files. Several overrides may have the same path,
+ * because Compose merges lists.
+ */
 export interface ComposeOverride {
   readonly path: readonly string[]
   readonly value: unknown

@@ -1,10 +1,12 @@
 // Finds the nodes and the other services of a Testnet in its Compose project. It needs no engine.
+
 import { dirname, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { formatPath } from '../../../api/parsing/errors.ts'
 import { didYouMean } from '../../../api/parsing/explain.ts'
 import { MAX_COMPOSE_SERVICES } from '../../../api/testnet/selection.ts'
 import type { Testnet, TestnetGroup } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { DIFFERING_VARIABLES } from '../../../testnet/experiments/differences.ts'
 import { type SelectedSource, withSelected } from '../../../testnet/selected.ts'
 import { LocalError } from '../../errors.ts'
@@ -25,7 +27,7 @@ import { dataPathProblems, namedDataPaths, planMounts, writablePaths } from './m
 import { type ComposeProblem, inService, projectRefusal, refuseProject, reset } from './problems.ts'
 
 function composeFilesOf({ spec }: Testnet, file: string) {
-  const { files, profiles, envFiles, connectOutside = false } = spec.compose!
+  const { files, profiles, envFiles, connectOutside = false } = required(spec.compose, 'spec.compose')
   const absolute = (path: string): string => resolve(dirname(file), path)
   return {
     files: files.map(absolute),
@@ -35,11 +37,18 @@ function composeFilesOf({ spec }: Testnet, file: string) {
   }
 }
 
-/** `file` is that of the Testnet. @throws LocalError */
+/**
+ * Reads the Compose project of a Testnet. `file` is the Testnet's own file.
+ * @throws LocalError
+ */
 export const composeProjectOf = (testnet: Testnet, file: string, env: NodeJS.ProcessEnv) =>
   readComposeProject(composeFilesOf(testnet, file), env)
 
-/** Resolves those with `compose`. Testnets that name the same Compose file are one project. @throws LocalError */
+/**
+ * Fills in the nodes of each Testnet that has `spec.compose`. Testnets that name the same Compose file share one
+ * project.
+ * @throws LocalError
+ */
 export function resolveProjects(all: readonly Testnet[], file: string, env: NodeJS.ProcessEnv): Promise<Testnet[]> {
   const projects = new Map<Testnet, ReturnType<typeof composeProjectOf>>()
   return Array.fromAsync(all, async testnet => {
@@ -55,14 +64,17 @@ export function resolveProjects(all: readonly Testnet[], file: string, env: Node
         `${testnet.metadata.name} and ${odd.metadata.name} share a Compose file, but would start it in different ways`,
         'give both the same `files`, `profiles`, `envFiles` and `connectOutside`',
       )
-    const { model } = await projects.getOrInsertComputed(sharing[0]!, () => readComposeProject(own, env))
+    const { model } = await projects.getOrInsertComputed(required(sharing[0], 'the first testnet of the project'), () =>
+      readComposeProject(own, env),
+    )
     return withComposeMembers(testnet, model, composeMachine(env), sharing)
   })
 }
 
 /**
- * Returns the testnet with its nodes, and with the fields of `compose` that Trellis fills in. Pure.
- * `sharing`: all testnets of the project. @throws LocalError with all its problems
+ * Returns the testnet with its nodes, and with the fields of `compose` that Trellis fills in. `sharing` lists all
+ * testnets of the project. Pure.
+ * @throws LocalError with all problems of the project.
  */
 export function withComposeMembers(
   testnet: Testnet,
@@ -79,7 +91,7 @@ export function withComposeMembers(
   const problems = isolationProblems(model, machine)
   const plan = planMounts(model, withSetups, machine.sourceAt)
   const known = [...new Set(members.map(({ service }) => service))]
-  const named = (path: string, services: readonly string[] = []) =>
+  const findMembers = (path: string, services: readonly string[] = []) =>
     services.flatMap(wanted => {
       if (known.includes(wanted)) return members.filter(({ service }) => service === wanted)
       const fix = `${didYouMean(wanted, known) ?? `write one of ${known.join(', ')}`} (\`spec.compose.profiles\` enables more)`
@@ -88,11 +100,15 @@ export function withComposeMembers(
     })
   const selections = sharing.map(({ metadata, spec }) => {
     const top = sharing[1] ? `${metadata.name}: spec` : 'spec'
-    named(`${top}.compose.services`, spec.compose!.services)
-    named(`${top}.compose.relayers`, Object.entries(spec.compose!.relayers ?? {}).flat(2))
+    const { services, relayers = {} } = required(spec.compose, 'spec.compose of', metadata.name)
+    findMembers(`${top}.compose.services`, services)
+    findMembers(`${top}.compose.relayers`, Object.entries(relayers).flat(2))
     return spec.groups.map((group, at) => {
       const path = `${top}.groups[${at}].containers`
-      const own = named(`${path}.services`, group.containers!.services)
+      const own = findMembers(
+        `${path}.services`,
+        required(group.containers, 'the containers of group', group.name).services,
+      )
       const names = own.map(({ name }) => name)
       for (const key of Object.keys(group.containers?.dataPaths ?? {}))
         if (!own.some(({ name, service }) => key === name || key === service))
@@ -104,8 +120,10 @@ export function withComposeMembers(
       return own
     })
   })
-  const found = selections[sharing.indexOf(testnet)]!
-  const exiting = sharing.flatMap(({ spec }) => named('spec.compose.allowExits', spec.compose!.allowExits))
+  const found = required(selections[sharing.indexOf(testnet)], 'the selection of testnet', testnet.metadata.name)
+  const exiting = sharing.flatMap(({ spec }) =>
+    findMembers('spec.compose.allowExits', required(spec.compose, 'spec.compose').allowExits),
+  )
   const { startedBy, owners, usesOf, problems: ofDivision } = divideProject(sharing, withSetups)
   problems.push(...ofDivision, ...selections.flatMap(groups => sharedNetworks(groups.flat())))
   const nodes = found.flat()
@@ -132,7 +150,7 @@ export function withComposeMembers(
   refuseProject(problems)
   const subnets = fixedSubnets(model)
   const filled = { others, startedBy: sharing[1] && startedBy, ...(subnets.length > 0 && { subnets }) }
-  const spec = { ...testnet.spec, compose: { ...compose!, ...filled } }
+  const spec = { ...testnet.spec, compose: { ...required(compose, 'spec.compose'), ...filled } }
   const sourceOf = (member: ComposeMember, group: TestnetGroup): SelectedSource => {
     const { dataPaths, sharedPaths } = writablePaths(plan, member)
     const [sharedPath] = dataPaths.length + namedDataPaths(group, member).length > 0 ? [] : sharedPaths
@@ -146,7 +164,10 @@ export function withComposeMembers(
       ...(variables.length > 0 && { variables }),
     }
   }
-  const sources = groups.map((group, index) => [group.name, found[index]!.map(it => sourceOf(it, group))] as const)
+  const sources = groups.map(
+    (group, index) =>
+      [group.name, required(found[index], 'the members of group', group.name).map(it => sourceOf(it, group))] as const,
+  )
   const selected = withSelected({ ...testnet, spec }, new Map(sources))
   if ('value' in selected) return selected.value
   throw projectRefusal(

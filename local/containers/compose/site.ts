@@ -1,5 +1,5 @@
-// The site of a testnet whose containers Compose starts (ADR 27). Of several testnets in one project, the first starts and
-// removes all containers, and each supervises its own (ADR 26).
+// The site of a testnet whose containers Compose starts. Several testnets may share one project. The first of them then
+// starts and removes all containers, and each testnet supervisor controls only its own nodes. See ADR 26 and ADR 27.
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -13,6 +13,7 @@ import { sharingProject } from '../../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { observerConfigs } from '../../../clients/observer/listed/configs.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { readyPollMs } from '../../../runtime/readiness.ts'
 import { selectedPorts } from '../../../testnet/attached.ts'
 import { scriptPlace } from '../../../testnet/containers/container-layout.ts'
@@ -59,7 +60,7 @@ import { composeProjectOf } from './resolve.ts'
 import { openProject, PROJECT_LABEL, type PreparedProject, prepareProject, SERVICE_LABEL } from './start.ts'
 import { effectiveProcess, STATE_MOUNT, withSupervisor } from './supervised-service.ts'
 
-/** Containers that share a network namespace have our ports this far apart. */
+/** If containers share a network namespace, the ports of their sidecars are this far apart. */
 const PORT_STEP = 10
 
 /** What the testnet that starts a project leaves in its folder for the others. */
@@ -69,13 +70,13 @@ export function composeSite(options: SiteOptions): NodeSite {
   const { folder, record, warn } = options
   const testnet = record.testnet as Testnet
   const testnets = [testnet, ...sharingProject(testnet)]
-  const { startedBy = record.name, connectOutside } = testnet.spec.compose!
-  /** The previous release is what the project starts. */
+  const { startedBy = record.name, connectOutside } = required(testnet.spec.compose, 'spec.compose')
+  /** The image of the next release. The previous release is the one that the project itself starts. */
   const nextImage = testnet.spec.releases?.next?.image
   const sharedFile = join(testnetFolder(dirname(folder), startedBy), 'project.json')
   /** This file exists once the setup services have made the data. */
   const layoutFile = join(engineFolder(folder), 'mounts.json')
-  const kept = readJson(layoutFile) as DataLayout | undefined
+  const keptLayout = readJson(layoutFile) as DataLayout | undefined
   const handles = new Map<string, ContainerHandle>()
   /** The members whose containers were replaced, with the other build if they have one. */
   const builds = new Map<string, OtherBuild | undefined>()
@@ -88,19 +89,30 @@ export function composeSite(options: SiteOptions): NodeSite {
   let project: ReturnType<typeof openProject>
 
   const scriptPath = ({ metadata, spec }: Testnet, path: string): string =>
-    `.scripts/${metadata.name}/${scriptPlace(spec.scripts!, path)}`
+    `.scripts/${metadata.name}/${scriptPlace(required(spec.scripts, 'spec.scripts of', metadata.name), path)}`
   const nodeOf = (name: string) =>
     expansions
       .values()
       .flatMap(({ nodes }) => nodes)
       .find(node => node.name === name)
-  const memberOf = (name: string) => members.find(member => member.name === name)!
+  const memberOf = (name: string) =>
+    required(
+      members.find(member => member.name === name),
+      'the member',
+      name,
+    )
+  const handleOf = (name: string) => required(handles.get(name), 'the handle of node', name)
   const session = new EngineSession(options, { ownsNodes: true, gateOf })
 
-  /** A starting node may give up when its signer, its database or another chain is silent, so the gate holds none of these. */
+  /**
+   * Returns the node's gate. A starting node may give up if its signer, its database or another chain is silent, so the
+   * gate never blocks those.
+   */
   function gateOf(node: string): GateTerms | undefined {
     if (!nodeOf(node) || testnet.spec.dependsOn) return undefined
-    const needed = testnet.spec.compose!.others!.filter(({ neededBy }) => neededBy.includes(node))
+    const needed = required(testnet.spec.compose?.others, 'spec.compose.others').filter(({ neededBy }) =>
+      neededBy.includes(node),
+    )
     return { ports: [], spared: needed.map(({ name }) => name) }
   }
 
@@ -114,7 +126,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     const build = builds.get(name)
     const image = build?.image ?? (build?.release === 'next' ? nextImage : undefined) ?? own
     const args = build?.args ?? written.command ?? null
-    const { Config } = shared.images[image]!
+    const { Config } = required(shared.images[image], 'image', image)
     const { command, stopSignal } = effectiveProcess({ ...written, command: args }, Config)
     const { exec } = nodeOf(name)?.client?.settings ?? {}
     const stopTimeoutMs = Math.max(timeoutsOf(exec).stopTimeoutMs, nodeOf(name) ? 0 : gracePeriodMs(written))
@@ -126,7 +138,8 @@ export function composeSite(options: SiteOptions): NodeSite {
       if (member.isSetup) return service
       const { name } = member
       const { image, Config, start } = processOf(member)
-      // At first Compose decides when a service starts. Later its link rules must be in place before.
+      // At the first start, Compose decides when a service starts. A replaced container waits, because its link rules
+      // must be installed first.
       const supervisor = {
         port: portsOf(member).supervisor,
         stopTimeoutMs: start.stopTimeoutMs,
@@ -139,9 +152,12 @@ export function composeSite(options: SiteOptions): NodeSite {
     })
   }
 
-  /** Returns the configurations of these sidecars as files of the state, and keeps copies of its own in the testnet's folder. */
+  /**
+   * Returns the configurations of these sidecars as files for the state volume. Those of this testnet are also written
+   * into its folder.
+   */
   function configFiles(names: readonly string[], owner = testnet) {
-    const expanded = expansions.get(owner)!
+    const expanded = required(expansions.get(owner), 'the expansion of testnet', owner.metadata.name)
     const { scripts = [] } = owner.spec
     const { adminToken } = shared
     const dataDirOf = (name: string): string => `${STATE_MOUNT}/${name}`
@@ -151,7 +167,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         command.map((word, index) =>
           isPathWord(word, index) && isAmongScripts(scripts, word) ? `${STATE_MOUNT}/${scriptPath(owner, word)}` : word,
         ),
-      urlOf: node => `http://127.0.0.1:${selectedPorts(node)!.api}`,
+      urlOf: node => `http://127.0.0.1:${required(selectedPorts(node), 'the ports of node', node.name).api}`,
     })
     return names.map(name => {
       const member = memberOf(name)
@@ -187,7 +203,8 @@ export function composeSite(options: SiteOptions): NodeSite {
     if (build?.image) shared.images[build.image] = await ensureImage(session.engine, build.image)
     builds.set(member.name, build)
     await putState(session.engine, shared.writer, configFiles([member.name]))
-    return (await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])).get(member.key)!
+    const ids = await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])
+    return required(ids.get(member.key), 'the container of', member.key)
   }
 
   /** Waits until all nodes pass the test. @throws LocalError when that takes too long, or a node cannot run */
@@ -196,13 +213,12 @@ export function composeSite(options: SiteOptions): NodeSite {
     const nodes = record.nodes.filter(({ name }) => nodeOf(name))
     for (const node of nodes)
       for (; !signal.aborted && !(await passes(node)); await pause(readyPollMs(Date.now() - began))) {
-        const failed = nodes.find(({ name }) => handles.get(name)!.status.state === 'failed')
+        const failed = nodes.find(({ name }) => handleOf(name).status.state === 'failed')
         const { name } = failed ?? node
-        const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined = await handles
-          .get(name)!
-          .readiness()
+        const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined =
+          await handleOf(name).readiness()
         if (!failed && found?.state !== 'unable' && Date.now() < began + readyTimeoutMs(testnet)) continue
-        const reason = handles.get(name)!.status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
+        const reason = handleOf(name).status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
         const fix = failed
           ? `see whether Compose alone can run it; ${OUTSIDE_ADVICE}`
           : 'check `containers.port` and `client.exec`, or raise its `startTimeout`'
@@ -218,7 +234,7 @@ export function composeSite(options: SiteOptions): NodeSite {
   async function startProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
     const { engine, labels, agent } = session
     const terms = { labels, connectOutside, signal, progress: warn }
-    const { place, ...prepared } = await prepareProject(engine, read, members, terms, kept)
+    const { place, ...prepared } = await prepareProject(engine, read, members, terms, keptLayout)
     const volumes = { ...place.volumes, tools: { Name: agent.toolsVolume } }
     shared = { ...prepared, place: { ...place, volumes }, adminToken: randomBytes(32).toString('hex') }
     if (testnets[1]) writeFileSync(sharedFile, JSON.stringify(shared), { mode: 0o600 })
@@ -233,10 +249,10 @@ export function composeSite(options: SiteOptions): NodeSite {
       ...configFiles(memberNames(each), each),
     ])
     await putState(engine, shared.writer, files)
-    if (kept) await project.up(derived(), ['--no-start'])
+    if (keptLayout) await project.up(derived(), ['--no-start'])
     await session.returnAddedFiles()
     const ids = await project.up(derived(), ['--detach', '--no-recreate'])
-    if (!kept) writeFileWhole(layoutFile, JSON.stringify(dataLayoutOf(project.plan)))
+    if (!keptLayout) writeFileWhole(layoutFile, JSON.stringify(dataLayoutOf(project.plan)))
     return ids
   }
 
@@ -251,7 +267,10 @@ export function composeSite(options: SiteOptions): NodeSite {
     return project.ids()
   }
 
-  /** Has the agent follow the addresses of the other testnets' containers, also through a replacement. It writes no rules there. */
+  /**
+   * Lets the engine agent follow the addresses of the other testnets' containers, also when they are replaced. It
+   * writes no rules in them.
+   */
   async function trackNeighbours(ids: ReadonlyMap<string, string>): Promise<void> {
     const neighbours = neighboursOf(testnet).flatMap(memberNames).map(memberOf)
     session.events.on('container', (id, action, details) => {
@@ -259,12 +278,17 @@ export function composeSite(options: SiteOptions): NodeSite {
       if (member && action === 'start' && details[PROJECT_LABEL] === shared.place.project)
         session.agent.track(member.name, id).catch(error => session.signal.aborted || options.onLost(error.message))
     })
-    await Promise.all(neighbours.map(({ name, key }) => session.agent.track(name, ids.get(key)!)))
+    const tracked = neighbours.map(({ name, key }) => {
+      const id = ids.get(key)
+      // A container that is being replaced has no id now, and is tracked at its start.
+      return id === undefined ? undefined : session.agent.track(name, id)
+    })
+    await Promise.all(tracked)
   }
 
   async function open(signal: AbortSignal): Promise<void> {
     // A first start that was killed may have left half of the data.
-    if (!kept) await removeFromEngine(record, false)
+    if (!keptLayout) await removeFromEngine(record, false)
     const opened = session.open()
     const [read] = await Promise.all([
       composeProjectOf(testnet, record.file, process.env).finally(() => opened),
@@ -295,18 +319,17 @@ export function composeSite(options: SiteOptions): NodeSite {
       const member = memberOf(node.name)
       const { http, admin } = portsOf(member)
       await session.forward(node, { http, admin, client: selectedPorts(nodeOf(node.name)) })
-      await handles
-        .get(node.name)!
-        .open(ids.get(member.key)!)
+      await handleOf(node.name)
+        .open(required(ids.get(member.key), 'the container of', member.key))
         .catch(engineFailure(`start ${member.service}`))
     }
-    // The gate of a node needs the addresses of its services.
+    // The services connect first, because the gate of a node needs their addresses.
     await Promise.all(record.nodes.filter(({ name }) => !nodeOf(name)).map(connect))
     await Promise.all(record.nodes.filter(({ name }) => nodeOf(name)).map(connect))
     await trackNeighbours(ids)
-    // The nodes of a failure need not answer, because their identities were saved.
+    // Nodes that are restored from a failure need not answer, because their identities were saved.
     if (restoresFailure(record)) return
-    await untilAll(async ({ name }) => (await handles.get(name)!.readiness())?.state === 'ready', signal)
+    await untilAll(async ({ name }) => (await handleOf(name).readiness())?.state === 'ready', signal)
   }
 
   return {
@@ -319,7 +342,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       await untilAll(async ({ name, address: { host, http } }) => {
         const answer = fetch(`http://${host}:${http}/status`, { signal: AbortSignal.timeout(readyTimeoutMs(testnet)) })
         return (await answer.then(it => it.text()).catch(() => '')).includes(
-          `"peerId":${JSON.stringify(nodeOf(name)!.peerId)}`,
+          `"peerId":${JSON.stringify(required(nodeOf(name), 'node', name).peerId)}`,
         )
       }, session.signal)
     },

@@ -1,5 +1,7 @@
 // Starts a private copy of a Compose project, with fresh data or with those that an earlier start has left.
+
 import { randomBytes } from 'node:crypto'
+import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
@@ -29,14 +31,19 @@ interface StartTerms {
 export interface PreparedProject {
   readonly images: Record<string, Awaited<ReturnType<typeof ensureImage>>>
   readonly place: RunPlace
-  /** The container that has the volume of the state. */
+  /** The id of the helper container through which the state volume is written. */
   readonly writer: string
 }
 
 const planWith = (model: ComposeModel, members: readonly ComposeMember[], images: PreparedProject['images']) =>
-  planMounts(model, members, bindSourceAt, ({ image }) => Object.keys(images[image]!.Config.Volumes ?? {}))
+  planMounts(model, members, bindSourceAt, ({ image }) =>
+    Object.keys(required(images[image], 'image', image).Config.Volumes ?? {}),
+  )
 
-/** Builds and pulls what `compose up` would, and creates the data. The agent must run, because it removes what has the labels. */
+/**
+ * Builds and pulls the images that `compose up` would, and creates the volumes. `kept` is the layout of the data that
+ * an earlier start has left. The engine agent must already run, because it removes what this function creates.
+ */
 export async function prepareProject(
   engine: Engine,
   { model, dropped, run }: ComposeProject,
@@ -64,7 +71,9 @@ export async function prepareProject(
     await run(['build', ...unbuilt], { env, signal })
   }
   const pulled = byImage.entries().map(async ([image, all]) => {
-    const found = builders.some(it => it.image === image) ? ensureImage(engine, image, 'Never') : pull(all[0]!)
+    const found = builders.some(it => it.image === image)
+      ? ensureImage(engine, image, 'Never')
+      : pull(required(all[0], 'a member with the image', image))
     return [image, await found] as const
   })
   const images = Object.fromEntries(await Promise.all(pulled))
@@ -83,7 +92,9 @@ export async function prepareProject(
   return { images, writer, place: { project, labels, volumes, connectOutside, setupStandIn } }
 }
 
-/** Returns the means to start the containers of a prepared project, which another process may have prepared. */
+/**
+ * Returns the functions that start and list the containers of a project. Another process may have prepared the project.
+ */
 export function openProject(
   engine: Engine,
   { model, run }: ComposeProject,
@@ -93,7 +104,10 @@ export function openProject(
 ) {
   const { docker, env } = engine
   const list = () => docker.listContainers({ all: true, filters: { label: [`${PROJECT_LABEL}=${place.project}`] } })
-  const ids = async () => new Map((await list()).map(({ Id, Labels }) => [Labels[SERVICE_LABEL]!, Id]))
+  const ids = async () =>
+    new Map(
+      (await list()).map(({ Id, Labels }) => [required(Labels[SERVICE_LABEL], 'the service of container', Id), Id]),
+    )
 
   async function explain(error: unknown): Promise<never> {
     if (!(error instanceof LocalError)) throw error
@@ -103,7 +117,8 @@ export function openProject(
     }
     const failed = (await list()).find(
       ({ Names, Labels }) =>
-        error.message.includes(Names[0]!.slice(1)) || error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
+        error.message.includes(required(Names[0], 'the name of a container').slice(1)) ||
+        error.message.includes(`"${Labels[SERVICE_LABEL]}"`),
     )
     const printed = failed ? await lastPrintedLines(engine, failed.Id, SHOWN_LINES) : []
     throw new LocalError('node-failed', error.message, `${error.fix}; ${OUTSIDE_ADVICE}`, printed)
@@ -117,7 +132,11 @@ export function openProject(
   return { plan: planWith(model, members, images), up, ids }
 }
 
-/** Starts a project without supervisors, and tracks the containers for whose end no other waits. @throws LocalError */
+/**
+ * Starts a private copy of a project without node supervisors, and lets the engine agent track all containers except
+ * the setup services.
+ * @throws LocalError
+ */
 export async function tryProject(files: ComposeFiles, terms: StartTerms & { readonly env?: NodeJS.ProcessEnv }) {
   const { env = process.env, progress } = terms
   const project = await readComposeProject(files, env)
@@ -141,7 +160,7 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
         name,
         service,
         image,
-        id: ids.get(key)!,
+        id: required(ids.get(key), 'the container of', key),
         hasOwnNetwork: namespace === key,
         ports: ports.map(({ target }) => target),
       }))

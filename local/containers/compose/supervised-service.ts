@@ -1,9 +1,9 @@
-// Puts the supervisor around the entrypoint of a service. Pure.
+// Changes a Compose service so that the node supervisor is its first process, and runs the original entrypoint. Pure.
 
 import type { ImageInspectInfo } from 'dockerode'
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
 import { SUPERVISOR_BYTES } from '../../../api/control/out-of-memory.ts'
-import { type SupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
+import { type NodeSupervisorTerms, supervisorEnvironment } from '../../../runtime/supervisor/become-supervisor.ts'
 import { containerStart } from '../../../testnet/containers/container-start.ts'
 import { flagsOf, nodeEnvironment, SERVICE_PROGRAM } from '../../../testnet/program.ts'
 import { containerStopSignal } from '../inspected.ts'
@@ -25,11 +25,14 @@ export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, Sto
   }
 }
 
-/** The project needs the volumes `tools` and `state`. The latter has the file NAME.json. */
+/**
+ * Returns the service with the node supervisor as its entrypoint. The project needs the volumes `tools` and `state`,
+ * and `state` must have the sidecar's configuration as NAME.json.
+ */
 export function withSupervisor(
   service: ComposeService,
   image: ImageConfig,
-  terms: { name: string; supervisor: SupervisorTerms },
+  terms: { name: string; supervisor: NodeSupervisorTerms },
 ): ComposeService {
   const { name, supervisor } = terms
   const { environment, user = image.User, cap_add = [], volumes = [], deploy } = service
@@ -50,7 +53,7 @@ export function withSupervisor(
     labels: { ...service.labels, [NODE_OF_CONTAINER_LABEL]: name },
     environment: { ...environment, ...env },
     cap_add: [...new Set([...cap_add, ...capAdd])],
-    // The supervisor restarts the program, so that a fault lasts and a crash is on the record.
+    // The node supervisor restarts the program instead of the engine, so that a fault lasts and each crash is recorded.
     restart: 'no',
     stop_signal: 'SIGTERM',
     tty: false,

@@ -1,4 +1,5 @@
-// A node's containers as the engine gets them: the counterpart of its pod. Pure.
+// Plans the containers of a node that runs from an image. They are the counterpart of the node's pod in a cluster.
+// Pure.
 import type { ContainerCreateOptions, ImageInspectInfo } from 'dockerode'
 import { DATA_DIR, keeperSocket, SCRIPTS_FOLDER, TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
 import { mergePodOptions } from '../../../api/cluster/pod-options.ts'
@@ -21,10 +22,13 @@ type ImageConfig = ImageInspectInfo['Config']
 export interface NodePlacement {
   readonly spec: Testnet['spec']
   readonly group: ProcessGroup
-  /** The name of its container. */
+  /** The name of the node's container. */
   readonly name: string
   readonly stopTimeoutMs: number
-  /** The user of the node's own image. Its other builds and its processes have it too, because it owns the data. */
+  /**
+   * The user of the node's own image. Other builds and further processes run as this user too, because it owns the
+   * data.
+   */
   readonly imageUser: string
   readonly toolsVolume: string
   /** Returns the name of the volume for a folder of the node. */
@@ -39,7 +43,10 @@ export const dataPathsOf = ({ group }: NodePlacement, { Volumes }: ImageConfig):
     ),
   ].filter(path => path !== DATA_DIR && path !== '/tmp')
 
-/** Returns the container of the node, or that of its `process`, with the files and the open folders that it needs. */
+/**
+ * Returns the options, the volumes and the files for the node's container, or for the container of one of its further
+ * processes.
+ */
 export function planContainer(node: NodePlacement, image: ImageConfig, process?: string) {
   const { spec, group, stopTimeoutMs } = node
   const pod = mergePodOptions(spec.defaults.pod, group.pod)
@@ -59,7 +66,7 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
   const args = process
     ? [`${TOOLS_FOLDER}/keeper.js`, keeperSocket(process)]
     : [...flagsOf(program), `${TOOLS_FOLDER}/${bundleOf(program)}.js`, ...config]
-  // The image of the built-in node has its own supervisor.
+  // The image of the built-in node already has a node supervisor as its entrypoint.
   const start =
     group.service || runsClients(spec)
       ? containerStart({ args, ownEnv, env, user, hasTracer: !process })
@@ -73,14 +80,14 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
     User: user,
     Entrypoint: start.entrypoint.slice(0, 1),
     Cmd: start.entrypoint.slice(1),
-    // As in a pod, the client gets its own folder as HOME, and this one is for the setup.
+    // This HOME is for the setup. As in a pod, the client later gets its own folder as HOME.
     Env: Object.entries({ HOME: '/tmp', ...env, ...start.env }).map(pair => pair.join('=')),
     StopSignal: 'SIGTERM',
     Healthcheck: { Test: ['NONE'] },
     HostConfig: {
       Binds: [`${node.toolsVolume}:${TOOLS_FOLDER}:ro`, ...volumes.map(({ name, path }) => `${name}:${path}`)],
       CapAdd: start.capAdd,
-      // The engine's default driver may be one that cannot be read.
+      // The engine's default logging driver may be one whose log cannot be read.
       LogConfig: { Type: 'json-file', Config: { 'max-size': '64m', 'max-file': '2' } },
       ...(fsGroup !== undefined && { GroupAdd: [`${fsGroup}`] }),
       ...(cpu && { CpuPeriod: 100_000, CpuQuota: Math.max(1_000, 100 * milliCores(cpu)) }),

@@ -1,6 +1,8 @@
 // The network of a testnet with images. Clients store the addresses of their peers, so a node keeps its own through every restart.
+
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
+import { required } from '../../../foundation/required.ts'
 import { HOSTS_PER_RANGE } from '../../start/addresses.ts'
 import { engineFolder, readJson, writeFileWhole } from '../../state/state-folder.ts'
 import type { EngineSession } from '../engine-session.ts'
@@ -36,7 +38,9 @@ export async function createNodeNetwork(
     }
     const all = Array.from({ length: HOSTS_PER_RANGE }, (_, index) => `${range}.${index + 1}`)
     const free = all.filter(host => !nodes.some(node => kept[node] === host))
-    const hosts = Object.fromEntries(nodes.map(node => [node, kept[node] ?? free.shift()!]))
+    const hosts = Object.fromEntries(
+      nodes.map(node => [node, kept[node] ?? required(free.shift(), 'a free address for node', node)]),
+    )
     writeFileWhole(file, JSON.stringify(hosts))
     return hosts
   }

@@ -1,4 +1,4 @@
-// What happens before a testnet with images starts, and before a run that gives its nodes other images.
+// Checks a testnet that names images, and pulls the images before it starts or before a run changes them.
 
 import { mergePodOptions } from '../../../api/cluster/pod-options.ts'
 import { releaseName } from '../../../api/testnet/releases.ts'
@@ -25,7 +25,10 @@ export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet)
   if (processesIn(expanded).length > HOSTS_PER_RANGE) refuse(`has more than ${HOSTS_PER_RANGE} nodes`, 'use a cluster')
 }
 
-/** @throws LocalError */
+/**
+ * Pulls the images of all groups, releases and processes, as their pull policies demand.
+ * @throws LocalError
+ */
 export async function pullImages(engine: Engine, { spec }: Testnet, progress: Progress, signal?: AbortSignal) {
   for (const group of processGroupsOf(spec)) {
     const { imagePullPolicy } = mergePodOptions(spec.defaults.pod, group.pod)
@@ -35,7 +38,10 @@ export async function pullImages(engine: Engine, { spec }: Testnet, progress: Pr
   }
 }
 
-/** @throws LocalError */
+/**
+ * Pulls the images that the faults of a run will give to nodes.
+ * @throws LocalError
+ */
 export async function pullBuilds(record: TestnetRecord, images: Set<string>, progress: Progress, signal: AbortSignal) {
   const policy = (record.testnet as Testnet).spec.defaults.pod?.imagePullPolicy
   for (const image of images) await ensureImage(await connectEngineOf(record), image, policy, progress, signal)

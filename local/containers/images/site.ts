@@ -18,6 +18,7 @@ import {
 } from '../../../clients/setup/stored.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { requestText } from '../../../foundation/net/http-request.ts'
+import { required } from '../../../foundation/required.ts'
 import { withBuild } from '../../../testnet/configs/client-arguments.ts'
 import { launchedLayer } from '../../../testnet/configs/client-launch.ts'
 import { containerConfigs } from '../../../testnet/configs/pod-configs.ts'
@@ -28,6 +29,7 @@ import { processGroupsOf } from '../../../testnet/services.ts'
 import { relayedTestnet } from '../../other-testnets/plan.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import type { NodeRecord } from '../../state/record.ts'
+import { recordedEngine } from '../../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state/state-folder.ts'
 import type { NodeReports, SupervisedHandle } from '../../supervisor/node-handle.ts'
 import { withAddedFiles } from '../added-files.ts'
@@ -51,7 +53,7 @@ export class ImageSite implements NodeSite {
   readonly #options: SiteOptions
   readonly #testnet: Testnet
   readonly #session: EngineSession
-  /** The name of the network, with which those of the containers begin. */
+  /** The name of the testnet's network. The names of its containers begin with it. */
   readonly #network: string
   readonly #adminToken = randomBytes(32).toString('hex')
   readonly #handles = new Map<string, ContainerHandle>()
@@ -64,9 +66,11 @@ export class ImageSite implements NodeSite {
     const { record } = options
     this.#options = options
     this.#testnet = record.testnet as Testnet
-    this.#network = `trellis-${record.name}-${record.engine!.owner}`
-    const gated = record.engine!.appliesLinks ? expand(this.#testnet).nodes : []
-    const ports = [...new Set(gated.flatMap(({ client }) => peerPortsOf(client!)))]
+    this.#network = `trellis-${record.name}-${recordedEngine(record).owner}`
+    const gated = recordedEngine(record).appliesLinks ? expand(this.#testnet).nodes : []
+    const ports = [
+      ...new Set(gated.flatMap(({ name, client }) => peerPortsOf(required(client, 'the client of node', name)))),
+    ]
     const gateOf = (node: string) => (gated.some(({ name }) => name === node) ? { ports } : undefined)
     this.#session = new EngineSession(options, {
       ownsNodes: true,
@@ -106,7 +110,7 @@ export class ImageSite implements NodeSite {
     const names = record.nodes.map(({ name }) => name)
     await this.#session.open()
     // Like processes in namespaces, clients that connect directly cannot reach the internet.
-    const network = { Name: this.#network, Internal: record.engine!.appliesLinks }
+    const network = { Name: this.#network, Internal: recordedEngine(record).appliesLinks }
     this.#hosts = await createNodeNetwork(this.#session, network, names, record.restored && this.#options.warn)
     this.#configs = this.#configsOf(this.#testnet)
     const kept = names
@@ -119,13 +123,12 @@ export class ImageSite implements NodeSite {
       if (failure || signal.aborted) return
       try {
         mkdirSync(nodeDataFolder(folder, node.name), { recursive: true, mode: 0o700 })
-        await this.#session.forward(node, { ...POD_PORTS, client: this.#configs.get(node.name)!.client?.ports })
-        await this.#handles
-          .get(node.name)!
+        await this.#session.forward(node, { ...POD_PORTS, client: this.#configOf(node.name).client?.ports })
+        await this.#handleOf(node.name)
           .open(await this.#createNode(node))
           .catch(engineFailure(`start ${node.name}`))
       } catch (error) {
-        // The others finish first, so that nothing is created after the removal.
+        // The error is thrown only after the other nodes have finished, so that nothing is created after the clean-up.
         failure ??= error
       }
     })
@@ -134,25 +137,43 @@ export class ImageSite implements NodeSite {
     if (record.regionLinks) await this.#session.agent.linkRegions(record)
   }
 
+  #handleOf(node: string): ContainerHandle {
+    return required(this.#handles.get(node), 'the handle of node', node)
+  }
+
+  #hostOf(node: string): string {
+    return required(this.#hosts[node], 'the address of node', node)
+  }
+
+  #configOf(node: string): Config {
+    return required(this.#configs.get(node), 'the configuration of node', node)
+  }
+
   #configsOf(testnet: Testnet): Map<string, Config> {
-    const direct = this.#options.record.engine!.appliesLinks
+    const direct = recordedEngine(this.#options.record).appliesLinks
     const input = {
       expanded: expand(relayedTestnet({ ...this.#options.record, testnet })),
       adminToken: this.#adminToken,
       direct,
     }
     return new Map(
-      containerConfigs(input, node => this.#hosts[node]!).map(each => [each.name, launchedLayer({ ...each })]),
+      containerConfigs(input, node => this.#hostOf(node)).map(each => [each.name, launchedLayer({ ...each })]),
     )
   }
 
   async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
     const { spec } = this.#testnet
     const { engine, agent, volumes } = this.#session
-    const group = processGroupsOf(spec).find(each => each.name === groupName)!
-    // Another image may not know the name of that user.
+    const group = required(
+      processGroupsOf(spec).find(each => each.name === groupName),
+      'group',
+      groupName,
+    )
+    // The numeric user of the first container comes first, because another image may not know that user's name.
     const imageUser =
-      this.#handles.get(name)!.user ?? (await ensureImage(engine, groupImage(spec, group)!)).Config.User ?? ''
+      this.#handleOf(name).user ??
+      (await ensureImage(engine, required(groupImage(spec, group), 'the image of group', groupName))).Config.User ??
+      ''
     return {
       spec,
       group,
@@ -169,7 +190,7 @@ export class ImageSite implements NodeSite {
     // Podman removes no container while others use its namespaces.
     for (const { name } of processImages(place.group))
       await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
-    const ownName = groupImage(place.spec, place.group)!
+    const ownName = required(groupImage(place.spec, place.group), 'the image of node', node.name)
     const ownImage = (await ensureImage(this.#session.engine, ownName)).Config
     const Image =
       build?.image ??
@@ -177,8 +198,8 @@ export class ImageSite implements NodeSite {
       ownName
     const image = (await ensureImage(this.#session.engine, Image)).Config
     const configs = build ? this.#configsOf(withBuild(this.#testnet, build)) : this.#configs
-    const config = configs.get(node.name)!
-    // Only this user reaches the client's API, so no method is closed.
+    const config = required(configs.get(node.name), 'the configuration of node', node.name)
+    // The filter of API methods is off, because only this user can reach the client's API.
     const own = config.client && {
       client: { ...config.client, filter: undefined },
       ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, ownImage) }),
@@ -194,12 +215,15 @@ export class ImageSite implements NodeSite {
       Labels: { [NODE_OF_CONTAINER_LABEL]: node.name },
       HostConfig: { NetworkMode: this.#network, Sysctls: { 'net.ipv4.ip_unprivileged_port_start': '0' } },
       NetworkingConfig: {
-        EndpointsConfig: { [this.#network]: { IPAMConfig: { IPv4Address: this.#hosts[node.name]! } } },
+        EndpointsConfig: { [this.#network]: { IPAMConfig: { IPv4Address: this.#hostOf(node.name) } } },
       },
     })
   }
 
-  /** Starts the containers of the processes that have their own image. They end with that of the node, and it ends with them. */
+  /**
+   * Starts the containers of the further processes that have their own image. If one of the node's containers ends, all
+   * of them end.
+   */
   async #startProcesses(node: NodeRecord, id: string): Promise<string[]> {
     const place = await this.#place(node)
     const { engine, signal } = this.#session
@@ -216,12 +240,15 @@ export class ImageSite implements NodeSite {
     return await Promise.all(started)
   }
 
-  /** Creates a container in the place of the one with its name, and with the files that that one has added outside its volumes. */
+  /**
+   * Creates a container, and returns its id. It replaces a container of the same name, and takes over the files that
+   * this has added outside its volumes.
+   */
   async #create({ options, volumes, files }: ReturnType<typeof planContainer>, more: ContainerCreateOptions) {
     const { engine, labels: Labels } = this.#session
     const { docker } = engine
     await Promise.all(volumes.map(({ name: Name }) => docker.createVolume({ Name, Labels })))
-    return await withAddedFiles(this.#session, options.name!, async old => {
+    return await withAddedFiles(this.#session, required(options.name, 'the name of the container'), async old => {
       await old?.remove({ force: true })
       const HostConfig = { ...options.HostConfig, ...more.HostConfig }
       const created = await docker.createContainer({
@@ -242,7 +269,7 @@ export class ImageSite implements NodeSite {
   /** Does what the operator does in a cluster: one node runs the setup in its image, and the others start with the result. */
   async #bringSetup(node: NodeRecord, id: string): Promise<void> {
     const { engine, signal } = this.#session
-    const { setup } = this.#configs.get(node.name)!.client ?? {}
+    const { setup } = this.#configOf(node.name).client ?? {}
     if (!setup) return
     if (setup.steps && !this.#setup)
       return void this.#fetchSetup(node).catch(error => this.#options.onLost(`the setup is lost (${error.message})`))

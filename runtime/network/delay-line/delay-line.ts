@@ -1,6 +1,8 @@
-// Delays, reorders and corrupts packets where the kernel lacks netem. A rule sends the packets of slow links into a VXLAN tunnel
-// that ends at UDP sockets of this process, which returns each packet when it is due. Other packets never leave the kernel.
-// local/network/hub-line.ts and pod-delays.ts make the rule, and line-delays.ts brings the rows.
+// The *delay line* delays, reorders and corrupts packets where the kernel lacks netem. A kernel rule sends the packets
+// of slow links into a VXLAN tunnel. The tunnel ends at UDP sockets of this process, which returns each packet when it
+// is due. Other packets never leave the kernel.
+// local/network/hub-line.ts and pod-delays.ts write that kernel rule, and line-delays.ts passes the link rules to the
+// line.
 
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
@@ -11,7 +13,7 @@ import { plural } from '../../../foundation/text/format.ts'
 import { runIp } from '../kernel.ts'
 import { completeChecksum, corrupt, pairOf } from './frames.ts'
 
-/** A second of 500 Mbit/s. */
+/** The line holds at most this many bytes, which is one second of 500 Mbit/s. */
 const MAX_HELD_BYTES = 64 * 1_024 * 1_024
 /** An ordinary user gets small receive buffers on many systems, so the kernel spreads the flows over several sockets. */
 const SOCKETS = 16
@@ -47,7 +49,7 @@ export function splitForLine({
 export const overloadText = (dropped: number): string =>
   `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
 
-/** Links by pair of hosts (frames.ts), until `endsAt` on the clock of `performance.now`. */
+/** A link rule as the line needs it: its links by pair of hosts (frames.ts), and its end by `performance.now`. */
 export interface LineRow {
   readonly links: ReadonlyMap<string, Link>
   readonly endsAt: number
@@ -66,7 +68,10 @@ export class DelayLine {
   readonly #rows = new Map<string, LineRow>()
   readonly #held = new TinyQueue<HeldFrame>([], (a, b) => a.dueAt - b.dueAt)
   readonly #out = createSocket('udp4')
-  /** The rows composed. `deviation`: the jitter of the last packet, in standard deviations. */
+  /**
+   * The link of each pair of hosts, composed of all rules. `deviation` is the jitter of the last packet, in standard
+   * deviations.
+   */
   #links = new Map<string, { readonly link: Link; deviation: number }>()
   #heldBytes = 0
   #dropped = 0
@@ -102,11 +107,11 @@ export class DelayLine {
     return own.reduce((sum, fields) => sum + Number(fields.at(-1)), this.#dropped)
   }
 
-  /** Replaces the row of this key, or removes it. Resolves when that is in force. @throws KernelRefused */
+  /** Replaces the link rule of this key, or removes it. Resolves when that is in force. @throws KernelRefused */
   async set(key: string, row: LineRow | undefined): Promise<void> {
     if (row) this.#rows.set(key, row)
     else this.#rows.delete(key)
-    // One after the other: the first update takes all rows that are there by then, and leaves the others little to do.
+    // Updates run one at a time. The first takes all rules that are there by then, so the later ones have little to do.
     this.#steering = this.#steering.catch(() => {}).then(() => this.#update())
     await this.#steering
   }
@@ -160,7 +165,8 @@ export class DelayLine {
         this.#sendTimer = setTimeout(() => this.#sendDue(), Math.ceil(waitMs))
         return
       }
-      const { frame } = this.#held.pop()!
+      const { frame } = next
+      this.#held.pop()
       this.#out.send(frame, error => {
         this.#heldBytes -= frame.length
         if (error) this.#dropped++

@@ -1,23 +1,23 @@
-// Attaches the agent of one node to a delay line, on one machine and in pods.
+// Passes the delays in one node's link rules from its `KernelLinks` to a delay line, on one machine and in pods.
 import { isOpen, type Link } from '../../../api/control/link.ts'
-import type { AgentDelays } from '../kernel-links.ts'
+import type { NodeDelays } from '../kernel-links.ts'
 import type { ActiveRow } from '../parts.ts'
 import { type DelayLine, overloadText, splitForLine } from './delay-line.ts'
 import { pair } from './frames.ts'
 
-/** Returns the links of a row that need the line. */
+/** Returns the links of a link rule that need the line. */
 export const slowLinks = ({ row }: Pick<ActiveRow, 'row'>): { readonly host: string; readonly link: Link }[] =>
   row.classes.flatMap(({ direction, link, peers }) => {
     const { line } = splitForLine(link)
     return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => ({ host, link: line }))
   })
 
-export class LineDelays implements AgentDelays {
+export class LineDelays implements NodeDelays {
   readonly #line: DelayLine
   readonly #address: string
-  /** A new pod may get the address of one whose rows have not ended yet. */
+  /** This id is part of each key, because a new pod may get the address of one whose link rules have not ended yet. */
   readonly #owner = crypto.randomUUID()
-  /** The rows that the line has, each with the line's count of dropped packets when it began. */
+  /** The link rules that the line has, each with the line's count of dropped packets when it began. */
   readonly #rows = new Map<string, ActiveRow & { readonly droppedBefore: number }>()
 
   constructor(line: DelayLine, address: string) {

@@ -2,8 +2,10 @@
 //
 //   pod: eth0 -> line ==VXLAN==> hub -> sockets of this process -> hub ==> line -> eth0 -> the peer
 //
-// The hub is a namespace of the agent. Each pod's device `line` is made there, so its tunnel ends there and the pod gets no address.
-// The device has the same schedulers as the pod's own, so losses and rates apply on the way in. It vanishes with the agent.
+// The hub is a network namespace of this process, which is the net agent or the engine agent. Each pod's device `line`
+// is created there, so its tunnel ends there and the pod gets no further address.
+// The device has the same schedulers as the pod's own, so losses and rates apply on the way into the line.
+// It disappears when this process ends.
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -37,9 +39,12 @@ export interface MachineLine {
   readonly hub: string
 }
 
-/** @throws KernelRefused when the kernel lacks VXLAN or rules for outgoing packets of devices, and the system's errors */
+/**
+ * Creates the hub, and starts the delay line for all pods or containers of a machine.
+ * @throws KernelRefused if the kernel lacks VXLAN or rules for the outgoing packets of devices, or the system's error.
+ */
 export async function startMachineLine(): Promise<MachineLine> {
-  // It holds the namespace, and ends when its input does, with this process.
+  // This child keeps the namespace alive. It ends when its input is closed, which happens when this process ends.
   const holder = spawn('unshare', ['--net', 'ip', '-batch', '-'], {
     env: { PATH: toolPath() },
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -54,7 +59,7 @@ export async function startMachineLine(): Promise<MachineLine> {
     await runIp(hub, ['link del trial'])
     // The tunnel of an earlier process in this pod may not be gone yet.
     await runIp(undefined, ['link del tunnel']).catch(() => {})
-    // What the sockets receive leaves a pod, so only the hub may send to them.
+    // Only the hub may send to the sockets, because whatever they receive is sent out of a pod.
     const guard = `type filter hook input priority filter; udp dport ${LINE.port} iifname != tunnel drop;`
     await toolsIn()('nft', ['-f', '-'], `table ip trellis_line { chain in { ${guard} }; }\n`)
     return { line: await DelayLine.start(hub, async () => {}), hub }
@@ -89,7 +94,7 @@ export class PodDelays extends LineDelays {
   readonly #id: number
   readonly #device: string
   readonly #table: string
-  /** The rows that an earlier agent has applied; undefined until the first are known. */
+  /** The link rules that an earlier process has applied. It is undefined until the first rules are known. */
   #inherited: ReadonlySet<string> | undefined
   hasDevice = false
 
@@ -133,7 +138,10 @@ export class PodDelays extends LineDelays {
     return 'the net agent was restarted, and meanwhile the delayed packets were lost'
   }
 
-  /** Removes the device and its rules. Never rejects, because they may be gone with the pod. `always`: also those of an earlier agent. */
+  /**
+   * Removes the device and its rules. With `always`, it also removes those of an earlier process. Never rejects,
+   * because they may have gone with the pod.
+   */
   async close(always = false): Promise<void> {
     if (!this.hasDevice && !always) return
     const { file } = this.#network

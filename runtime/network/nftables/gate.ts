@@ -1,9 +1,10 @@
-// The rules with which a sidecar in a pod can hold the traffic of its client with peers (api/control/gate.ts). Pure.
+// The nftables rules of the *gate*, with which a sidecar in a pod or a container blocks its client's traffic with peers
+// (api/control/gate.ts). Pure.
 import { GATE } from '../../../api/control/gate.ts'
 
 const TABLE = 'ip trellis_gate'
 const UDP_HEADER_BYTES = 8
-/** The same key for every packet, so that the set is a switch. */
+/** This key is the same for every packet, so that the set works as a switch. */
 const ANY = 'ip daddr & 0.0.0.0'
 
 /** The script for `nft -f` that removes the gate, if there is one. */

@@ -4,7 +4,7 @@
 // A member that is added again keeps its old timeout (nft(8), kernels before 6.12), so each transaction flushes and refills the
 // maps.
 //
-// The kernel also handles the start: many agents install their rules before the agreed second, and no process has to run at
+// The kernel also handles the start: all nodes get their rules before the agreed second, and no process has to run at
 // that second. Measured: the first packet is dropped 0.1 ms after it.
 import { dropsEverything } from '../../../api/control/link.ts'
 import { MIN_TIMEOUT_MS } from '../limits.ts'
@@ -24,7 +24,7 @@ export const emptyTable: TableContent = { maps: new Set(), counters: new Set() }
 export interface NftScript {
   /** Replaces the whole table, whichever objects of `existing` it has. */
   readonly full: string
-  /** Only the members with their timeouts: enough when `structure` is what the kernel holds. */
+  /** Replaces only the members with their timeouts, which is enough if the kernel already has this `structure`. */
   readonly members: string
   readonly structure: string
   readonly content: TableContent
@@ -46,7 +46,7 @@ interface MapOfAddresses {
   readonly members: readonly Member[]
 }
 
-/** Members in one `add element` command. */
+/** One `add element` command has at most this many members. */
 const MEMBERS_A_COMMAND = 1_000
 /** IPv6 needs these packets to find neighbours; IPv4's ARP does not pass the table. */
 const NEIGHBOUR_DISCOVERY =
@@ -68,9 +68,9 @@ export function compileNft(plan: KernelPlan, existing: TableContent, now: number
   const content = { maps: new Set(maps.map(({ name }) => name)), counters: new Set([...counters, ...kept]) }
   const structure = [
     `add table ${TABLE}`,
-    // Before connection tracking, which must not see dropped packets.
+    // This chain runs before connection tracking, which must not see dropped packets.
     `add chain ${TABLE} in { type filter hook prerouting priority raw; policy accept; }`,
-    // After address translation, because peers are matched by their address on the wire.
+    // This chain runs after address translation, because peers are matched by their address on the wire.
     `add chain ${TABLE} out { type filter hook postrouting priority filter; policy accept; }`,
     ...maps.map(
       ({ name, family, to }) =>
@@ -95,7 +95,9 @@ export function compileNft(plan: KernelPlan, existing: TableContent, now: number
 export const REMOVE_TABLE = `add table ${TABLE}\ndelete table ${TABLE}\n`
 
 type CounterKind = 'met' | 'lost'
-/** What a counter counts. Colons cannot be in its name. */
+/**
+ * Parses the name of a counter into what it counts. A name cannot contain colons, so it has underscores in their place.
+ */
 export function parseCounterName(name: string): { tallied: CounterKind; part: number; address: string } | undefined {
   const [, tallied, part, address] = /^(met|lost)(\d+)_(.+)$/.exec(name) ?? []
   return address === undefined
@@ -143,9 +145,13 @@ function fill({ name, members }: MapOfAddresses, now: number): string[] {
 }
 
 /**
- * A part counts the packets that it acts on. All parts that block everything count a packet before any of them drops it, so that
- * each of several overlapping ones shows that it is in force. The other parts do not count those packets: they follow with losses
- * one after the other (1-(1-a)(1-b)), then delays and limits, and finally the assignment to a class.
+ * Returns the rules of one direction, in this order:
+ * 1. The parts that block everything count the packet. All of them do so before any drops it, so that each of several
+ * overlapping parts shows that it is in force.
+ * 2. Those parts drop it.
+ * 3. The parts with a loss count it and may lose it, one after the other, which gives 1-(1-a)(1-b).
+ * 4. The parts with delays and rates count it.
+ * 5. An outgoing packet is assigned to its class.
  */
 function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   const own = plan.parts.filter(part => part.direction === direction)
@@ -190,7 +196,7 @@ const since = ({ startsAt }: Part): string =>
 const lose = { in: 'drop', out: `meta priority set ${classId(BLACKHOLE_MINOR)} return` }
 
 const CHANCES = 1_000_000
-/** nft refuses a comparison that is always true: a loss of everything has none. */
+/** Returns the condition for a loss. A total loss has none, because nft refuses a comparison that is always true. */
 const chance = ({ link }: Part): string => {
   const lost = Math.max(1, Math.round((link.loss ?? 0) * CHANCES))
   return lost < CHANCES ? `numgen random mod ${CHANCES} < ${lost} ` : ''

@@ -1,5 +1,5 @@
 // Assigns packets to classes of the scheduler. A packet can be in one class only, so overlapping parts of an address are
-// composed into one link. Parts end at different times without the agent's help, so an address has a class for each stage: one
+// composed into one link. Parts end at different times without any process running, so an address has a class for each stage: one
 // for all its parts until the first of them ends, one for the others until the second ends, and so on. The first stage that has
 // not ended applies.
 //
@@ -34,7 +34,7 @@ export type ClassSettings = Required<Pick<Link, Shaping>>
 export interface Steering {
   readonly key: string
   readonly shape: ClassSettings
-  /** The members, by the address's text. */
+  /** The members of the class, by the text of their addresses. */
   readonly members: ReadonlyMap<string, Member>
 }
 
@@ -52,7 +52,7 @@ export const needsShaping = (link: Link): boolean => givenProperties(link).some(
 /** True when the link needs rules; unlike classes, they can have a start time. */
 export const hasRules = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'rule')
 
-/** The classes that outgoing traffic is steered into. */
+/** Returns the classes into which outgoing traffic is steered. */
 export function steer(parts: readonly Part[]): Steering[] {
   const shaping = parts.filter(({ direction, link }) => direction === 'out' && needsShaping(link))
   const byAddress = new Map<string, { address: PeerIpAddress; parts: Part[] }>()
@@ -82,7 +82,7 @@ interface Stage {
   readonly end: number
 }
 
-/** The settings for an address after each end of a part, without ends that change nothing. */
+/** Returns the stages of an address: its settings until each end of a part. Ends that change nothing are left out. */
 function stages(parts: readonly Part[]): Stage[] {
   const ends = [...new Set(parts.map(({ end }) => end))].sort((a, b) => a - b)
   const all = ends.map(end => {

@@ -1,4 +1,4 @@
-// Reads the output of `nft -j list …` for the agent's table.
+// Parses the output of `nft -j list …` for the table of Trellis.
 import { isRecord, list } from '../json.ts'
 import type { TableContent } from './nft-script.ts'
 
@@ -9,13 +9,19 @@ export interface Count {
 export const noCount: Count = { packets: 0, bytes: 0 }
 export const add = (a: Count, b: Count): Count => ({ packets: a.packets + b.packets, bytes: a.bytes + b.bytes })
 
-/** Names of the maps and counters. @throws SyntaxError when it is no JSON */
+/**
+ * Returns the names of the maps and counters.
+ * @throws SyntaxError if the text is not JSON.
+ */
 export function parseContent(json: string): TableContent {
   const maps = entries(json).flatMap(({ map }) => (isRecord(map) ? [String(map.name)] : []))
   return { maps: new Set(maps), counters: new Set(parseCounters(json).keys()) }
 }
 
-/** The named counters. @throws SyntaxError when it is no JSON */
+/**
+ * Returns the named counters.
+ * @throws SyntaxError if the text is not JSON.
+ */
 export function parseCounters(json: string): Map<string, Count> {
   const counters = new Map<string, Count>()
   for (const { counter } of entries(json)) {

@@ -5,7 +5,7 @@ export type PacketKind = 'in' | 'out' | 'shaped'
 
 export interface PacketCounter {
   readonly metered: PacketKind
-  /** Since the counter was created. */
+  /** The packets since the counter was created. */
   readonly packets: number
 }
 
@@ -22,7 +22,7 @@ export class PacketTotals {
     this.#last = meters
   }
 
-  /** Never decreases. */
+  /** Returns the total, which never decreases. */
   total(metered: PacketKind): number {
     return [...this.#last.values()].reduce(
       (sum, meter) => (meter.metered === metered ? sum + meter.packets : sum),

@@ -4,7 +4,7 @@ import type { KernelPlan } from '../plan.ts'
 import { compileTc, type Device } from './tc-commands.ts'
 import { parseClasses, parseDevices, parseQdiscs, presentOf, type Qdisc } from './tc-present.ts'
 
-/** A device has a scheduler of another program, which the agent's would replace. */
+/** A device has a scheduler of another program, which that of Trellis would replace. */
 export class ForeignScheduler extends Error {
   constructor(device: string, kind: string) {
     super(`${device} already has a qdisc of another program (${kind}): remove it, or use \`injector: userspace\``)
@@ -12,7 +12,7 @@ export class ForeignScheduler extends Error {
   }
 }
 
-/** Devices that are up, without loopback. */
+/** Returns the devices that are up, except for loopback. */
 export const devices = async (run: RunTool): Promise<Device[]> =>
   parseDevices(await run('ip', ['-j', 'link', 'show', 'up']))
 

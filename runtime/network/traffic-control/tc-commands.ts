@@ -1,7 +1,7 @@
 // Turns a plan into commands for `tc -batch` on one network device.
 //
 // Traffic that no rule steers into a class is not affected by the root (`default 0`). So after an interrupted batch, or without
-// the agent, the remaining classes receive no packets once the sets' members have expired.
+// any process of Trellis, the remaining classes receive no packets once the sets' members have expired.
 
 import type { ClassSettings } from '../nftables/steering.ts'
 import type { KernelPlan } from '../plan.ts'
@@ -13,7 +13,7 @@ export interface Device {
   readonly mtu: number
 }
 
-/** The agent's objects on the device. */
+/** The objects of Trellis that the device already has. */
 export interface Present {
   readonly root: boolean
   readonly classes: ReadonlySet<number>
@@ -22,9 +22,9 @@ export interface Present {
 }
 
 export interface TcCommands {
-  /** Run before packets are steered. */
+  /** The commands to run before packets are steered into the new classes. */
   readonly add: readonly string[]
-  /** Run when no packets are steered there any more. */
+  /** The commands to run once no packets are steered into the old classes. */
   readonly remove: readonly string[]
 }
 
@@ -32,12 +32,14 @@ export interface TcCommands {
 const UNLIMITED = 'rate 100gbit ceil 100gbit burst 16mb cburst 16mb quantum 60000'
 /** Packets that the delay of one class may hold. */
 const MAX_DELAYED_PACKETS = 100_000
-/** Shortest queue of a slow link. Queues are short, so that they empty soon after the fault. */
+/**
+ * The queue of a rate limit holds this many seconds of traffic. It is short, so that it empties soon after the fault.
+ */
 const QUEUE_SECONDS = 0.3
 const MIN_QUEUE_PACKETS = 4
 const ETHERNET_BYTES = 18
 
-/** Commands that change the device from its present objects to the plan. */
+/** Returns the commands that change the device from its present objects to the plan. */
 export function compileTc({ name, mtu }: Device, plan: KernelPlan, present: Present): TcCommands {
   const wanted = new Map(plan.steering.map(({ minor, shape }) => [minor, shape]))
   if (wanted.size === 0 && !plan.loses) {
@@ -75,7 +77,10 @@ interface Inside {
   readonly qdisc: string
 }
 
-/** The schedulers of a class, the outer one first: packets are delayed before the limit sends them one by one. */
+/**
+ * Returns the schedulers of a class, the outer one first. Packets are delayed before the rate limit sends them one by
+ * one.
+ */
 function inside(minor: number, shape: ClassSettings, mtu: number): Inside[] {
   const outer = { handle: minor, parent: classId(minor) }
   if (!Number.isFinite(shape.rate)) return [{ ...outer, qdisc: netem(shape, mtu) }]
@@ -85,7 +90,10 @@ function inside(minor: number, shape: ClassSettings, mtu: number): Inside[] {
   return [limit, { handle: INNER_HANDLES + minor, parent: `${hex(minor)}:1`, qdisc: netem(shape, mtu) }]
 }
 
-/** Unlike a class's own limit, a token bucket splits large packets, which devices would segment later, into those of the wire. */
+/**
+ * Returns the token bucket for a rate. Unlike the limit of a class, it splits large packets into those of the wire,
+ * which devices would only do later.
+ */
 function tbf({ rate }: ClassSettings, mtu: number): string {
   const packet = mtu + ETHERNET_BYTES
   const burst = Math.max(2 * packet, Math.round(rate * 0.005))
@@ -109,7 +117,7 @@ function netem(shape: ClassSettings, mtu: number): string {
 
 const percent = (fraction: number): string => `${Number((fraction * 100).toFixed(4))}%`
 
-/** Packets delayed at one time with this rate; the maximum without a rate. */
+/** Returns how many packets may be delayed at one time at this rate, or the maximum if there is no rate. */
 function packetsHeld(delayMs: number, rate: number, mtu: number): number {
   if (!Number.isFinite(rate)) return MAX_DELAYED_PACKETS
   const packets = Math.ceil((rate * (delayMs / 1_000 + QUEUE_SECONDS)) / mtu) + MIN_QUEUE_PACKETS

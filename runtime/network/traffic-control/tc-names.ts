@@ -1,8 +1,8 @@
-// Names in the traffic scheduler. The root's handle identifies the agent's schedulers.
+// The handles and class ids that Trellis uses with `tc`. The handle of the root identifies its schedulers.
 export const ROOT_HANDLE = '7e11'
 /** The class that drops packets silently. */
 export const BLACKHOLE_MINOR = 0xfffe
-/** Handles of the delay inside of a rate limit, apart from those of the classes' own schedulers. */
+/** The handles of the delays inside rate limits begin here, apart from those of the classes' own schedulers. */
 export const INNER_HANDLES = 0x2000
 
 export const hex = (number: number): string => number.toString(16)

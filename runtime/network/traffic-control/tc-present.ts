@@ -1,4 +1,4 @@
-// Reads the output of `ip` and `tc`: devices, and the agent's schedulers and classes on them.
+// Parses the output of `ip` and `tc`: the devices, and the schedulers and classes of Trellis on them.
 import { isRecord, list } from '../json.ts'
 import type { Device, Present } from './tc-commands.ts'
 import { ROOT_HANDLE } from './tc-names.ts'
@@ -43,7 +43,10 @@ export function parseDevices(json: string): Device[] {
   })
 }
 
-/** Minor numbers of the agent's classes in `tc class show dev …`, which prints no JSON for them. */
+/**
+ * Returns the minor numbers of Trellis' classes in the output of `tc class show dev …`, which has no JSON form for
+ * them.
+ */
 export function parseClasses(text: string): Set<number> {
   const ours = new RegExp(`^class htb ${ROOT_HANDLE}:([0-9a-f]+) `, 'gm')
   return new Set([...text.matchAll(ours)].map(([, minor]) => Number.parseInt(minor ?? '', 16)))
@@ -53,7 +56,7 @@ export type DeviceState =
   | { readonly kind: 'present'; readonly present: Present }
   | { readonly kind: 'foreign'; readonly root: string }
 
-/** The agent's objects on the device; `foreign` when its root is the scheduler of another program. */
+/** Returns the objects of Trellis on the device, or `foreign` if its root is the scheduler of another program. */
 export function presentOf(qdiscs: readonly Qdisc[], classes: ReadonlySet<number>): DeviceState {
   const root = qdiscs.find(({ parent }) => parent === 'root')
   const ours = root?.kind === 'htb' && root.handle === Number.parseInt(ROOT_HANDLE, 16)

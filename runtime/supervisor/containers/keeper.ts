@@ -1,11 +1,13 @@
-// The only program of Trellis in the container of a process: `keeper.js SOCKET`. It starts the programs that the sidecar requests, and
-// outlives them, so that no fault ends the container.
+// The *keeper* is the only program of Trellis in the container of a process that has its own image: `keeper.js SOCKET`.
+// It starts the programs that the sidecar requests. It outlives them, so that no fault ends the container.
+
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { constants } from 'node:os'
 import { processTree } from '../../../foundation/process/process-usage.ts'
 import { sendSignal } from '../../../foundation/process/signals.ts'
+import { required } from '../../../foundation/required.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { type ChildOptions, type NodeChild, spawnChild } from '../../node-child.ts'
@@ -14,7 +16,10 @@ import type { IndirectChild } from '../indirect-child.ts'
 /** A node runs a few commands beside its process. */
 const MAX_PROGRAMS = 64
 
-/** Each connection is for one program, which ends when it does. Bytes are in base64, and `null` ends their stream. */
+/**
+ * Each connection is for one program, which is killed when the connection closes. Bytes are in base64, and `null` ends
+ * their stream.
+ */
 export interface KeeperCalls {
   /** `unset` names the variables to remove from the keeper's environment. */
   start(command: readonly string[], options: ChildOptions, unset: readonly string[]): Promise<void>
@@ -31,13 +36,13 @@ function serve(socket: Socket): void {
   const { call, notify, closed } = connectRpc<KeeperReports>(socketChannel(socket), {
     async start(command, options, unset) {
       const env = { ...options.env, ...Object.fromEntries(unset.map(name => [name, undefined])) }
-      // In a process group of its own, so that what it starts ends with it.
+      // The program gets its own process group, so that its children end with it.
       child = spawnChild(command, { ...options, env, detached: true })
       child.stdin?.on('error', () => {})
       await once(child, 'spawn')
-      notify('started', child.pid!)
+      notify('started', required(child.pid, 'the pid of the program'))
       child.once('exit', (code, signal: NodeJS.Signals) =>
-        notify('ended', signal ? constants.signals[signal] : code! << 8),
+        notify('ended', signal ? constants.signals[signal] : required(code, 'the exit code') << 8),
       )
       for (const stream of ['stdout', 'stderr'] as const) passOn(stream).catch(() => {})
     },
@@ -45,7 +50,8 @@ function serve(socket: Socket): void {
     input: bytes => void (bytes === null ? child?.stdin?.end() : child?.stdin?.write(bytes, 'base64')),
   } satisfies KeeperCalls)
   async function passOn(stream: 'stdout' | 'stderr'): Promise<void> {
-    for await (const bytes of child![stream]!) await call.output(stream, bytes.toString('base64'))
+    for await (const bytes of required(child, 'the program')[stream])
+      await call.output(stream, bytes.toString('base64'))
     notify('output', stream, null)
   }
   void closed.then(() => {
@@ -56,7 +62,7 @@ function serve(socket: Socket): void {
   })
 }
 
-const path = process.argv[2]!
+const path = required(process.argv[2], 'the path of the socket')
 rmSync(path, { force: true })
 Object.assign(createServer(serve), { maxConnections: MAX_PROGRAMS }).listen(path)
 process.on('SIGTERM', () => process.exit(0))

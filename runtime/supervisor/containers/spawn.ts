@@ -1,5 +1,6 @@
 // Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 30). keeper.ts is the
 // other end there.
+
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { constants } from 'node:os'
@@ -7,6 +8,7 @@ import { keeperSocket, LAYOUT_VARIABLE, type PodLayout, processContainer } from 
 import { pause } from '../../../foundation/async/pause.ts'
 import { adopt } from '../../../foundation/process/adopted.ts'
 import type { FoundTracer } from '../../../foundation/programs/native-program.ts'
+import { required } from '../../../foundation/required.ts'
 import { socketChannel } from '../../../foundation/rpc/channels.ts'
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../../foundation/rpc/connection.ts'
 import { imageTracer } from '../../host/native.ts'
@@ -17,7 +19,7 @@ import { ownDaemonMark } from '../daemons.ts'
 import { IndirectChild } from '../indirect-child.ts'
 import type { KeeperCalls, KeeperReports } from './keeper.ts'
 
-/** After its end, Kubernetes waits up to five minutes before it starts a container again. */
+/** The wait for a keeper is long, because Kubernetes waits up to five minutes before it restarts a container. */
 const KEEPER_WITHIN_MS = 330_000
 const CONNECT_EVERY_MS = 100
 const NO_TRACER =
@@ -25,7 +27,10 @@ const NO_TRACER =
 
 const adopted = new Set<number>()
 
-/** Returns undefined when the signal aborts first. @throws the system's error */
+/**
+ * Connects to a keeper, and retries while it is away. Returns undefined if the signal aborts first.
+ * @throws The system's error.
+ */
 async function reach(path: string, signal: AbortSignal): Promise<Socket | undefined> {
   for (const deadline = Date.now() + KEEPER_WITHIN_MS; !signal.aborted; await pause(CONNECT_EVERY_MS, signal)) {
     const socket = connect(path)
@@ -55,8 +60,8 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
     return kill(signal)
   }
   child.once('close', () => keeper?.close())
-  child.once('spawn', () => adopt([...adopted.add(child.pid!)]))
-  child.once('exit', () => adopted.delete(child.pid!) && adopt([...adopted]))
+  child.once('spawn', () => adopt([...adopted.add(required(child.pid, 'the pid of the program'))]))
+  child.once('exit', () => child.pid !== undefined && adopted.delete(child.pid) && adopt([...adopted]))
 
   const reports: KeeperReports = {
     started: pid => child.started(pid),
@@ -67,7 +72,7 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
     },
   }
 
-  /** Ends the program as its container has: by a kill. */
+  /** Reports the program as killed, because its container is gone. */
   function lose(why?: string): void {
     const isRunning = child.exitCode === null && child.signalCode === null
     if (why && isRunning && child.stderr.writable) child.stderr.write(`${why}\n`)
