@@ -4,13 +4,17 @@ import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
 const TICK_MS = 1_000
-/** Time spent working in a tick that counts as little. */
+/** A tick with less working time than this counts as calm. */
 const CALM_MS = 200
-/** A node is busy when it has used this much more. Its start and the first connections take less. */
+/** A node is busy once its working time above `CALM_MS` adds up to this. Its start and first connections take less. */
 const BURST_MS = 2_000
-/** What a transaction counts for on any processor. It lives for seconds, so a small heap copies it again and again. */
+/**
+ * A transaction counts as this much work on any CPU. It lives for seconds, so a small heap copies it again and again.
+ */
 const TRANSACTION_MS = 1
-/** From then on, waiting for the processor counts as work. Before, all nodes of a testnet wait for each other's start. */
+/**
+ * After this time, waiting for the CPU counts as work. Before it, the nodes of a testnet wait for each other's start.
+ */
 const STARTED_AFTER_MS = 15_000
 
 /** Node cuts small buffers out of slabs, and one buffer that lives long, such as a hash, keeps its whole slab in memory. */
@@ -40,7 +44,7 @@ export interface NodeWorkload {
   readonly excessMs: number
 }
 
-/** The workload after a tick in which the process worked for `workMs`. */
+/** Returns the workload after a tick in which the process worked for `workMs`. */
 export function nextWorkload(last: NodeWorkload, workMs: number): NodeWorkload {
   const excessMs = last.excessMs + workMs - CALM_MS
   if (excessMs >= BURST_MS) return { state: 'busy', excessMs: BURST_MS }

@@ -42,7 +42,10 @@ import { Mempool } from './validation/mempool.ts'
 import { Verifier } from './validation/verifier.ts'
 import { VoteProcessor } from './validation/vote-processor.ts'
 
-/** So long a miner waits until the blocks that have arrived are executed: other validators must not be able to stop it. */
+/**
+ * A miner waits at most this many block intervals for received blocks to be executed, so that other validators cannot
+ * stop it.
+ */
 const MAX_CATCH_UP_INTERVALS = 4
 
 /** What the ledger reports to the network. */
@@ -51,7 +54,7 @@ export interface ChainListener extends Pick<ImportEvents, 'onBadOrphan'> {
   blockImported(hash: Hash): void
   orphanArrived(orphan: Checkpoint, from: PeerId): void
   headMoved(change: Reorg): void
-  /** Height of the best chain whose headers were checked. */
+  /** Returns the height of the best chain whose headers were checked. */
   checkedHeight(): number
 }
 
@@ -60,7 +63,7 @@ export class Ledger {
   readonly store: Store
   readonly verifier = new Verifier()
   readonly pool: Pool
-  /** Present with an execution client. */
+  /** This is undefined unless the node has an execution client. */
   readonly payloads: Payloads | undefined
   readonly importer: Importer
   readonly votes: VoteProcessor
@@ -97,7 +100,8 @@ export class Ledger {
       pooled: id => this.pool.get(id),
       events: {
         onImported: (record, block, from, receivedAt) => {
-          // Before the index is written: until the block arrives, other miners may build a rival.
+          // The block is published before the index is written, because other miners may build a rival until it
+          // arrives.
           if (from === 'self')
             this.#publish('block', encodeBlockForImport(block)).catch(error => context.failed('own block', error))
           const transactions = payloads?.transactionIds(block.transactions) ?? block.transactions
@@ -151,7 +155,7 @@ export class Ledger {
     const seed = context.config.keys.validator
     const key = seed === undefined ? undefined : signingKey(seed)
     // A miner that joined after genesis has no weight: it only follows the chain.
-    if (key && chain.weightOf(toHex(key.publicKey)) !== undefined) await ledger.#validate(key)
+    if (key && chain.weightOf(toHex(key.publicKey)) !== undefined) await ledger.#becomeValidator(key)
     ledger.#passOnForkChoice()
     return ledger
   }
@@ -161,7 +165,7 @@ export class Ledger {
     this.#listener = listener
   }
 
-  /** The validator of what peers send. */
+  /** Creates the validator for the messages that peers send. */
   createValidator(hooks: Pick<ValidatorParts, 'sawBlock' | 'offended'>): GossipValidator {
     const { importer, mempool, votes, chain } = this
     const { observer, now, clock, failed } = this.#context
@@ -188,7 +192,7 @@ export class Ledger {
     this.mempool.pull(stack, peer, capabilities)
   }
 
-  /** The disk comes first, so after a crash the node has all of the snapshot or starts again. */
+  /** Moves the chain to a snapshot. It is stored first, so after a crash the node has all of it or starts again. */
   install({ hashes, records, state }: AssembledSnapshot): Promise<boolean> {
     const { chain, store, pool } = this
     return this.importer.exclusive(async () => {
@@ -206,7 +210,7 @@ export class Ledger {
     })
   }
 
-  /** What the node shows as final: unlike `chain.finalized`, it survives a kill and a power loss. */
+  /** The checkpoint that the node shows as final. Unlike `chain.finalized`, it survives a kill and a power loss. */
   get finalized(): Checkpoint {
     return this.votes.finalized
   }
@@ -242,7 +246,7 @@ export class Ledger {
     await this.importer.exclusive(() => this.#snapshots.save())
   }
 
-  async #validate(key: SigningKey): Promise<void> {
+  async #becomeValidator(key: SigningKey): Promise<void> {
     const { config, clock, mayProduce, failed } = this.#context
     const { chain, pool, payloads } = this
     const voter = await Voter.open(chain, key, this.store, vote => this.#castVote(vote))
@@ -273,7 +277,7 @@ export class Ledger {
     if (payloads) void this.#betweenBlocks('fork choice', () => payloads.follow())
   }
 
-  /** Undefined after a failure, which is logged. */
+  /** Runs work between two imports. Resolves to undefined after a failure, which is logged. */
   #betweenBlocks<T>(name: string, work: () => Promise<T>): Promise<T | undefined> {
     return this.importer.exclusive(work).catch(error => void this.#context.failed(name, error))
   }
@@ -301,7 +305,10 @@ export class Ledger {
     storeEvidence(this.store, evidence).catch(error => this.#context.failed('evidence', error))
   }
 
-  /** A fault has moved the chain's clock, or the heights that may be produced: the producer computes its wait again. */
+  /**
+   * Makes the producer compute its wait again, after a fault has moved the chain's clock or the heights that may be
+   * produced.
+   */
   clockMoved(): void {
     this.#producer?.headMoved()
   }

@@ -1,4 +1,4 @@
-// A node process: `node main.ts --config FILE...`.
+// The entry point of a node's process: `node main.ts --config FILE...`.
 
 import { restartWithTracer } from '../runtime/host/native.ts'
 import { becomeSupervisor } from '../runtime/supervisor/become-supervisor.ts'

@@ -1,4 +1,5 @@
-// Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
+// The network side of a node. It handles the stack's callbacks, and ties together handshakes, sync, dialling and
+// penalties. The chain side is ledger.ts.
 
 import { aheadMsAt } from '../api/control/time-jumps.ts'
 import { expectedPeers } from '../api/control/wipe.ts'
@@ -36,15 +37,16 @@ import type { Verifier } from './validation/verifier.ts'
 
 /** How long a node waits for its first peer before it produces alone, as after the restart of a single node. */
 const START_ALONE_AFTER_MS = 15_000
+/** How often a node in snapshot mode checks whether it is stranded (sync/snapshot/stranded.ts). */
 const STRANDED_CHECK_MS = 1_000
 
-/** The doors for what peers send (validation/gossip-validator.ts). */
+/** The methods that validate what peers send (validation/gossip-validator.ts). */
 export type InboundValidator = Pick<
   GossipValidator,
   'onGossip' | 'onFetchedBlock' | 'importSyncedBlock' | 'onBadOrphan'
 >
 
-/** The chain as the network uses it: of whole blocks (ledger.ts) or of headers alone (light/light-ledger.ts). */
+/** The chain as the network uses it. It has whole blocks (ledger.ts) or only headers (light/light-ledger.ts). */
 export interface ChainService extends ChainReader {
   readonly verifier: Verifier
   readonly readers: Omit<ServeReaders, 'status'>
@@ -53,15 +55,18 @@ export interface ChainService extends ChainReader {
   readonly hasWork: boolean
   /** True for the only validator of its chain, which needs no peers to produce. */
   readonly isSoleValidator: boolean
-  /** Present for a validator that starts without a record of its signatures. */
+  /** This is set for a validator that starts without a record of its signatures. */
   readonly unrecorded?: UnrecordedValidator | undefined
   begin(): void
   createValidator(hooks: Pick<ValidatorParts, 'sawBlock' | 'offended'>): InboundValidator
-  /** Takes a certificate from sync; false when it proves nothing or is forged. */
+  /** Adds a certificate from sync. Resolves to false if it proves nothing or is forged. */
   addCertificate(bytes: Uint8Array): Promise<boolean>
   /** Called with each peer once its first status shows that it is on our chain. */
   peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void
-  /** Moves the chain to the snapshot's checkpoint; false when that is no step forward. Absent where no state is kept. */
+  /**
+   * Moves the chain to the snapshot's checkpoint. Resolves to false if that is no step forward. A light node lacks this
+   * method.
+   */
   install?(snapshot: AssembledSnapshot): Promise<boolean>
 }
 
@@ -79,14 +84,17 @@ export class Network implements StackEvents, ChainListener {
   readonly #ready = new Map<PeerId, readonly string[]>()
   #waiting: NodeJS.Timeout | undefined
   #running = false
-  /** Present until the snapshot is installed or abandoned. */
+  /** This is set until the snapshot is installed or abandoned. */
   #snapshotSyncer: SnapshotSyncer | undefined
-  /** Sync is held only for the snapshot of an empty node. A later one is downloaded beside sync, so that a false status cannot stop the node. */
+  /**
+   * Sync is paused only for the snapshot of an empty node. A later snapshot is downloaded beside sync, so that a false
+   * status cannot stop the node.
+   */
   #isHeld = false
   #strandedCheck: NodeJS.Timeout | undefined
   /** When sync last brought a block, or had a peer that could. */
   #suppliedAt = steadyNow()
-  /** Present until a validator without a record of its signatures may sign. */
+  /** This is set until a validator without a record of its signatures may sign. */
   #signingGate: SigningGate | undefined
 
   /** `savedBook` is the address book of an earlier run. */
@@ -130,7 +138,7 @@ export class Network implements StackEvents, ChainListener {
         const outcome = await this.#validator.importSyncedBlock(block, hash, from)
         if (outcome.kind !== 'imported') return outcome
         this.#suppliedAt = steadyNow()
-        // A light node has no events of blocks, from which a full node learns the same.
+        // A full node notes the delivery through its block events, but a light node has none.
         this.peering.keeper.delivered(from, steadyNow())
         return outcome
       },
@@ -189,7 +197,10 @@ export class Network implements StackEvents, ChainListener {
     return true
   }
 
-  /** Never rejects. The stack refuses messages before its start and after its end; any other failure is an error. */
+  /**
+   * Gossips a message, and logs a failure instead of rejecting. A failure is expected only before the stack's start and
+   * after its end.
+   */
   async publish(topic: Topic, bytes: Uint8Array): Promise<void> {
     const { log } = this.#context
     await this.stack.publish(topic, bytes).catch(error => {
@@ -231,7 +242,10 @@ export class Network implements StackEvents, ChainListener {
     return verdict
   }
 
-  /** Upcalls must not throw. A failure is a defect of this node, not of the message, which is then ignored. */
+  /**
+   * Turns a failure into `ignore`, because callbacks must not throw. It is a defect of this node, and not of the
+   * message.
+   */
   #orIgnore(work: string, verdict: Promise<ValidationResult>): Promise<ValidationResult> {
     return verdict.catch(error => {
       this.#context.failed(work, error)
@@ -325,7 +339,11 @@ export class Network implements StackEvents, ChainListener {
 
   #takeSnapshotIfStranded(): void {
     const { chain } = this.#ledger
-    const statuses = new Map([...this.#ready.keys()].map(peer => [peer, this.syncer.statusOf(peer)!]))
+    const statuses = new Map<PeerId, Status>()
+    for (const peer of this.#ready.keys()) {
+      const status = this.syncer.statusOf(peer)
+      if (status) statuses.set(peer, status)
+    }
     if (this.#snapshotSyncer || !isStranded(chain, [...statuses.values()])) this.#suppliedAt = steadyNow()
     if (steadyNow() - this.#suppliedAt < STRANDED_MS) return
     const snapshotSyncer = this.#createSnapshotSyncer()
@@ -346,7 +364,8 @@ export class Network implements StackEvents, ChainListener {
       store,
       verify: jobs => verifier.verify(jobs),
       now: steadyNow,
-      // A later download must end with its peers, or the next peer that is ahead would continue it, though it has the blocks.
+      // A later download must end when its peers are gone. Otherwise the next peer that is ahead would continue it,
+      // even if that peer has the missing blocks.
       aloneMs: this.#isHeld && !hasWork ? Number.POSITIVE_INFINITY : START_ALONE_AFTER_MS,
       events: this.#syncerEvents(),
       onEnd: outcome => void this.#resumeAfter(outcome).catch(error => this.#context.failed('snapshot', error)),

@@ -12,13 +12,13 @@ export interface NodeContext {
   readonly log: Log
   readonly metrics: Metrics
   readonly observer: Observer
-  /** Present with `chain.execution`. */
+  /** This is set if the testnet has `chain.execution`. */
   readonly execution?: ExecutionPort | undefined
-  /** Wall clock, milliseconds since the epoch: for dates only; waits and decays use steadyNow. */
+  /** Returns the wall clock in milliseconds since the epoch. It is for dates only. Waits and decays use `steadyNow`. */
   readonly now: () => number
   /** The clock that the chain reads, which a fault may skew or move ahead. */
   readonly clock: () => number
-  /** Returns the jumps of that clock. */
+  /** Returns the jumps of the chain's clock. */
   readonly jumps: () => readonly TimeJump[]
   /** False while a fault forbids a block of this height. */
   readonly mayProduce: (height: number) => boolean

@@ -8,6 +8,7 @@ import { latest } from '../foundation/async/latest.ts'
 import { pause } from '../foundation/async/pause.ts'
 import { tryParseJson } from '../foundation/json/json.ts'
 import type { RunningServer } from '../foundation/net/http-listener.ts'
+import { required } from '../foundation/required.ts'
 import { chainTime, steadyNow } from '../runtime/clock.ts'
 import type { FaultHost } from '../runtime/host/host.ts'
 import { HostLeases } from '../runtime/host/leases.ts'
@@ -56,7 +57,7 @@ const MAINTENANCE_MS = 5_000
 /** The time between two attempts to open a store that has failed. */
 const REOPEN_MS = 1_000
 
-/** What lasts as long as one open store. */
+/** The parts of a node that last as long as one open store. They are replaced after a disk failure. */
 interface Parts {
   readonly ledger: Ledger | LightLedger
   readonly network: Network
@@ -70,11 +71,11 @@ interface Parts {
 export interface NodeExecution {
   readonly port: ExecutionPort
   readonly metricsUrl?: string | undefined
-  /** The host of the node and its client together. */
+  /** Applies host faults to the node and its execution client together. */
   readonly faultHost: FaultHost
   readonly adminRoutes?: Router
   readonly yieldLoad: (ms: number) => void
-  /** What the public port shows instead of the node's own view. */
+  /** Returns what the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
 
@@ -98,12 +99,14 @@ export class Node {
   readonly #links: LinkRows
   readonly #stopped = new AbortController()
   readonly #load: ReturnType<typeof createLoad>
-  /** Those of the last changed roster. */
+  /** The peer ids from the latest roster update. */
   #peerIds: Roster['peerIds']
   #parts: Parts | undefined
   #browsers: BrowserPeers | undefined
   #maintenance: NodeJS.Timeout | undefined
-  /** On a busy machine it can take longer than its interval, and must not overlap with the next. */
+  /**
+   * The maintenance in progress. On a busy machine it can outlast its interval, and it must not overlap with the next.
+   */
   #maintaining: Promise<void> | undefined
   #ready = false
   #storeFailure: StoreError | undefined
@@ -153,11 +156,14 @@ export class Node {
         if (this.#storeFailure === undefined) log.error(work, { error: String(error) })
       },
     }
-    // No light node has a load.
-    this.#load = createLoad(this.#context, () => this.#parts!.ledger as Ledger)
+    // The cast is safe, because a light node never has a load.
+    this.#load = createLoad(this.#context, () => this.#currentParts.ledger as Ledger)
   }
 
-  /** Throws StoreError, ConfigError, GenesisError or the system's error for an address; the process then ends. */
+  /**
+   * Opens the store, serves HTTP and joins the network.
+   * @throws StoreError, ConfigError, GenesisError or the system's error for an address. The process then ends.
+   */
   async start(): Promise<void> {
     await this.#followJumps()
     await this.#hostFaults.start()
@@ -178,7 +184,7 @@ export class Node {
     this.#load?.run(this.#stopped.signal).catch(error => this.#context.failed('load', error))
     this.#maintenance = setInterval(() => {
       if (this.#storeFailure) return
-      this.#maintaining ??= this.#runMaintenance(this.#parts!).finally(() => {
+      this.#maintaining ??= this.#runMaintenance(this.#currentParts).finally(() => {
         this.#maintaining = undefined
       })
     }, MAINTENANCE_MS)
@@ -186,6 +192,11 @@ export class Node {
     // The disk may have failed during the start.
     this.#storeFailed()
     if (!this.#storeFailure) log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
+  }
+
+  /** The parts are there from the moment that `start` has opened the store. */
+  get #currentParts(): Parts {
+    return required(this.#parts, 'the open store of the node')
   }
 
   async #followJumps(): Promise<void> {
@@ -211,7 +222,7 @@ export class Node {
 
   /** Returns what a stored block carries for the execution client. */
   async payloadOf(hash: string): Promise<Payload | undefined> {
-    const { ledger } = this.#parts!
+    const { ledger } = this.#currentParts
     return 'payloads' in ledger ? await ledger.payloads?.payloadOf(hash) : undefined
   }
 
@@ -240,7 +251,7 @@ export class Node {
     await Promise.all([this.#browsers?.stop(), this.#parts.ledger.store.close()])
   }
 
-  /** A node whose disk has failed cannot take part: it leaves the network, and goes on serving HTTP. */
+  /** Leaves the network when the disk has failed, and starts the recovery. The node goes on serving HTTP. */
   #storeFailed(): void {
     const failure = this.#parts?.ledger.store.failure
     if (!failure || this.#storeFailure || !this.#ready) return
@@ -254,13 +265,13 @@ export class Node {
     const { config, log } = this.#context
     const { signal } = this.#stopped
     for (;;) {
-      await this.#settle(this.#parts!)
-      await this.#parts!.ledger.store.close()
+      await this.#settle(this.#currentParts)
+      await this.#currentParts.ledger.store.close()
       await pause(REOPEN_MS, signal)
       if (signal.aborted) return
       try {
         await probeDirectory(config.dataDir)
-        const parts = await this.#assemble(this.#parts!.ledger.store.failure)
+        const parts = await this.#assemble(this.#currentParts.ledger.store.failure)
         this.#parts = parts
         await parts.network.start()
         if (parts.ledger.store.failure) throw parts.ledger.store.failure
@@ -284,14 +295,14 @@ export class Node {
     const { config, log } = this.#context
     const { store, chain } = await openStoredChain({ config, log, lastFailure, onFailure: () => this.#storeFailed() })
     try {
-      return await this.#partsOf(store, chain)
+      return await this.#createParts(store, chain)
     } catch (error) {
       await store.close()
       throw error
     }
   }
 
-  async #partsOf(store: Store, chain: Chain): Promise<Parts> {
+  async #createParts(store: Store, chain: Chain): Promise<Parts> {
     const { config, observer, log, clock } = this.#context
     const ledger =
       config.role === 'light'
@@ -312,7 +323,7 @@ export class Node {
     const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)
     const { partition, unsubscribe } = this.#watchForPartition(chain, network)
-    const shown = {
+    const viewParts = {
       config,
       version: SOFTWARE_VERSION,
       network,
@@ -327,7 +338,7 @@ export class Node {
       time: this.#faultHost.time,
     }
     const view =
-      ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
+      ledger instanceof LightLedger ? new LightView({ ...viewParts, ledger }) : new FullView({ ...viewParts, ledger })
     let left: Promise<void> | undefined
     const leave = (): Promise<void> => {
       ledger.end()
@@ -341,15 +352,18 @@ export class Node {
   #measure(): void {
     const { config, metrics, observer, now, jumps } = this.#context
     const { clockOffset } = observer
-    metrics.onScrape(() => measure(metrics, { ...this.#parts!, links: this.#links, clockOffset, now, jumps }))
+    metrics.onScrape(() => measure(metrics, { ...this.#currentParts, links: this.#links, clockOffset, now, jumps }))
     if (config.network.stack === 'gossipsub')
       metrics.get('trellis_node_mesh_low').set(config.role === 'light' ? 0 : config.network.gossipsub.dLow)
-    metrics
-      .get('trellis_node_info')
-      .set(
-        { version: SOFTWARE_VERSION, stack: this.#parts!.network.stack.name, role: config.role, region: config.region },
-        1,
-      )
+    metrics.get('trellis_node_info').set(
+      {
+        version: SOFTWARE_VERSION,
+        stack: this.#currentParts.network.stack.name,
+        role: config.role,
+        region: config.region,
+      },
+      1,
+    )
     metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
   }
@@ -381,15 +395,15 @@ export class Node {
       log.error('http', { path, error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
     }
     const sync = latest(() => ({
-      ...this.#parts!.ledger.readers,
-      status: () => this.#parts!.network.syncer.ownStatus(),
+      ...this.#currentParts.ledger.readers,
+      status: () => this.#currentParts.network.syncer.ownStatus(),
     }))
     const routes = this.#wiring.adminRoutes ?? this.#execution?.adminRoutes ?? Router()
     const spawn = (words: readonly string[], env: NodeJS.ProcessEnv) =>
       spawnChild(words, { cwd: config.dataDir, env: { ...asChainCommand, ...env } })
-    // With an execution client, commands run in the folder of that.
+    // With an execution client, commands run in the client's folder, through the client's own route.
     if (config.adminToken !== undefined && !this.#execution) routes.use(execRoute({ spawn }))
-    // First, because it may refuse its configuration, and no port should listen then.
+    // The admin server starts first, because it may refuse its configuration, and then no port should listen.
     this.#servers.push(
       await startAdminServer({
         host,
@@ -401,7 +415,7 @@ export class Node {
           peerIds: () => new Map(Object.entries(this.#peerIds ?? config.peerIds ?? {})),
           hostFaults: this.#hostFaults,
           yieldLoad: this.#execution?.yieldLoad ?? (ms => this.#load?.yieldFor(ms)),
-          disconnect: peer => this.#parts!.network.disconnect(peer, 'administration'),
+          disconnect: peer => this.#currentParts.network.disconnect(peer, 'administration'),
           listenForBrowsers: transport => {
             this.#browsers ??= new BrowserPeers(config, sync)
             return this.#browsers.listen(transport)
@@ -410,8 +424,8 @@ export class Node {
         onDefect,
       }),
     )
-    const own = latest(() => this.#parts!.view)
-    const view = this.#execution?.view(own) ?? own
+    const ownView = latest(() => this.#currentParts.view)
+    const view = this.#execution?.view(ownView) ?? ownView
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
     const scrape = async () => `${await metrics.scrape()}\n${await scrapeClient(this.#execution?.metricsUrl)}`

@@ -12,7 +12,9 @@ export function stackViewOf({ chain, pool, store, verifier }: ChainReader): Stac
   return {
     hasBlock: hash => chain.has(hash),
     header: hash => chain.get(hash)?.header,
-    isSigned: header => verifier.verify(headerJobs(header, chain.domain)),
+    // A peer may send a header without a parent, which has no valid ticket.
+    isSigned: header =>
+      header.message.parents.length === 0 ? Promise.resolve(false) : verifier.verify(headerJobs(header, chain.domain)),
     mainHeaders: async (from, count) => {
       const hashes = await store.mainRange(from, count)
       const headers = await Promise.all(hashes.map(hash => chain.get(hash)?.header ?? store.header(hash)))

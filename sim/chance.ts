@@ -14,11 +14,15 @@ export function setSeed(text: string): void {
   sequences.clear()
 }
 
-/** 0 or more, below 1. */
+/** Returns the next number of the running process, which is at least 0 and below 1. */
 function random(): number {
   const { id } = currentProcess()
-  if (!sequences.has(id)) sequences.set(id, fastRng(`${seed}/${id}`))
-  return sequences.get(id)!()
+  let sequence = sequences.get(id)
+  if (!sequence) {
+    sequence = fastRng(`${seed}/${id}`)
+    sequences.set(id, sequence)
+  }
+  return sequence()
 }
 
 function fill<T extends ArrayBufferView>(array: T): T {
@@ -29,11 +33,13 @@ function fill<T extends ArrayBufferView>(array: T): T {
 
 type Done<T> = (error: Error | null, result: T) => void
 
+/** Replaces `Math.random` and the random bytes of `crypto` with the seeded sequences. */
 export function installChance(): void {
   Math.random = random
   Object.defineProperty(globalThis.crypto, 'getRandomValues', { value: fill, configurable: true })
   Object.assign(crypto, {
-    // Only ws calls it, for a pool of masks that all nodes share. With equal masks it does not matter who takes which.
+    // Only the library `ws` calls this, for a pool of masks that all nodes share. With equal masks it does not matter
+    // which node takes which.
     randomFillSync: (bytes: Uint8Array) => bytes.fill(1),
     randomBytes: (size: number, done?: Done<Buffer>) => {
       const bytes = fill(Buffer.alloc(size))

@@ -1,5 +1,6 @@
 // Virtual time. Every event belongs to a process of the simulation: a node since its last start, the kernel of its host, or the
 // runner of the experiment. What an event causes (timers, microtasks, random numbers) belongs to the same process.
+import { required } from '../foundation/required.ts'
 import { EventQueue } from './event-queue.ts'
 
 const real = { setImmediate: globalThis.setImmediate }
@@ -7,9 +8,9 @@ const real = { setImmediate: globalThis.setImmediate }
 /** Virtual time 0, milliseconds since the epoch: 2026-01-01T00:00:00Z. */
 export const EPOCH = 1_767_225_600_000
 
-/** Most events queued at a time, so that few of them cost a turn of the real event loop. */
+/** The most events that are queued at a time. With a batch, few events cost a turn of the real event loop. */
 const MAX_BATCH = 64
-/** More than a testnet has nodes. */
+/** The limit exceeds the nodes that a testnet can have. */
 const MAX_HOSTS = 10_000
 
 type ProcessState = 'running' | 'paused' | 'ended'
@@ -17,23 +18,23 @@ type ProcessState = 'running' | 'paused' | 'ended'
 export interface SimulatedProcess {
   /** Ids count from 1. Equal processes of two runs have equal ids. */
   readonly id: number
-  /** 0 for the runner; each node has one of its own. */
+  /** The runner is on host 0, and each node has a host of its own. */
   readonly host: number
   state: ProcessState
-  /** Events that are due and wait because it is paused or busy, the oldest first. */
+  /** The events that are due and wait because the process is paused or busy, the oldest first. */
   readonly waiting: SimulatedTimer[]
-  /** Virtual time at which it has done the work of its events so far. */
+  /** The virtual time at which the process has done the work of its events so far. */
   busyUntil: number
-  /** Makes it look at the waiting events again. */
+  /** The timer that makes the process look at its waiting events again. */
   wakeUp: SimulatedTimer | undefined
 }
 
 export class SimulatedTimer {
   readonly process: SimulatedProcess
-  /** The host that caused it. */
+  /** The host that caused this event. */
   readonly source: number
   order: number
-  /** Undefined once it ran or was cleared. */
+  /** The callback, which is undefined once it has run or was cleared. */
   run: (() => void) | undefined
   readonly everyMs: number | undefined
 
@@ -45,7 +46,7 @@ export class SimulatedTimer {
     this.everyMs = everyMs
   }
 
-  // As Node's timers have them.
+  // Libraries call these methods of Node's timers.
   ref(): this {
     return this
   }
@@ -73,7 +74,7 @@ let lastOrder = 0
 const timers = new EventQueue<SimulatedTimer>((a, b) => (a.source - b.source || a.order - b.order) < 0)
 const kernels: SimulatedProcess[] = []
 
-/** `start`: counts the processes of the host; its kernel is 0. */
+/** Creates a process. `start` counts the processes of the host, and is 0 for its kernel. */
 export function createProcess(host: number, start: number): SimulatedProcess {
   return {
     id: start * MAX_HOSTS + host + 1,
@@ -85,17 +86,17 @@ export function createProcess(host: number, start: number): SimulatedProcess {
   }
 }
 
-/** Receives the packets of the host. It is never paused, killed or busy. */
+/** Returns the process that receives the packets of the host. It is never paused, killed or busy. */
 export function kernelOf(host: number): SimulatedProcess {
   kernels[host] ??= createProcess(host, 0)
   return kernels[host]
 }
 
-/** Runs the experiment, and everything before the first event. */
+/** This process runs the experiment, and everything before the first event. */
 export const runnerProcess = kernelOf(0)
 let current = runnerProcess
 
-/** Back to virtual time 0, without events. Kernels stay: they are never paused or busy. */
+/** Goes back to virtual time 0, without events. Kernels can stay, because they are never paused or busy. */
 export function resetClock(): void {
   while (timers.first) timers.pop()
   now = 0
@@ -103,9 +104,9 @@ export function resetClock(): void {
   current = runnerProcess
 }
 
-/** The process whose event runs. */
+/** Returns the process whose event is running. */
 export const currentProcess = (): SimulatedProcess => current
-/** Virtual milliseconds since the start. */
+/** Returns the virtual milliseconds since the start. */
 export const virtualNow = (): number => now
 
 /** Runs `run` as that process, `afterMs` from now. Only the wire reaches processes of other hosts. */
@@ -128,7 +129,10 @@ export function scheduleArrival(kernel: SimulatedProcess, at: number, source: nu
 const isFree = ({ state, busyUntil, waiting }: SimulatedProcess): boolean =>
   state === 'running' && busyUntil <= now && waiting.length === 0
 
-/** The last step of an event: continues it in another process of the host, as soon as that is free. */
+/**
+ * Continues the running event in another process of the host, as soon as that is free. It must be the event's last
+ * step.
+ */
 export function handOver(process: SimulatedProcess, run: () => void): void {
   if (isFree(process)) {
     current = process
@@ -157,7 +161,7 @@ export function resumeProcess(process: SimulatedProcess): void {
   wakeWhenFree(process)
 }
 
-/** The running event takes this much longer: later events of its process, such as sending, wait for it. */
+/** Makes the running event take this much longer. Later events of its process, such as sending, wait for it. */
 export function occupy(ms: number): void {
   current.busyUntil = Math.max(now, current.busyUntil) + ms
 }
@@ -201,8 +205,8 @@ export function play(isOver: () => boolean): Promise<void> {
 function nextEvent(): SimulatedTimer | undefined {
   while (timers.first) {
     const at = timers.firstAt
-    const timer = timers.pop()!
-    // It was cancelled.
+    const timer = required(timers.pop(), 'the next timer')
+    // The timer was cancelled.
     if (timer.run === undefined) continue
     now = at
     const { process } = timer
@@ -218,7 +222,7 @@ function nextEvent(): SimulatedTimer | undefined {
   return undefined
 }
 
-/** False when there is no event. */
+/** Runs the next event. Returns false if there is none. */
 function runNext(): boolean {
   const timer = nextEvent()
   if (timer?.run === undefined) return false

@@ -3,13 +3,13 @@
  * times would differ from run to run.
  */
 export const costMs = {
-  /** Verifying it, and decoding, hashing and executing what it signs. */
+  /** Verifying one signature, and decoding, hashing and executing what it signs. */
   signature: 0.1,
   /** One write to a connection, or one read. */
   message: 0.1,
-  /** Encrypting or decrypting it, copying and hashing. */
+  /** Encrypting or decrypting one KiB, and copying and hashing it. */
   kibibyte: 0.01,
-  /** All handshakes of a new one, at each end. */
+  /** All handshakes of a new connection, at each end. */
   connection: 10,
 } as const
 

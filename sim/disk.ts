@@ -32,7 +32,7 @@ export class TextFile implements SimulatedFile {
     return this.text.length
   }
 
-  /** It fits into a sector, so it is not torn. */
+  /** Loses all of an unsynced text or nothing, because it fits into a sector and cannot be torn. */
   loseUnsynced(): number {
     const lost = this.isSynced || survivingBytes(this.size) > 0 ? 0 : this.size
     if (lost > 0) this.text = ''
@@ -46,7 +46,7 @@ export class TextFile implements SimulatedFile {
   }
 }
 
-/** Call it when no process uses the folder. */
+/** Applies a power loss or damage to the files of a folder. Call it when no process uses the folder. */
 export function loseData(folder: string, loss: FileLoss): LostData {
   const changed = [...files].flatMap(([path, file]) => {
     if (!path.startsWith(folder + sep)) return []

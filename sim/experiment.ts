@@ -24,18 +24,21 @@ import type { World } from './world.ts'
 const HASH_DIGITS = 16
 /** Without a limit, a node that never becomes ready would keep the simulation running forever. */
 const READY_WITHIN_MS = 600_000
-/** Between two looks at whether a node is ready. */
+/** The time between two checks of whether a node is ready. */
 const POLL_EVERY_MS = 100
-/** Between two looks at whether the time of a later node has come. */
+/** The time between two checks of whether a later node should join. */
 const JOIN_POLL_EVERY_MS = 500
-/** These are written with the next round. */
+/** These frequent kinds of entries are buffered, and written with the next entry of another kind. */
 const frequentEntries = new Set<JournalEntry['kind']>(['event', 'recent', 'operations', 'block-reading'])
 
 export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady'
 }
 
-/** Passes the journal to `write` as the run goes. @throws PreflightFailed when it cannot begin, NodeNotReady */
+/**
+ * Runs the experiment, and passes the journal to `write` as it goes.
+ * @throws PreflightFailed if the run cannot begin, and NodeNotReady if a node does not start.
+ */
 export async function runInWorld(world: World, job: SimulationJob, write: (text: string) => void): Promise<void> {
   const target = targetOf(world, job)
   const start = (name: string): void => void world.command(name, { kind: 'revive' })
@@ -58,7 +61,7 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
   }
   const journal: JournalSink = {
     append: entry => {
-      // The hash of the run comes before its end.
+      // The end is appended later, because the hash of the run must come before it.
       if (entry.kind !== 'end') append(entry)
       return entry
     },
@@ -71,7 +74,10 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
   append({ kind: 'end' })
 }
 
-/** Another seed than the testnet's own also changes which nodes the faults choose. */
+/**
+ * Returns the experiment for the job's seed. A seed other than the testnet's also changes which nodes the faults
+ * choose.
+ */
 function seededExperiment({ testnet, experiment, seed }: SimulationJob): Experiment {
   const values = experimentOn(experiment, testnet)
   return seed === seedOf(testnet) ? values : { ...values, seed: seedOfTargets(experiment, seed) }
@@ -95,7 +101,7 @@ function targetOf(world: World, job: SimulationJob): ChaosTarget {
     }),
   )
   return buildTarget(nodes, {
-    testnet: testnetFacts(testnet, lacksOf(job.testnet, 'simulated'), name => addresses.get(name)!, Date.now()),
+    testnet: testnetFacts(testnet, lacksOf(job.testnet, 'simulated'), name => addresses.get(name) ?? '', Date.now()),
     fidelity: 'userspace',
     wallet: walletsOf(testnet, endpoints),
   })

@@ -1,5 +1,5 @@
-// Puts virtual time and seeded chance in the place of Node's. Must be the first import of the program, because libraries take
-// timers from the globals when they are loaded or when they call.
+// Replaces Node's timers, clocks and random numbers with virtual time and seeded sequences. This must be the first
+// import of the program, because libraries take timers from the globals when they are loaded.
 import { installChance } from './chance.ts'
 import { currentProcess, EPOCH, SimulatedTimer, schedule, virtualNow } from './clock.ts'
 import { PlainAbortController, PlainAbortSignal } from './stubs/abort.ts'
@@ -36,7 +36,7 @@ Object.assign(globalThis, {
   clearTimeout: clear,
   clearInterval: clear,
   clearImmediate: clear,
-  // Node's makes an asynchronous resource for each call.
+  // Node's own version makes an asynchronous resource for each call.
   queueMicrotask: (callback: () => void) => void resolved.then(callback),
   AbortController: PlainAbortController,
   AbortSignal: PlainAbortSignal,
@@ -47,8 +47,8 @@ Object.assign(globalThis, {
 })
 Object.defineProperty(performance, 'now', { value: virtualNow, configurable: true })
 Object.defineProperty(performance, 'timeOrigin', { value: EPOCH, configurable: true })
-// Nodes report it, and a restarted one has another.
+// Nodes report their pid, and a restarted node must have another one.
 Object.defineProperty(process, 'pid', { get: () => currentProcess().id })
-// Stacks of errors cost more than the errors, of which libp2p makes thousands.
+// A stack trace costs more than its error, and libp2p makes thousands of errors.
 Error.stackTraceLimit = 0
 installChance()

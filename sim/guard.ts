@@ -20,9 +20,9 @@ export function guardAgainstRealWorld(onUse: (error: Error) => void): void {
     onUse(new Error(`the simulation used a real ${what} (${type}), so its seed would not repeat it${callers}`))
   }
   const init = (_id: number, type: string, _trigger: number, resource: object): void => {
-    // Nearly all are one of these.
+    // Nearly all resources have one of these harmless types.
     if (type === 'TickObject' || type === 'Immediate' || type === 'Microtask') return
-    const what = Object.keys(forbidden).find(name => forbidden[name]!.test(type))
+    const [what] = Object.entries(forbidden).find(([, pattern]) => pattern.test(type)) ?? []
     if (what !== undefined) report(what, type)
     // Jobs of node:crypto and node:zlib have a callback only while they run on the thread pool.
     else queueMicrotask(() => hasCallback(resource) && report('thread', type))

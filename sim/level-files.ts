@@ -1,4 +1,5 @@
 // The files of a simulated LevelDB. They lose and keep data as the real ones do, but their records are objects instead of bytes.
+import { required } from '../foundation/required.ts'
 import { type SimulatedFile, survivingBytes, TextFile } from './disk.ts'
 
 export type LevelOperation =
@@ -22,7 +23,7 @@ export class LogFile implements SimulatedFile {
   #syncedSize = 0
   readonly #records: LogRecord[] = []
 
-  /** `isWhole` is false for a write that failed halfway. */
+  /** Appends a record. `isWhole` is false for a write that failed halfway. */
   append(operations: readonly LevelOperation[], isWhole: boolean): void {
     const from = this.size
     this.size += RECORD_HEADER_BYTES
@@ -44,8 +45,14 @@ export class LogFile implements SimulatedFile {
   }
 
   damage(how: 'flip' | 'truncate', offset: number): void {
-    if (how === 'flip') this.#records.find(({ to }) => offset < to)!.isWhole = false
-    else this.size = offset
+    if (how === 'flip') {
+      const record = required(
+        this.#records.find(({ to }) => offset < to),
+        'the log record at offset',
+        offset,
+      )
+      record.isWhole = false
+    } else this.size = offset
     this.#syncedSize = Math.min(this.#syncedSize, this.size)
   }
 
@@ -60,7 +67,7 @@ export class LogFile implements SimulatedFile {
   }
 }
 
-/** All tables as one. Its text stands for their bytes. */
+/** All tables of a database as one file. Its text stands for their bytes. */
 export class TableFile extends TextFile {
   readonly values: Map<string, Uint8Array>
   isCutShort = false
@@ -75,7 +82,8 @@ export class TableFile extends TextFile {
     const filled = [...this.values].filter(([, value]) => value.length > 0)
     const entry = filled[Math.floor((offset / this.size) * filled.length)]
     if (how === 'truncate') this.isCutShort = true
-    else if (entry) this.values.set(entry[0], entry[1].with(0, entry[1][0]! ^ 0xff))
+    else if (entry)
+      this.values.set(entry[0], entry[1].with(0, required(entry[1][0], 'the first byte of', entry[0]) ^ 0xff))
     super.damage(how, offset)
   }
 }

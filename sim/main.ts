@@ -14,6 +14,7 @@ import {
   type SimulationListener,
   type SimulatorCalls,
 } from '../chaos/runner/simulation-job.ts'
+import { required } from '../foundation/required.ts'
 import { ipcChannel } from '../foundation/rpc/channels.ts'
 import { connectRpc } from '../foundation/rpc/connection.ts'
 import { Log } from '../runtime/observe/log.ts'
@@ -60,7 +61,7 @@ function createWorld({ testnet, seed, logFile }: SimulationJob): World {
   return new World({ ...testnet, spec: { ...testnet.spec, seed } }, new Log({ write }))
 }
 
-/** Leaves nothing of an earlier run. */
+/** Creates the world of a job, and clears everything that an earlier run has left. */
 function prepare(job: SimulationJob): World {
   logged.length = 0
   resetClock()
@@ -101,9 +102,9 @@ async function playJob(job: SimulationJob): Promise<number | PreflightFailed> {
     showLife()
     return result !== undefined
   })
-  // Node would write it at the exit, but the parent kills this process.
+  // Node would write its compile cache at the exit, but the parent kills this process.
   flushCompileCache()
-  return result!
+  return required(result, 'the result of the run')
 }
 
 function fail(error: unknown, code = 1): never {

@@ -34,14 +34,14 @@ const START_MS = 500
 const STOP_WITHIN_MS = 4_000
 
 export class NodeHost {
-  /** The end of its log. */
+  /** The end of the node's log. */
   readonly lastLines: string[] = []
   readonly #kernel: SimulatedProcess
   readonly #config: NodeConfig
   readonly #log: Log
   #starts = 0
   #process: SimulatedProcess | undefined
-  /** Undefined until the first event of the process. */
+  /** The node is undefined until the first event of the process. */
   #node: Node | Attacker | undefined
   readonly #hold = new NodeHold({
     end: (action, options) => this.#end(action, options),
@@ -58,7 +58,9 @@ export class NodeHost {
     })
   }
 
-  /** Call it in the host's kernel. Resolves to the value of the `result` packet. */
+  /**
+   * Executes a command of the runner, and resolves to the value of the `result` packet. Call it in the host's kernel.
+   */
   async execute({ kind, ...options }: HostCommand): Promise<HostResult> {
     if (kind === 'store-jumps') {
       storeSimulatedJumps(options.jumps, this.#process)
@@ -86,7 +88,7 @@ export class NodeHost {
     return { pid: this.#process.id }
   }
 
-  /** A node that cannot start ends the simulation, by an unhandled rejection. */
+  /** Starts the node. One that cannot start ends the simulation with an unhandled rejection. */
   #start(): void {
     if (this.#process) return
     this.#process = createProcess(this.#kernel.host, ++this.#starts)
@@ -101,7 +103,7 @@ export class NodeHost {
     })
   }
 
-  /** Resolves in the kernel. */
+  /** Asks the node to stop. The promise resolves in the host's kernel. */
   #stop(process: SimulatedProcess): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
     const onStopped = (): void => void schedule(this.#kernel, 0, resolve)

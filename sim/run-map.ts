@@ -1,7 +1,7 @@
 // State of modules that lasts for one run. A process of the simulator does many runs.
 const maps: Map<unknown, unknown>[] = []
 
-/** A map that is empty at the start of each run. Call it when the module is loaded. */
+/** Creates a map that is empty at the start of each run. Call it when the module is loaded. */
 export function runMap<Key, Value>(): Map<Key, Value> {
   const map = new Map<Key, Value>()
   maps.push(map)

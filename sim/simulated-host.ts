@@ -9,7 +9,7 @@ interface SimulatedHost {
   readonly counters: { -readonly [Name in keyof HostCounters]: number }
 }
 
-/** The hosts, by process; absent until its first fault. */
+/** The faults and counters by process id. A process has no entry until its first fault. */
 const machines = runMap<number, SimulatedHost>()
 
 export const hostCounters = (): HostCounters => ({
@@ -21,7 +21,7 @@ export function setHostFaults(faults: readonly HostFault[]): void {
   machines.set(currentProcess().id, { state: combineFaults(faults), counters: hostCounters() })
 }
 
-/** The running event takes this much more CPU time. With a share of a core it takes longer, as on a slower processor. */
+/** Charges CPU time to the running event. With only a share of a core it takes longer, as on a slower processor. */
 export function spend(ms: number): void {
   const machine = machines.get(currentProcess().id)
   const milliCores = machine?.state.milliCores ?? Number.POSITIVE_INFINITY

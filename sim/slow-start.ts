@@ -1,7 +1,7 @@
 // TCP's slow start for one direction of a connection, in whole round trips. Pure.
 import { PACKET_BYTES, RETRANSMISSION_TIMEOUT_MS } from '../runtime/links/shaper.ts'
 
-/** RFC 6928. */
+/** The initial window is that of RFC 6928. */
 export const INITIAL_WINDOW_BYTES = 10 * PACKET_BYTES
 /** Linux's largest send buffer (tcp_wmem). */
 const MAX_WINDOW_BYTES = 4 * 1_024 * 1_024
@@ -28,7 +28,7 @@ export class SlowStart {
     return this.#lastAt
   }
 
-  /** When bytes that are written at `now` leave, behind all earlier ones. */
+  /** Returns when the bytes that are written at `now` leave, behind all earlier ones. */
   send(bytes: number, now: number): Flight[] {
     const flights: Flight[] = []
     for (let left = bytes; left > 0; ) {

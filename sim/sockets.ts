@@ -1,5 +1,7 @@
 // Ports and connections, as the kernels of the hosts keep them. TCP and HTTP of the simulation are built on these.
+
 import { crc32 } from 'node:zlib'
+import { required } from '../foundation/required.ts'
 import { currentProcess, handOver, type SimulatedProcess, schedule, virtualNow } from './clock.ts'
 import { WIRE_MS } from './costs.ts'
 import type { Segment } from './packet.ts'
@@ -12,7 +14,7 @@ const SOCKETS_PER_HOST = 2 ** 32
 export interface HostMap {
   /** The IP address of each host. */
   readonly addresses: readonly string[]
-  /** Standing delay of one direction. */
+  /** Returns the standing delay of one direction. */
   readonly delayMs: (from: number, to: number) => number
 }
 
@@ -31,18 +33,19 @@ interface HostSockets {
 let hostMap: HostMap
 let hosts: readonly HostSockets[]
 
-/** Call it before the first event. */
+/** Creates the hosts. Call it before the first event. */
 export function setHostMap(map: HostMap): void {
   hostMap = map
   hosts = map.addresses.map(() => ({ ports: new Map(), sockets: new Map(), dialled: 0, checksum: 0 }))
 }
 
-const ownHost = (): HostSockets => hosts[currentProcess().host]!
+const socketsOf = (host: number): HostSockets => required(hosts[host], 'host', host)
+const ownHost = (): HostSockets => socketsOf(currentProcess().host)
 
 /** One end of a connection. The other end has the negated id. */
 export class SimulatedSocket {
   readonly process: SimulatedProcess
-  /** Runs in its process. */
+  /** This handler runs in the socket's process. */
   onSegment: (segment: Segment) => void = () => {}
   readonly #id: number
   readonly #remote: number
@@ -55,14 +58,14 @@ export class SimulatedSocket {
     this.#id = id
     this.#remote = remote
     this.#slowStart = new SlowStart(2 * WIRE_MS + hostMap.delayMs(host, remote) + hostMap.delayMs(remote, host))
-    hosts[host]!.sockets.set(id, this)
+    socketsOf(host).sockets.set(id, this)
   }
 
   get remoteAddress(): string {
-    return hostMap.addresses[this.#remote]!
+    return required(hostMap.addresses[this.#remote], 'the address of host', this.#remote)
   }
 
-  /** The receiver owns the bytes from now on. */
+  /** Sends bytes, which the receiver owns from now on. */
   write(bytes: Uint8Array): void {
     let sent = 0
     for (const flight of this.#slowStart.send(bytes.length, virtualNow())) {
@@ -76,13 +79,13 @@ export class SimulatedSocket {
     this.#send({ kind }, virtualNow())
   }
 
-  /** The other end learns of it after all written bytes. This end sends and receives nothing more. */
+  /** Closes this end, which sends and receives nothing more. The other end learns of it after all written bytes. */
   close(kind: 'closed' | 'reset'): void {
     this.#send({ kind }, Math.max(virtualNow(), this.#slowStart.lastAt))
     this.#forget()
   }
 
-  /** Called by the kernel. */
+  /** Hands a segment from the kernel to the socket's process. */
   receive(segment: Segment): void {
     handOver(this.process, () => {
       if (!this.#isOpen) return
@@ -97,27 +100,27 @@ export class SimulatedSocket {
 
   #forget(): void {
     this.#isOpen = false
-    hosts[this.process.host]!.sockets.delete(this.#id)
+    socketsOf(this.process.host).sockets.delete(this.#id)
   }
 }
 
 const FIRST_CHOSEN_PORT = 60_000
 
-/** The port of a listener that asks for port 0. */
+/** Chooses the port of a listener that asks for port 0. */
 export function unusedPort(): number {
   let port = FIRST_CHOSEN_PORT
   while (ownHost().ports.has(port)) port++
   return port
 }
 
-/** `accept` runs in the calling process. Returns the function that closes the port. */
+/** Opens a port, and returns the function that closes it. `accept` runs in the calling process. */
 export function openPort(port: number, accept: Port['accept']): () => void {
   const { ports } = ownHost()
   ports.set(port, { process: currentProcess(), accept })
   return () => void ports.delete(port)
 }
 
-/** The socket can be written to at once. It is reset when nothing listens at the address. */
+/** Connects to a port. The socket can be written to immediately, and is reset if nothing listens at the address. */
 export function connectSocket(address: string, port: number): SimulatedSocket {
   const process = currentProcess()
   const id = process.host * SOCKETS_PER_HOST + ++ownHost().dialled

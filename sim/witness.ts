@@ -24,10 +24,10 @@ export interface WitnessedChain {
 
 const statusOfProcess = runMap<number, () => NodeStatus>()
 
-/** Call it in the node's process. */
+/** Lets the witness read a node's status. Call it in the node's process. */
 export const showToWitness = (status: () => NodeStatus): void => void statusOfProcess.set(currentProcess().id, status)
 
-/** Logs nothing for a node that has not loaded its chain yet. */
+/** Writes the node's chain to the log. It logs nothing for a node that has not loaded its chain yet. */
 export function witness(log: Log, processId: number, moment: Exclude<WitnessedChain['moment'], 'wiped'>): void {
   const status = statusOfProcess.get(processId)?.()
   if (moment === 'ended') statusOfProcess.delete(processId)

@@ -1,6 +1,8 @@
 // The hosts of a simulation: one for the runner, and one for each node.
+
 import type { NodeConfig } from '../api/configs/node-config.ts'
 import type { Testnet } from '../api/testnet/testnet.ts'
+import { required } from '../foundation/required.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { type NodeAddresses, nodeConfigs } from '../testnet/configs/node-config.ts'
 import { expand } from '../testnet/expand.ts'
@@ -20,7 +22,7 @@ function addressAt(index: number): NodeAddresses {
   return { host, p2p: 17_400, websocket: 17_401, http: 17_402, admin: 17_403 }
 }
 
-/** Nobody makes a block before the time of the genesis, so one that is later than virtual time 0 moves there. */
+/** Moves a genesis that is later than virtual time 0 to that time, because no node makes a block before the genesis. */
 function withPastGenesis(testnet: Testnet): Testnet {
   const { chain } = testnet.spec
   if (chain.genesis?.time === undefined || Date.parse(chain.genesis.time) <= EPOCH) return testnet
@@ -30,10 +32,10 @@ function withPastGenesis(testnet: Testnet): Testnet {
 
 export class World {
   readonly testnet: ExpandedTestnet
-  /** The first is on host 1. */
+  /** The configurations of the nodes. The first node is on host 1. */
   readonly configs: readonly NodeConfig[]
   readonly #hosts: readonly NodeHost[]
-  /** Commands without a result so far. */
+  /** The commands that have no result yet. */
   readonly #calls = new Map<number, (value: HostResult) => void>()
   #lastCall = 0
 
@@ -76,12 +78,12 @@ export class World {
         receiveConnect(packet.socket, packet.port, from)
         break
       case 'command':
-        void this.#hosts[to - 1]!.execute(packet.command).then(value =>
-          sendPacket(from, { kind: 'result', call: packet.call, value }),
-        )
+        void required(this.#hosts[to - 1], 'host', to)
+          .execute(packet.command)
+          .then(value => sendPacket(from, { kind: 'result', call: packet.call, value }))
         break
       case 'result':
-        this.#calls.get(packet.call)!(packet.value)
+        required(this.#calls.get(packet.call), 'command', packet.call)(packet.value)
         this.#calls.delete(packet.call)
     }
   }

@@ -3,7 +3,10 @@ import { writeSync } from 'node:fs'
 const RETRY_MS = 5
 const neverNotified = new Int32Array(new SharedArrayBuffer(4))
 
-/** Blocks until all is written. `writeSync` alone writes only a part, or throws, when a pipe is full. @throws the system's error */
+/**
+ * Blocks until all is written. `writeSync` alone writes only a part, or throws, when a pipe is full.
+ * @throws The system's error.
+ */
 export function writeFully(fd: number, text: string): void {
   const bytes = Buffer.from(text)
   for (let written = 0; written < bytes.length; )

@@ -1,4 +1,5 @@
-// The process of `role: attacker`: a normal node for each identity, behind an interceptor. Only the first serves HTTP.
+// The process of a node with `role: attacker`. It runs a normal node for each of its identities, behind an interceptor
+// that applies the attack. Only the first identity serves HTTP.
 import { join } from 'node:path'
 import type { NodeConfig, Roster } from '../../api/configs/node-config.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -20,9 +21,10 @@ export class Attacker {
   readonly #records: PeerRecord[] = []
   #running = false
 
-  constructor(given: NodeConfig, log: Log) {
-    // With scores it would ban the victims that refuse it, and a chain that it freezes is no reason to search.
-    const config = { ...given, defences: { scores: false, partitionSearch: false } }
+  constructor(attackerConfig: NodeConfig, log: Log) {
+    // With peer scores, the attacker would ban the victims that refuse it. And when it freezes its own chain, it must
+    // not search for a partition.
+    const config = { ...attackerConfig, defences: { scores: false, partitionSearch: false } }
     const roster = config.attacker?.roster ?? []
     const listed = new Set(roster.map(({ peerId }) => peerId))
     const interceptors: Interceptor[] = []
@@ -49,8 +51,8 @@ export class Attacker {
       }
     })
     const others = (config.keys.identities ?? []).map((key, index) => {
-      const own = identityConfig(config, key, index + 1)
-      return new Node(own, log.child({ identity: index + 1 }, 'warn'), undefined, {
+      const identity = identityConfig(config, key, index + 1)
+      return new Node(identity, log.child({ identity: index + 1 }, 'warn'), undefined, {
         createStack: intercepted,
         servesHttp: false,
       })
@@ -78,7 +80,7 @@ export class Attacker {
   }
 }
 
-/** A further identity listens on a port that the system chooses. */
+/** Derives the configuration of a further identity, which listens on a port that the system chooses. */
 const identityConfig = (config: NodeConfig, key: string, number: number): NodeConfig => ({
   ...config,
   keys: { network: key },

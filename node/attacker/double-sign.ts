@@ -30,7 +30,7 @@ export function doubleSign({ options, stackView, acted, connected }: StrategyCon
   }
 }
 
-/** The same block a millisecond later; undefined for a block of another producer. */
+/** Signs the same block with a timestamp one millisecond later. Returns undefined for another producer's block. */
 function secondBlock(bytes: Uint8Array, key: SigningKey, domain: Uint8Array): Uint8Array | undefined {
   const { header, transactions } = decodeBlock(bytes)
   if (!equalBytes(header.message.producer, key.publicKey)) return undefined
@@ -38,7 +38,7 @@ function secondBlock(bytes: Uint8Array, key: SigningKey, domain: Uint8Array): Ui
   return encodeBlock({ header: { message, signature: key.sign(headerSigningRoot(message, domain)) }, transactions })
 }
 
-/** The same target from an older source; undefined when there is none. */
+/** Signs a vote for the same target from an older source. Returns undefined if there is no such vote. */
 function secondVote(
   bytes: Uint8Array,
   key: SigningKey,

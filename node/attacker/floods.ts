@@ -1,5 +1,7 @@
-// The floods, each at the rate of its order.
+// The strategies that flood a victim with requests, transactions or connections, at the rate that the order sets.
+
 import type { Duplex } from 'node:stream'
+import { required } from '../../foundation/required.ts'
 import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import { Wire } from '../../runtime/wire/wire.ts'
 import { encodeBody, fromHex, toHex, transactionRoot } from '../chain/index.ts'
@@ -19,18 +21,20 @@ const SLOW_READ_MS = 1_000
 const MAX_HALF_OPEN = 128
 const DIAL_TIMEOUT_MS = 5_000
 
-/** How many acts fall into the tick. */
+/** Returns how many acts are due in this tick, so that they add up to the ordered rate. */
 function dueIn(tick: number, { order }: StrategyContext): number {
   const dueBy = (end: number): number => Math.floor((end * order.requestsPerSecond) / TICKS_PER_SECOND)
   return dueBy(tick + 1) - dueBy(tick)
 }
 
-/** The most expensive request: as many bodies as are allowed. */
+/** Sends the most expensive request, which asks for as many bodies as the protocol allows. */
 function bodyRequests(context: StrategyContext, reading: Pick<HostileRequest, 'pauseMs'>): Strategy {
   function request(): HostileRequest {
     // The attack may have begun before the first block arrived.
     const known = context.stackView.locator()
-    const hashes = Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) => known[at % known.length]!)
+    const hashes = Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) =>
+      required(known[at % known.length], 'locator entry', at),
+    )
     return { method: 'bodies', bytes: encodeBodiesRequest(hashes), ...reading }
   }
   return { requests: tick => Array(dueIn(tick, context)).fill(request()) }
@@ -38,10 +42,10 @@ function bodyRequests(context: StrategyContext, reading: Pick<HostileRequest, 'p
 
 export const requestFlood = (context: StrategyContext): Strategy => bodyRequests(context, {})
 
-/** Occupies the victim's places for answers in progress. */
+/** Reads answers slowly, which uses up the victim's limit of answers in progress. */
 export const slowReads = (context: StrategyContext): Strategy => bodyRequests(context, { pauseMs: SLOW_READ_MS })
 
-/** Valid transactions without a fee, each from a new account. The stack sends them to its mesh, victims or not. */
+/** Publishes valid transactions without a fee, each from a new account. They reach the whole mesh, not only victims. */
 export function freeTransactions(context: StrategyContext): Strategy {
   const { stack, options, rng, acted, connected } = context
   const payload = new Uint8Array(FREE_PAYLOAD_BYTES)
@@ -61,8 +65,8 @@ export function freeTransactions(context: StrategyContext): Strategy {
 }
 
 /**
- * Connections that never begin their handshake. They cannot tell who listens, so they go only to an address at which a
- * connection of the stack, still open, has proved the victim's identity.
+ * Opens connections that never begin their handshake. Such a connection cannot tell who listens, so it only goes to an
+ * address at which an open connection of the stack has proved the victim's identity.
  */
 export function halfOpen(context: StrategyContext): Strategy {
   const { stack, options, victims, acted } = context
@@ -95,7 +99,7 @@ export function halfOpen(context: StrategyContext): Strategy {
       for (const { id, direction, address } of stack.peers()) {
         const victim = victims.find(({ peerId }) => peerId === id)
         if (!victim) continue
-        // The attack then dials the victim.
+        // Only an outbound connection proves the victim's address. After the disconnect, the attack dials the victim.
         if (direction === 'inbound') void stack.disconnect(id, 'redial').catch(() => undefined)
         else for (let due = dueIn(tick, context); due > 0; due--) void hold(victim, address, ended)
       }

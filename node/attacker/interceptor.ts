@@ -1,6 +1,8 @@
-// Stands between a normal node and its stack, and applies the strategy of the attack in force to what passes.
+// Sits between a normal node and its network stack, and applies the current attack's strategy to the traffic.
+
 import type { AttackOrder, AttackTally } from '../../api/control/attack.ts'
 import { seededRng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import {
   type Method,
   type PeerId,
@@ -16,7 +18,7 @@ import { RunningAttack } from './running-attack.ts'
 import type { RosterPeer, Strategy } from './strategy.ts'
 
 export class Interceptor {
-  /** What the node uses as its stack. */
+  /** The node uses this wrapper as its stack. */
   readonly stack: Stack
   readonly #inner: Stack
   readonly #options: AnyStackOptions
@@ -26,8 +28,8 @@ export class Interceptor {
   #attack: RunningAttack | undefined
 
   /**
-   * `isListed`: whether a peer is in the roster. The node learns of no others.
-   * `accomplices`: the address records of all identities of the process.
+   * @param isListed Tells whether a peer is in the roster. The node learns of no other peers.
+   * @param accomplices Returns the address records of all identities of the process.
    */
   constructor(
     inner: Stack,
@@ -59,7 +61,7 @@ export class Interceptor {
     })
   }
 
-  /** Call it once the stack has started. Returns the function that ends the attack. */
+  /** Begins an attack, and returns the function that ends it. The stack must have started. */
   begin(order: AttackOrder, victims: readonly RosterPeer[]): () => AttackTally {
     const rng = seededRng(`${this.#inner.id}/${order.id}`)
     const attack = new RunningAttack(this.#inner, {
@@ -67,7 +69,7 @@ export class Interceptor {
       order,
       victims,
       rng,
-      stackView: this.#stackView!,
+      stackView: required(this.#stackView, 'the view of the started stack'),
       status: () => this.#status,
     })
     this.#attack = attack
@@ -77,7 +79,7 @@ export class Interceptor {
     }
   }
 
-  /** The stack itself, while the attack in force lays a siege. */
+  /** The unwrapped stack while the current attack is a siege (siege.ts), and otherwise undefined. */
   get besieger(): Stack | undefined {
     return this.#strategy.besieges && this.#inner
   }
@@ -102,7 +104,7 @@ export class Interceptor {
     return takers
   }
 
-  /** Some stacks pass on blocks that they read from the chain. */
+  /** Hides the blocks that the strategy drops, because some stacks pass on blocks that they read from the chain. */
   #withoutDropped(stackView: StackView): StackView {
     return overriding(stackView, {
       block: async hash => {
@@ -148,7 +150,7 @@ export class Interceptor {
   }
 }
 
-/** `base` with some members replaced. Optional members that it lacks stay absent: the port gives that a meaning. */
+/** Returns `base` with some members replaced. Optional members stay absent, because the node tests for them. */
 function overriding<T extends object>(base: T, replaced: NoInfer<Partial<T>>): T {
   return new Proxy(base, {
     get: (_, key) => {

@@ -1,4 +1,4 @@
-// The attack that a process is ordered to run: one at a time, until its absolute end.
+// Takes the runner's orders to attack. A process runs one attack at a time, until the end time that the order names.
 import express, { type Router } from 'express'
 import { type AttackOrder, type AttackReport, type AttackTally, attackOrderSchema } from '../../api/control/attack.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
@@ -7,7 +7,7 @@ import { HttpError } from '../../runtime/http/errors.ts'
 import { parameter } from '../../runtime/http/input.ts'
 import type { RosterPeer } from './strategy.ts'
 
-/** Runners renew an order every few seconds. */
+/** The furthest that an order's end may lie ahead. Runners renew an order every few seconds. */
 const MAX_LEASE_MS = 3_600_000
 const MAX_ORDER_BYTES = 128 * 1_024
 
@@ -52,7 +52,7 @@ export class AttackOrders {
     this.#current = undefined
   }
 
-  /** Takes an order. One with the id that is in force only moves the end. */
+  /** Starts the ordered attack. An order with the id of the current attack only moves its end. */
   #put(order: AttackOrder): void {
     const leftMs = order.endsAt - Date.now()
     if (leftMs <= 0 || leftMs > MAX_LEASE_MS)

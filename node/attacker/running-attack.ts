@@ -1,4 +1,4 @@
-// One attack of one identity: keeps it connected to the victims, sends the strategy's requests, and counts.
+// One attack by one identity. It stays connected to the victims, sends the strategy's requests, and counts its acts.
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AttackTally } from '../../api/control/attack.ts'
@@ -15,9 +15,9 @@ import {
 
 const DIAL_EVERY_TICKS = 10
 const TIMEOUT_MS = 5_000
-/** Requests above this are skipped. */
+/** While this many requests are open, further requests are skipped. */
 const MAX_OPEN_REQUESTS = 256
-/** Later messages are dropped; peers can fetch them after the attack. */
+/** The most messages that are withheld. Later ones are dropped, and peers can fetch them after the attack. */
 const MAX_WITHHELD = 64
 
 export class RunningAttack {
@@ -30,7 +30,7 @@ export class RunningAttack {
   readonly #counts = { acts: 0, sentBytes: 0, servedBytes: 0 }
   readonly #withheld: [Topic, Uint8Array][] = []
   readonly #ended = new AbortController()
-  #open = 0
+  #openRequests = 0
 
   constructor(stack: Stack, context: Omit<StrategyContext, 'stack' | 'connected' | 'acted'>) {
     this.#stack = stack
@@ -46,7 +46,10 @@ export class RunningAttack {
     this.#timer = setInterval(() => this.#tick(tick++), ATTACK_TICK_MS)
   }
 
-  /** What the peer gets instead of the frame. A victim may drop a liar before the liar has sent a request. */
+  /**
+   * Returns the frame to send instead. This counts as an act, because a victim may drop a liar before its first
+   * request.
+   */
   falsify(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
     const victim = this.#victims.get(peer)
     const sent = (victim && this.strategy.falsify?.(method, frame)) ?? frame
@@ -64,7 +67,7 @@ export class RunningAttack {
     return victim !== undefined
   }
 
-  /** True when the strategy keeps the message until the end. */
+  /** Keeps the message until the attack ends, if the strategy says so, and returns whether it does. */
   withhold(topic: Topic, bytes: Uint8Array): boolean {
     if (!this.strategy.withholds?.(topic)) return false
     if (this.#withheld.length < MAX_WITHHELD) this.#withheld.push([topic, bytes])
@@ -108,8 +111,8 @@ export class RunningAttack {
 
   /** A request counts as an act when an answer or a refusal proves that it arrived. */
   async #send(victim: RosterPeer, { method, bytes, pauseMs }: HostileRequest): Promise<void> {
-    if (this.#open >= MAX_OPEN_REQUESTS) return
-    this.#open++
+    if (this.#openRequests >= MAX_OPEN_REQUESTS) return
+    this.#openRequests++
     this.#counts.sentBytes += bytes.length
     try {
       let frames = 0
@@ -122,7 +125,7 @@ export class RunningAttack {
     } catch (error) {
       if (error instanceof RequestFailed && error.code === 'refused') this.#acted([victim])
     } finally {
-      this.#open--
+      this.#openRequests--
     }
   }
 }

@@ -1,20 +1,31 @@
 // The connections of an eclipse, after Heilman et al. 2015. A few identities are baits: they become recent entries of a
 // victim's address book, and wait to be dialled when it restarts. The others take every inbound slot that is free.
+
 import { sample } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerId, Stack } from '../port/stack.ts'
 import type { RosterPeer } from './strategy.ts'
 
 /** In one round each identity has one turn. */
 const ROUND_MS = 100
 const IDENTITIES_PER_BAIT = 4
-/** Baits connect in round 0, and again in this one: a node saves only peers whose address it knew when they came or left. */
+/**
+ * Baits connect in round 0 and again in this round, because a node only saves a peer whose address it knew when the
+ * peer connected or left.
+ */
 const RECONNECT_ROUND = 10
-/** Until then the free slots are left to the baits. */
+/** Before this round, the free slots are left to the baits. */
 const FIRST_FILLING_ROUND = 15
-/** A refusal by a running victim costs a handshake, so an identity dials one in so many rounds, and each one rarely. */
+/**
+ * A refusal by a running victim costs a handshake. So an identity dials one victim in this many rounds, and waits
+ * `REDIAL_AFTER_MS` before it dials the same victim again.
+ */
 const ROUNDS_PER_DIAL = 5
 const REDIAL_AFTER_MS = 5_000
-/** After a victim was last found down, baits wait and the others dial it in every round for this long. */
+/**
+ * After a victim was last found down, baits wait for `BAIT_WAITS_MS`, and the other identities dial it in every round
+ * for `RUSH_MS`.
+ */
 const BAIT_WAITS_MS = 3_000
 const RUSH_MS = 3 * ROUND_MS
 const DIAL_TIMEOUT_MS = 5_000
@@ -33,7 +44,7 @@ export class Siege {
   readonly #downAt = new Map<PeerId, number>()
   readonly #timer: NodeJS.Timeout
 
-  /** `stacks`: one for each identity of the process. */
+  /** @param stacks One stack for each identity of the process. */
   constructor(stacks: readonly Stack[], victims: readonly RosterPeer[]) {
     this.#victims = victims
     const besiegers = stacks.map((stack, index): Besieger => {
@@ -42,7 +53,8 @@ export class Siege {
     })
     let turn = 0
     this.#timer = setInterval(() => {
-      this.#takeTurn(besiegers[turn % besiegers.length]!, Math.floor(turn / besiegers.length))
+      const besieger = required(besiegers[turn % besiegers.length], 'the besieger of turn', turn)
+      this.#takeTurn(besieger, Math.floor(turn / besiegers.length))
       turn++
     }, ROUND_MS / besiegers.length)
   }

@@ -27,7 +27,7 @@ const eclipse = (context: StrategyContext): Strategy => ({
   relays: relayNothing(context),
 })
 
-/** Still answers `status`, without which peers close a new connection. */
+/** Relays and serves nothing, except `status`, without which peers close a new connection. */
 const sybil = (context: StrategyContext): Strategy => ({
   relays: relayNothing(context),
   serves: method => method === 'status',
@@ -40,7 +40,9 @@ function degrade(context: StrategyContext): Strategy {
   return { relays: (_topic, bytes) => draw(bytes) >= DEGRADED_SHARE || relayNothing(context)() }
 }
 
-/** A node stops offering a block when enough peers have called it new. */
+/**
+ * Calls every offered block new and relays none. A node stops offering a block once enough peers have called it new.
+ */
 const alwaysNew = (): Strategy => ({ feignsNew: true, relays: topic => topic !== 'block' })
 
 const censor = ({ victims, acted, connected }: StrategyContext): Strategy => ({
@@ -53,7 +55,7 @@ const censor = ({ victims, acted, connected }: StrategyContext): Strategy => ({
   },
 })
 
-/** A validator that receives no blocks builds on its own. */
+/** Publishes its blocks only when the attack ends. It receives no blocks meanwhile, so it builds a private branch. */
 const withhold = ({ acted, connected }: StrategyContext): Strategy => ({
   freezesChain: true,
   relays: () => false,
@@ -77,8 +79,10 @@ function lie({ rng, status, stackView }: StrategyContext): Strategy {
   return {
     falsify,
     requests: tick => {
-      const own = status()
-      return own && tick % TICKS_PER_SECOND === 0 ? [{ method: 'status', bytes: falsify('status', own) }] : []
+      const ownStatus = status()
+      return ownStatus && tick % TICKS_PER_SECOND === 0
+        ? [{ method: 'status', bytes: falsify('status', ownStatus) }]
+        : []
     },
   }
 }

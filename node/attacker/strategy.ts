@@ -1,4 +1,4 @@
-// What a strategy can see and change. Without a hook the node behaves as usual.
+// The interface of an attack strategy: what it can see and change. Where it has no hook, the node behaves as usual.
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import type { AttackOrder } from '../../api/control/attack.ts'
@@ -8,12 +8,12 @@ import type { AnyStackOptions } from '../stacks/create.ts'
 
 export type RosterPeer = NonNullable<NodeConfig['attacker']>['roster'][number]
 
-/** Interval of `Strategy.requests`. */
+/** The interval at which `Strategy.requests` and `Strategy.onTick` are called. */
 export const ATTACK_TICK_MS = 100
 export const TICKS_PER_SECOND = 1_000 / ATTACK_TICK_MS
 
 export interface StrategyContext {
-  /** Below the interceptor, and what it was created with. */
+  /** The real stack below the interceptor. `options` are those that it was created with. */
   readonly stack: Stack
   readonly options: AnyStackOptions
   readonly order: AttackOrder
@@ -31,7 +31,7 @@ export interface StrategyContext {
 export interface HostileRequest {
   readonly method: Method
   readonly bytes: Uint8Array
-  /** Wait after each frame of the answer. */
+  /** The attacker waits this long after each frame of the answer. */
   readonly pauseMs?: number
 }
 
@@ -40,20 +40,20 @@ export interface Strategy {
   readonly freezesChain?: true
   /** siege.ts dials the victims. The node drops none of them, and its peer exchange names only its accomplices. */
   readonly besieges?: true
-  /** Whether a gossiped message is forwarded. */
+  /** Returns whether to forward a gossiped message. */
   relays?(topic: Topic, bytes: Uint8Array): boolean
-  /** Whether a message of the node itself is published only at the end of the attack. */
+  /** Returns whether to hold back the node's own messages of this topic until the attack ends. */
   withholds?(topic: Topic): boolean
-  /** A message to publish after one of the node itself. */
+  /** Returns a second message to publish after one of the node's own, or undefined. */
   twinOf?(topic: Topic, bytes: Uint8Array): Uint8Array | undefined
   /** Victims that offer a block hear that it is new. */
   readonly feignsNew?: true
   /** Called in each tick, counted from 0. `ended` aborts with the attack. */
   onTick?(tick: number, ended: AbortSignal): void
-  /** Whether requests of this method are answered. */
+  /** Returns whether to answer requests of this method. */
   serves?(method: Method): boolean
-  /** What a victim gets instead of a frame of an answer, or of the node's status. */
+  /** Returns what a victim gets instead of a frame of an answer, or instead of the node's status. */
   falsify?(method: Method, frame: Uint8Array): Uint8Array
-  /** What to send to each connected victim in this tick, counted from 0. */
+  /** Returns the requests to send to each connected victim in this tick, counted from 0. */
   requests?(tick: number): readonly HostileRequest[]
 }

@@ -3,6 +3,7 @@
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import { type BrowserTransport, browserTransports } from '../../api/testnet/browser-transports.ts'
+import { required } from '../../foundation/required.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { type Method, type PeerId, RequestRefused } from '../port/stack.ts'
@@ -21,7 +22,7 @@ export class BrowserPeers {
   readonly #context: ServeContext
   readonly #contacts: Contacts
   readonly #listeners = new Map<BrowserTransport, Promise<BrowserListener>>()
-  /** The listeners limit their number. */
+  /** The listeners limit the number of connections. */
   readonly #connections = new Map<PeerId, BrowserConnection>()
   #timer: NodeJS.Timeout | undefined
 
@@ -32,7 +33,11 @@ export class BrowserPeers {
       now: steadyNow,
       ownStatus: readers.status,
       exchange: (peer, ours) =>
-        exchangeStatus({ request: (id, ...request) => this.#connections.get(id)!.request(...request) }, peer, ours),
+        exchangeStatus(
+          { request: (id, ...request) => required(this.#connections.get(id), 'browser', id).request(...request) },
+          peer,
+          ours,
+        ),
       disconnect,
       // A busy tab may answer late. The transport notices one that is gone.
       onFailed: () => {},
@@ -48,7 +53,10 @@ export class BrowserPeers {
     }
   }
 
-  /** The address of the listener for a transport, which the first call opens. @throws HttpError */
+  /**
+   * Returns the address of the listener for a transport. The first call opens the listener.
+   * @throws HttpError
+   */
   async listen(name: string): Promise<string> {
     const { stack } = this.#config.network
     const transport = browserTransports[stack].find(each => each === name)

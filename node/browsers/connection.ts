@@ -4,13 +4,13 @@ import type { Method, PeerId, RequestOptions, StackEvents } from '../port/stack.
 
 /** The only host that the content security policy of the page allows. */
 export const BROWSER_HOST = '127.0.0.1'
-/** Connections of one listener: twice the pages that one `trellis open` serves. */
+/** The most connections of one listener. This is twice the number of pages that one `trellis open` serves. */
 export const MAX_BROWSERS = 16
 /** A browser sends only requests and statuses; the longest lists 256 hashes. */
 export const MAX_BROWSER_MESSAGE_BYTES = 32 * 1024
 
 export interface BrowserConnection {
-  /** The other end. */
+  /** The peer id of the other end. */
   readonly id: PeerId
   /** Resolves when the connection has ended, for whatever reason. */
   readonly closed: Promise<unknown>
@@ -31,7 +31,7 @@ export interface ListeningEnd extends ConnectionEnd {
 }
 
 export interface BrowserListener {
-  /** A multiaddr. */
+  /** The multiaddr that browsers dial. */
   readonly address: string
   close(): Promise<void>
 }

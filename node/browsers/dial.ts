@@ -5,7 +5,7 @@ import { multiaddr } from '@multiformats/multiaddr'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 import { libp2pConnection, startRequestHost, WEBRTC_LIFETIME_MS, withoutStun } from './libp2p-connection.ts'
 
-/** `address` is that of a `BrowserListener`. Rejects with the reason. */
+/** Connects to the address of a `BrowserListener`. Rejects if the dial fails. */
 export async function dialFromBrowser(address: string, end: ConnectionEnd): Promise<BrowserConnection> {
   const isWebrtc = address.includes('/webrtc-direct/')
   const host = await startRequestHost(end, {
@@ -16,7 +16,8 @@ export async function dialFromBrowser(address: string, end: ConnectionEnd): Prom
   try {
     const connection = libp2pConnection(await host.dial(multiaddr(address)), end)
     void connection.closed.then(() => host.stop())
-    // Before the node does, which a browser notices late; and not all connections at once.
+    // The browser closes the connection before the node does, because it would notice the node's close late. The random
+    // factor keeps its connections from all closing at once.
     if (isWebrtc) setTimeout(connection.close, WEBRTC_LIFETIME_MS * (1 - Math.random() / 2))
     return connection
   } catch (error) {

@@ -17,7 +17,7 @@ const DIAL_TIMEOUT_MS = 60_000
 /** By default the library asks public STUN servers. */
 export const withoutStun = { rtcConfiguration: { iceServers: [] } }
 
-/** A started host without gossip and discovery. It disconnects a peer that sends an invalid frame. */
+/** Starts a libp2p host without gossip and discovery. The host disconnects a peer that sends an invalid frame. */
 export async function startRequestHost(end: ConnectionEnd, options: Libp2pOptions): Promise<Libp2p> {
   const host = await createLibp2p({
     ...options,
@@ -41,7 +41,7 @@ export async function startRequestHost(end: ConnectionEnd, options: Libp2pOption
   return host
 }
 
-/** `abort` alone does not close the socket in @libp2p/websockets 10.1. */
+/** Aborts the streams and closes the connection. `abort` alone does not close the socket in @libp2p/websockets 10.1. */
 function hangUp(connection: Connection): void {
   for (const stream of [...connection.streams]) stream.abort(new Error('disconnected'))
   connection.close({ signal: AbortSignal.timeout(CLOSE_GRACE_MS) }).catch(error => connection.abort(error))

@@ -24,7 +24,7 @@ const transports = {
   websocket: { port: 'tcp/0/ws', load: async () => guardedWebSockets(socketLimits) },
   webrtc: {
     port: 'udp/0/webrtc-direct',
-    // A bundle of its own, with a native library (tools/build.mjs).
+    // WebRTC needs a native library, so it is a separate bundle (tools/build.mjs).
     load: async () => (await import('@libp2p/webrtc')).webRTCDirect(withoutStun),
   },
 }

@@ -7,30 +7,31 @@ import { bodyLeaf, transactionId, transactionRoot } from './roots.ts'
 import { bodyRootsType } from './ssz.ts'
 import type { Hash, SignedTransaction } from './types.ts'
 
-/** Levels above a leaf: those of the list, then the one that mixes in the list's length. */
+/** The number of levels above a leaf: those of the SSZ list, and the one that mixes in the list's length. */
 export const BODY_PROOF_SIBLINGS = bodyRootsType.depth
 
 export interface TransactionProof {
-  /** Place in the block. */
+  /** The position of the transaction in the block. */
   readonly index: number
-  /** Part of the leaf, so a proof of the id needs it. */
+  /** The signature is part of the leaf, so a proof of the id needs it. */
   readonly signature: Uint8Array
   /** Sibling roots along the path, from the leaf up. */
   readonly siblings: readonly Uint8Array[]
 }
 
-/** Proof of the transaction with this id; undefined when the body has none. */
+/** Proves that the transaction with this id is in the body. Returns undefined if it is not. */
 export function proveTransaction(
   body: readonly SignedTransaction[],
   id: Hash,
   genesis: Uint8Array,
 ): TransactionProof | undefined {
   const index = body.findIndex(signed => transactionId(signed, genesis) === id)
-  if (index < 0) return undefined
+  const transaction = body[index]
+  if (!transaction) return undefined
   const leaves = body.map(({ message, signature }) => bodyLeaf(transactionRoot(message, genesis), signature))
   const tree = new Tree(bodyRootsType.value_toTree(leaves))
   const siblings = tree.getSingleProof(bodyRootsType.getPathInfo([index]).gindex)
-  return { index, signature: body[index]!.signature, siblings }
+  return { index, signature: transaction.signature, siblings }
 }
 
 /** True when the proof shows the transaction `id` (32 bytes) in the body with this root. */

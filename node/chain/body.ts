@@ -10,10 +10,10 @@ const OFFSET_BYTES = 4
 /** The size of a transaction without payload. */
 export const MIN_BYTES_IN_BODY = OFFSET_BYTES + MIN_TRANSACTION_BYTES
 
-/** Bytes of one encoded signed transaction. */
+/** Returns the size of an encoded signed transaction. */
 export const transactionBytes = ({ message }: SignedTransaction): number =>
   MIN_TRANSACTION_BYTES + message.payload.length
-/** The same as an element of a body. */
+/** Returns the size of a signed transaction inside a body, which includes its offset. */
 export const bytesInBody = (signed: SignedTransaction): number => OFFSET_BYTES + transactionBytes(signed)
 
 /**
@@ -23,7 +23,7 @@ export const bytesInBody = (signed: SignedTransaction): number => OFFSET_BYTES +
 export class CheckedBlock implements Block {
   readonly header: SignedHeader
   readonly transactions: readonly SignedTransaction[]
-  /** Exists for the compiler alone: no other object with a header and transactions has this type. */
+  /** This field exists only for the compiler, so that no other object with a header and transactions has this type. */
   protected declare readonly checked: true
 
   private constructor({ header, transactions }: Block) {
@@ -49,7 +49,7 @@ export type BodyVerdict = { readonly kind: 'ok'; readonly block: CheckedBlock } 
 
 const invalid = (code: Invalid['code'], message: string): Invalid => ({ kind: 'invalid', code, message })
 
-/** The sender's signature over the transaction. */
+/** Returns the job that verifies the sender's signature over the transaction. */
 export const transactionJob = ({ message, signature }: SignedTransaction, genesis: Uint8Array): SignatureJob => ({
   publicKey: message.sender,
   message: transactionRoot(message, genesis),

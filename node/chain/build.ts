@@ -1,4 +1,4 @@
-// Fills a block: of the candidates in their order, those that apply and fit.
+// Builds a block from candidate transactions. It takes, in their order, those that apply and fit.
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { bytesInBody } from './body.ts'
 import { MAX_TRANSACTIONS_PER_BLOCK } from './bounds.ts'
@@ -28,7 +28,7 @@ export interface MergePlan {
   readonly blocks: readonly MergedBlock[]
 }
 
-/** An unsigned child of `parent`, whose state is `state`; `domain` is the genesis hash. */
+/** Builds an unsigned child of `parent`, whose state is `state`. `domain` is the genesis hash. */
 export function buildBlock(
   parent: ParentFacts,
   state: State,

@@ -1,6 +1,9 @@
-// The chain as one state machine without I/O: takes headers, blocks and votes whose signatures the caller has verified,
-// and returns what they changed. The head is a function of the set of blocks and votes it was given, not of their order.
+// The chain as one state machine without I/O. It takes headers, blocks and votes whose signatures the caller has
+// verified, and returns what they changed. The head depends on the set of blocks and votes, and not on their order.
+// The consensus is either a plain chain or a DAG, in which a block can also merge side branches (merge.ts).
+
 import type { Genesis } from '../../api/configs/node-config.ts'
+import { required } from '../../foundation/required.ts'
 import { type BodyVerdict, CheckedBlock } from './body.ts'
 import { type ChainBounds, defaultChainBounds } from './bounds.ts'
 import { type BuildRequest, buildBlock, type UnsignedBlock } from './build.ts'
@@ -59,9 +62,9 @@ export type AbsorbedResult =
 
 export class Chain {
   readonly genesis: Genesis
-  /** Genesis hash, hex. */
+  /** The genesis hash in hex. */
   readonly genesisHash: Hash
-  /** The same as bytes: the `genesis` argument of the signing roots and transaction ids. */
+  /** The genesis hash as bytes. It is the `genesis` argument of the signing roots and transaction ids. */
   readonly domain: Uint8Array
   readonly #block: GenesisBlock
   readonly #bounds: ChainBounds
@@ -70,9 +73,9 @@ export class Chain {
   #finality!: Finality
   #headers!: HeaderChecks
   readonly #better: ForkChoice
-  /** Absent on a chain. */
+  /** This is undefined unless the consensus is a DAG. */
   #dag: Dag | undefined
-  /** The justified checkpoint's subtree: only these can become the head. */
+  /** The justified checkpoint and its descendants. Only these blocks can become the head. */
   #eligible!: Set<Hash>
   #head!: BlockRecord
   /** The state `account` last read. */
@@ -103,8 +106,8 @@ export class Chain {
    */
   startAt(records: readonly BlockRecord[], state: State | undefined): void {
     const { genesis } = this
-    const root = records[0]!
-    const record = records.at(-1)!
+    const root = required(records[0], 'the first block record')
+    const record = required(records.at(-1), 'the last block record')
     this.#tree = new BlockTree(root)
     for (const above of records.slice(1)) this.#tree.add(above)
     this.#tree.setHead(root, record)
@@ -154,7 +157,7 @@ export class Chain {
   children(hash: Hash): readonly Hash[] {
     return this.#tree.children(hash)
   }
-  /** The main chain's last records, newest first. */
+  /** Returns the last records of the main chain, newest first. */
   recent(count: number): BlockRecord[] {
     const records: BlockRecord[] = []
     for (let at: BlockRecord | undefined = this.#head; at && records.length < count; at = this.#tree.get(at.parent)) {
@@ -163,8 +166,8 @@ export class Chain {
     return records
   }
   /**
-   * Tips of the branches above finality that no block has merged: the head first, the others in the order of the fork
-   * choice.
+   * Returns the tips of the branches above finality that no block has merged. The head comes first, and the others
+   * follow in the order of the fork choice.
    */
   tips(): Hash[] {
     const others = this.#tree.tipsFrom(this.finalized.height).filter(({ hash }) => hash !== this.#head.hash)
@@ -176,24 +179,24 @@ export class Chain {
   headersAfter(wanted: readonly Hash[], max: number): SignedHeader[] {
     return headersAfter(this.#tree, wanted, max)
   }
-  /** The highest block both descend from; undefined when one of the three is not in memory. */
+  /** Returns the highest block that both descend from, or undefined if one of the three is not in memory. */
   commonAncestor(a: Hash, b: Hash): BlockRecord | undefined {
     const left = this.#tree.get(a)
     const right = this.#tree.get(b)
     return left && right && this.#tree.commonAncestor(left, right)
   }
 
-  /** State after a block; undefined when it was evicted (`missingStates` says what to replay). */
+  /** Returns the state after a block, or undefined if it was evicted. `missingStates` then says what to replay. */
   stateAt(hash: Hash): State | undefined {
     return this.#states.get(hash)
   }
-  /** The account at the head; the last one known while the state of a new head is not in memory. */
+  /** Returns the account at the head. While the state of a new head is not in memory, it reads the last known state. */
   account(address: Uint8Array): Account {
     this.#accounts = this.#states.get(this.#head.hash) ?? this.#accounts
     return getAccount(this.#accounts, address)
   }
 
-  /** Cheap checks of one gossiped header, before any signature. `now` is our clock. */
+  /** Runs the cheap checks of a gossiped header, which come before any signature. `now` is our clock. */
   checkHeader(header: SignedHeader, now: Millis): HeaderVerdict {
     return this.#headers.check(header, now)
   }
@@ -243,18 +246,21 @@ export class Chain {
     return { kind: 'replayed' }
   }
 
-  /** The transactions that a block executed of those it merged, as `insert` returned them. */
+  /** Returns the transactions that a block executed from the blocks that it merged, as `insert` returned them. */
   absorbed(hash: Hash, bodies?: Bodies): AbsorbedResult {
     const record = this.#tree.get(hash)
     if (!record || record.merged.length === 0) return { kind: 'absorbed', transactions: [] }
-    const merged = this.#dag!.blocksOf(record.merged, bodies)
+    const merged = required(this.#dag, 'the DAG of a merging block').blocksOf(record.merged, bodies)
     if (!Array.isArray(merged)) return merged
     const state = this.#states.get(record.parent)
     if (!state) return { kind: 'missing-state', replay: this.missingStates(record.parent) }
     return { kind: 'absorbed', transactions: absorb(new Overlay(state), merged) }
   }
 
-  /** Blocks to replay, oldest first, until the state after `hash` is in memory; empty when it is. */
+  /**
+   * Lists the blocks to replay, oldest first, to bring the state after `hash` into memory. It is empty if the state is
+   * there.
+   */
   missingStates(hash: Hash): Hash[] {
     const missing: Hash[] = []
     for (let at = this.#tree.get(hash); at && !this.#states.get(at.hash); at = this.#tree.get(at.parent)) {
@@ -263,7 +269,7 @@ export class Chain {
     return missing.reverse()
   }
 
-  /** The state after a block as bytes, for the store; undefined when it is not in memory. */
+  /** Encodes the state after a block for the store. Returns undefined if the state is not in memory. */
   encodeState(hash: Hash): Uint8Array | undefined {
     const state = this.#states.get(hash)
     return state && encodeState(state)
@@ -279,9 +285,10 @@ export class Chain {
   }
 
   /**
-   * The finalized block with its state and the records below it, for a restart without replay: give it to the constructor,
-   * then `insertStored` the headers above, `addCertificate` the stored certificates and `replay` what missingStates() lists.
-   * Without a state where the chain has none.
+   * Encodes the finalized block with its state and the records below it, for a restart without a full replay. A light
+   * node's snapshot has no state.
+   * To restore it, pass it to the constructor, `insertStored` the headers above it, `addCertificate` the stored
+   * certificates, and `replay` what `missingStates` lists.
    */
   snapshot(): Uint8Array {
     const records: BlockRecord[] = []
@@ -295,7 +302,7 @@ export class Chain {
     return encodeSnapshot(this.domain, records.reverse(), this.#states.get(this.finalized.hash))
   }
 
-  /** The message a validator signs for its ticket on a block, by default the head. */
+  /** Returns the message that a validator signs to get its lottery ticket on a block, by default the head. */
   ticketRoot(parent: Hash = this.#head.hash): Uint8Array {
     return ticketSigningRoot(fromHex(parent), this.domain)
   }
@@ -318,20 +325,22 @@ export class Chain {
   }
 
   /**
-   * An unsigned block with those candidates that apply, within the size bounds. In a DAG it merges the tips that it may.
-   * Throws RangeError when the parent or its state is not in memory.
+   * Builds an unsigned block from the candidates that apply and fit. In a DAG it merges the tips that the rules allow.
+   * @throws RangeError if the parent or its state is not in memory.
    */
   build(request: BuildRequest & { readonly parent?: Hash }): UnsignedBlock {
     const parent = this.#parent(request.parent ?? this.#head.hash)
     const state = this.#states.get(parent.hash)
     if (!state) throw new RangeError(`state of ${parent.hash} is not in memory: replay missingStates() first`)
-    const merging = this.#dag?.mergingOn(this.#tree.get(parent.hash)!)
+    const merging = this.#dag?.mergingOn(this.#tree.getKnown(parent.hash))
     const { header, transactions, execution } = buildBlock(parent, state, merging, request, this.genesis, this.domain)
     this.#built = { header, execution }
     return { header, transactions }
   }
 
-  /** Cheap checks of a vote; `ok` and `early` give the signature to verify before `addVote`, or before it is kept. */
+  /**
+   * Runs the cheap checks of a vote. `ok` and `early` carry the signature to verify before the vote is added or kept.
+   */
   checkVote(
     vote: SignedVote,
   ): Exclude<VoteCheck, { kind: 'ok' | 'early' }> | { kind: 'ok' | 'early'; jobs: readonly SignatureJob[] } {
@@ -345,10 +354,12 @@ export class Chain {
   addVote(vote: SignedVote): VoteResult {
     const check = this.#finality.check(vote)
     if (check.kind !== 'ok') return check
-    return this.#progressed(this.#finality.add(vote, check.weight))
+    return this.#applyProgress(this.#finality.add(vote, check.weight))
   }
 
-  /** Cheap checks of a certificate; `ok` gives the signatures to verify, all of them, before `addCertificate`. */
+  /**
+   * Runs the cheap checks of a certificate. `ok` carries the signatures that must all be valid before `addCertificate`.
+   */
   checkCertificate(
     certificate: Certificate,
   ): Exclude<VoteCheck, { kind: 'ok' }> | { kind: 'ok'; jobs: readonly SignatureJob[] } {
@@ -357,8 +368,8 @@ export class Chain {
   }
 
   /**
-   * For a certificate about blocks that the chain does not have: the signatures that prove its source finalized, or undefined
-   * when it cannot prove that.
+   * Checks a certificate about blocks that the chain does not have. Returns the signatures that prove its source
+   * finalized, or undefined if it cannot prove that.
    */
   checkFinalizing(certificate: Certificate): SignatureJob[] | undefined {
     const isQuorum = this.#finality.checkVoters(certificate.signatures).kind === 'ok'
@@ -369,10 +380,10 @@ export class Chain {
   addCertificate(certificate: Certificate): VoteResult {
     const check = this.#finality.checkCertificate(certificate)
     if (check.kind !== 'ok') return check
-    return this.#progressed(this.#finality.addCertificate(certificate))
+    return this.#applyProgress(this.#finality.addCertificate(certificate))
   }
 
-  /** What a late joiner needs to learn our justified and finalized checkpoints. */
+  /** Returns the certificates from which a new node learns our justified and finalized checkpoints. */
   certificates(): Certificate[] {
     return this.#finality.certificates()
   }
@@ -383,8 +394,8 @@ export class Chain {
   }
 
   /**
-   * The vote an honest validator casts now, given its last one (stored before it was sent), or undefined. Targets and
-   * sources never go down from vote to vote, so it never votes double or around an earlier vote.
+   * Returns the vote that an honest validator casts now, or undefined if none is due. `lastVote` is the one that it
+   * stored last. Targets and sources never go down from vote to vote, so it never casts a double or a surround vote.
    */
   voteDue(validator: Address, lastVote?: Vote): Vote | undefined {
     if (!this.#block.weights.has(validator)) return undefined
@@ -441,12 +452,12 @@ export class Chain {
       this.#eligible.add(record.hash)
       if (this.#better(record, this.#head)) head = this.#moveHead(record)
     }
-    this.#bound()
+    this.#enforceBounds()
     return { kind: 'inserted', record, absorbed, ...(head && { head }), ...(equivocation && { equivocation }) }
   }
 
   #blockEquivocation({ parent, producer, height, hash }: BlockRecord): Equivocation | undefined {
-    const first = this.#tree.children(parent).find(sibling => this.#tree.get(sibling)!.producer === producer)
+    const first = this.#tree.children(parent).find(sibling => this.#tree.getKnown(sibling).producer === producer)
     return first === undefined ? undefined : { kind: 'block', producer, height, first, second: hash }
   }
 
@@ -456,12 +467,12 @@ export class Chain {
     return { reverted, applied, ancestor: checkpointOf(ancestor) }
   }
 
-  #progressed(progress: ReturnType<Finality['add']>): VoteResult {
+  #applyProgress(progress: ReturnType<Finality['add']>): VoteResult {
     if (!progress.justified && !progress.finalized) return { kind: 'counted', ...progress }
     this.#eligible = this.#tree.subtree(this.justified.hash)
-    let best = this.#tree.get(this.justified.hash)!
+    let best = this.#tree.getKnown(this.justified.hash)
     for (const hash of this.#eligible) {
-      const record = this.#tree.get(hash)!
+      const record = this.#tree.getKnown(hash)
       if (this.#better(record, best)) best = record
     }
     const head = best.hash === this.#head.hash ? undefined : this.#moveHead(best)
@@ -485,7 +496,8 @@ export class Chain {
     }
   }
 
-  #bound(): void {
+  /** Drops states, and the worst side tip, when memory holds more than the bounds allow. */
+  #enforceBounds(): void {
     const pinned = new Set([this.#head.hash, this.justified.hash, this.finalized.hash])
     this.#states.sweep(this.#head.height, this.finalized.height, pinned)
     if (this.#tree.size <= this.#bounds.maxRecords) return

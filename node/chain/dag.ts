@@ -23,19 +23,19 @@ export class Dag {
     this.#bodies.set(hash, transactions)
   }
 
-  /** The blocks of a merge set as they are executed; `given` are bodies from the store. */
-  blocksOf(set: readonly Hash[], given?: Bodies): MergedBlock[] | MissingBodies {
+  /** Returns the blocks of a merge set, ready for execution. `stored` are bodies that were read from the store. */
+  blocksOf(set: readonly Hash[], stored?: Bodies): MergedBlock[] | MissingBodies {
     const blocks: MergedBlock[] = []
     for (const hash of set) {
       const record = this.#tree.get(hash)
-      const transactions = given?.get(hash) ?? this.#bodies.get(hash)
+      const transactions = stored?.get(hash) ?? this.#bodies.get(hash)
       if (!record || !transactions) return { kind: 'missing-bodies', bodies: set }
       blocks.push({ producer: record.header.message.producer, transactions })
     }
     return blocks
   }
 
-  /** What a block on `selected` merges. A tip whose bodies have left the memory is left to other producers. */
+  /** Plans what a block on `selected` merges. A tip whose bodies are no longer in memory is left to other producers. */
   mergingOn(selected: BlockRecord): MergePlan {
     const { tips, set } = this.merges.choose(selected, MAX_PARENTS - 1, found => Array.isArray(this.blocksOf(found)))
     return { tips, blocks: this.blocksOf(set) as MergedBlock[] }

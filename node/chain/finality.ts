@@ -4,6 +4,7 @@
 // its source justified, because an honest voter names only a source it saw justified and every quorum contains one while
 // less than a third is faulty. So the result depends on the set of votes, not on their order, and a late joiner needs two
 // certificates and not one per checkpoint since genesis.
+import { required } from '../../foundation/required.ts'
 import { MAX_VOTES_PER_VALIDATOR } from './bounds.ts'
 import type { GenesisBlock } from './genesis.ts'
 import { fromHex, toHex } from './hex.ts'
@@ -35,14 +36,14 @@ interface LinkVotes {
 
 const linkOf = ({ source, target }: Vote): string => `${source.hash}${target.hash}`
 export const sameVote = (a: Vote, b: Vote): boolean => linkOf(a) === linkOf(b)
-const higher = (a: Checkpoint, b: Checkpoint): boolean =>
+const isHigher = (a: Checkpoint, b: Checkpoint): boolean =>
   a.height === b.height ? a.hash < b.hash : a.height > b.height
 
 /** True when a quorum on this link finalizes its source. Genesis is final without one. */
 export const finalizes = ({ source, target }: Vote, { checkpointInterval }: FinalityRules): boolean =>
   source.height > 0 && target.height === source.height + checkpointInterval
 
-/** Which voting rule two different votes of one validator break together, if any. */
+/** Returns the voting rule that two different votes of one validator break together, if any. */
 function brokenRule(a: Vote, b: Vote): 'double-vote' | 'surround-vote' | undefined {
   if (a.target.height === b.target.height) return 'double-vote'
   const surrounds = (outer: Vote, inner: Vote) =>
@@ -79,7 +80,7 @@ export class Finality {
     return this.#finalized
   }
 
-  /** Highest justified checkpoint that descends from the finalized one. */
+  /** The highest justified checkpoint that descends from the finalized one. */
   get justified(): Checkpoint {
     return this.#highest
   }
@@ -162,7 +163,7 @@ export class Finality {
     return this.#reached(certificate.vote, certificate)
   }
 
-  /** Proofs of the finalized checkpoint and of every justified one above it, lowest target first. */
+  /** Returns the proofs of the finalized checkpoint and of every justified one above it, lowest target first. */
   certificates(): Certificate[] {
     const proofs = new Map<string, Certificate>()
     const known = [this.#finalizedProof, ...[...this.#justified.values()].map(({ proof }) => proof)]
@@ -174,7 +175,7 @@ export class Finality {
     return this.#votes.get(validator)?.at(-1)
   }
 
-  /** Highest justified checkpoint among a block and its ancestors. */
+  /** Returns the highest justified checkpoint among a block and its ancestors. */
   sourceFor(block: Hash): Checkpoint | undefined {
     const record = this.#tree.get(block)
     if (!record) return undefined
@@ -196,7 +197,7 @@ export class Finality {
     }
     votes.push(vote)
     votes.sort((a, b) => a.message.target.height - b.message.target.height)
-    if (votes.length > MAX_VOTES_PER_VALIDATOR) this.#forget(validator, votes.shift()!)
+    if (votes.length > MAX_VOTES_PER_VALIDATOR) this.#forget(validator, required(votes.shift(), 'the oldest vote'))
     return equivocation
   }
 
@@ -204,7 +205,7 @@ export class Finality {
     const key = linkOf(message)
     const link = this.#links.get(key)
     if (!link?.signatures.delete(validator)) return
-    link.weight -= this.#validators.weights.get(validator)!
+    link.weight -= required(this.#validators.weights.get(validator), 'the weight of', validator)
     if (link.signatures.size === 0) this.#links.delete(key)
   }
 
@@ -221,7 +222,7 @@ export class Finality {
     }
     this.#highest = this.#finalized
     for (const { checkpoint } of this.#justified.values()) {
-      if (higher(checkpoint, this.#highest) && this.#descendsFromFinalized(checkpoint)) this.#highest = checkpoint
+      if (isHigher(checkpoint, this.#highest) && this.#descendsFromFinalized(checkpoint)) this.#highest = checkpoint
     }
     return {
       ...(this.#highest.hash !== before.highest.hash && { justified: this.#highest }),

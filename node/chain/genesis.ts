@@ -1,5 +1,5 @@
-// From the genesis configuration to the first block, its state and its hash. The block's body root is the root of the
-// whole configuration, so every field is bound into the genesis hash: two testnets that differ in anything never mix.
+// Derives the first block, its state and its hash from the genesis configuration. The block's body root is the root of
+// the whole configuration, so two testnets that differ in any field have different hashes and never mix.
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { MAX_UINT } from './bounds.ts'
 import { GenesisError } from './genesis-error.ts'
@@ -13,19 +13,19 @@ import type { Address, BlockRecord, Header } from './types.ts'
 export interface GenesisBlock {
   readonly record: BlockRecord
   readonly state: State
-  /** The hash as bytes: part of everything that is signed. */
+  /** The genesis hash as bytes, which is part of everything that is signed. */
   readonly root: Uint8Array
   readonly weights: ReadonlyMap<Address, number>
   readonly totalWeight: number
 }
 
-/** Difficulty at which the whole weight makes one block per interval; weight·ms, capped at 2^53-1. */
+/** Returns the difficulty, in weight·ms, at which all validators together make one block per interval. */
 const genesisDifficulty = (totalWeight: number, blockIntervalMs: number): number =>
   Math.min(totalWeight * blockIntervalMs, MAX_UINT)
 
 /**
- * Raised whenever other blocks become valid. Nodes with other rules then have another genesis: they refuse each other, and
- * the data of an older version, by name instead of block by block.
+ * Raise this whenever the rules for valid blocks change. Nodes with other rules then have another genesis hash, so they
+ * refuse each other and the data of an older version immediately, and not block by block.
  */
 const RULES_VERSION = 2
 
@@ -46,7 +46,7 @@ function configurationRoot(genesis: Genesis): Uint8Array {
   return variantGenesisType.hashTreeRoot({ variant: new TextEncoder().encode(variant), configuration })
 }
 
-/** The genesis block of a configuration. Throws GenesisError for values the schema cannot refuse field by field. */
+/** Builds the genesis block. @throws GenesisError for contradictions that the schema cannot see field by field. */
 export function genesisBlock(genesis: Genesis): GenesisBlock {
   const { numerator, denominator } = genesis.quorum
   if (numerator > denominator)

@@ -1,4 +1,5 @@
-// Cheap checks of headers against the blocks the chain holds: of one that was gossiped, and of a list when syncing.
+// The cheap checks of headers against the blocks in memory, for a gossiped header and for a list during sync.
+import { required } from '../../foundation/required.ts'
 import { MAX_CLOCK_DRIFT_MS } from './bounds.ts'
 import type { Finality } from './finality.ts'
 import type { GenesisBlock } from './genesis.ts'
@@ -6,11 +7,11 @@ import { factsOf, headerFault, headerJobs, type ParentFacts } from './header-rul
 import { toHex } from './hex.ts'
 import type { MergeRules } from './merge.ts'
 import { blockHash } from './roots.ts'
-import { type BlockTree, mergedParents } from './tree.ts'
+import { type BlockTree, mergedParents, selectedParent } from './tree.ts'
 import type { Hash, HeaderTail, HeaderVerdict, Invalid, Millis, SignatureJob, SignedHeader } from './types.ts'
 
 export type HeadersVerdict =
-  /** `headers` are those not held yet, oldest first; `work` is cumulative, of the last. */
+  /** `headers` are those that the chain does not have yet, oldest first, each with its cumulative work. */
   | {
       readonly kind: 'ok'
       readonly headers: readonly { readonly hash: Hash; readonly header: SignedHeader; readonly work: bigint }[]
@@ -37,7 +38,7 @@ export class HeaderChecks {
   readonly #blockIntervalMs: number
   readonly #merges: MergeRules | undefined
 
-  /** `merges` makes it a DAG. */
+  /** @param merges The rules for merging in a DAG, or undefined on a plain chain. */
   constructor(
     tree: BlockTree,
     finality: Finality,
@@ -58,18 +59,18 @@ export class HeaderChecks {
     if (this.#tree.get(hash)) return { kind: 'known', hash }
     const shape = this.shapeFault(header)
     if (shape) return shape
-    const parentHash = toHex(header.message.parents[0]!)
+    const parentHash = toHex(selectedParent(header.message))
     const parent = this.facts(parentHash)
     if (!parent) return { kind: 'unknown-parent', hash, parent: parentHash }
     const fault = this.fault(header, parent)
     if (fault) return fault
-    const merges = this.#merges?.check(this.#tree.get(parentHash)!, mergedParents(header.message))
+    const merges = this.#merges?.check(this.#tree.getKnown(parentHash), mergedParents(header.message))
     if (merges?.kind === 'invalid') return merges
     if (merges?.kind === 'unknown-parent') return { ...merges, hash }
     return { kind: 'free', hash, parent, merged: merges?.set ?? [] }
   }
 
-  /** Cheap checks of one gossiped header, before any signature. `now` is our clock. */
+  /** Runs the cheap checks of a gossiped header, which come before any signature. `now` is our clock. */
   check(header: SignedHeader, now: Millis): HeaderVerdict {
     const place = this.place(header)
     if (place.kind !== 'free') return place
@@ -86,19 +87,19 @@ export class HeaderChecks {
   checkList(list: readonly SignedHeader[], now: Millis, after?: HeaderTail): HeadersVerdict {
     const first = list[0]
     if (!first) return { kind: 'invalid', code: 'malformed', message: 'no headers', index: 0 }
+    const firstShape = this.shapeFault(first)
+    if (firstShape) return { ...firstShape, index: 0 }
+    const firstParent = toHex(selectedParent(first.message))
+    const last = after && factsOf(after.header, after.work, this.#genesis)
+    const start = last?.hash === firstParent ? last : this.facts(firstParent)
+    if (!start) return { kind: 'unknown-parent', parent: firstParent }
     const headers: { hash: Hash; header: SignedHeader; work: bigint }[] = []
     const jobs: SignatureJob[] = []
-    let tail: ParentFacts | undefined
+    let tail = start
     for (const [index, header] of list.entries()) {
       const shape = this.shapeFault(header)
       if (shape) return { ...shape, index }
-      const parent = toHex(header.message.parents[0]!)
-      if (index === 0) {
-        const last = after && factsOf(after.header, after.work, this.#genesis)
-        tail = last?.hash === parent ? last : this.facts(parent)
-        if (!tail) return { kind: 'unknown-parent', parent }
-      }
-      if (tail!.hash !== parent) {
+      if (tail.hash !== toHex(selectedParent(header.message))) {
         return {
           kind: 'invalid',
           code: 'not-linked',
@@ -106,25 +107,25 @@ export class HeaderChecks {
           index,
         }
       }
-      const fault = this.fault(header, tail!)
+      const fault = this.fault(header, tail)
       if (fault) return { ...fault, index }
       const at = header.message.timestamp - MAX_CLOCK_DRIFT_MS
       if (at > now) return { kind: 'early', index, at }
-      tail = factsOf(header, tail!.work + BigInt(header.message.difficulty), this.#genesis)
+      tail = factsOf(header, tail.work + BigInt(header.message.difficulty), this.#genesis)
       if (this.#tree.get(tail.hash)) continue
       headers.push({ hash: tail.hash, header, work: tail.work })
       jobs.push(...headerJobs(header, this.#genesis.root))
     }
-    return { kind: 'ok', headers, tail: { header: list.at(-1)!, work: tail!.work }, jobs }
+    return { kind: 'ok', headers, tail: { header: required(list.at(-1), 'the last header'), work: tail.work }, jobs }
   }
 
-  /** A held block as the parent of others; undefined when it is not held. */
+  /** Returns what the rules need to know of a block as a parent, or undefined if it is not in memory. */
   facts(hash: Hash): ParentFacts | undefined {
     const record = this.#tree.get(hash)
     return record && factsOf(record.header, record.work, this.#genesis, hash)
   }
 
-  /** The rule that a header breaks regardless of its parent; undefined when it breaks none. */
+  /** Returns the rule that a header breaks regardless of its parent, if any. */
   shapeFault({ message }: SignedHeader): Invalid | undefined {
     const count = message.parents.length
     if (count === 0 || (count > 1 && !this.#merges)) {
@@ -142,7 +143,7 @@ export class HeaderChecks {
     return undefined
   }
 
-  /** The rule that a header breaks given its parent; undefined when it breaks none. */
+  /** Returns the rule that a header breaks given its parent, if any. */
   fault(header: SignedHeader, parent: ParentFacts): Invalid | undefined {
     if (parent.height < this.#finality.finalized.height) {
       const message = `branches off at height ${parent.height}, finalized ${this.#finality.finalized.height}`

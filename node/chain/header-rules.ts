@@ -1,14 +1,16 @@
-// The rules a header obeys given its parent; no state, no body, no signature needed.
+// The rules that a header must obey, given its parent. They need no state, no body and no signature.
+
 import type { GenesisBlock } from './genesis.ts'
 import { fromHex, toHex } from './hex.ts'
 import { retarget, waitOf } from './lottery.ts'
 import { blockHash, headerSigningRoot, ticketSigningRoot } from './roots.ts'
+import { selectedParent } from './tree.ts'
 import type { BlockRecord, Hash, InvalidCode, Millis, SignatureJob, SignedHeader } from './types.ts'
 
 /** What the rules read of a parent: enough to validate headers whose ancestors are not held yet. */
 export type ParentFacts = Pick<BlockRecord, 'hash' | 'height' | 'timestamp' | 'difficulty' | 'work'> & {
   readonly root: Uint8Array
-  /** What the lottery had its producer wait; 0 for genesis. */
+  /** How long the lottery made the block's producer wait. It is 0 for the genesis block. */
   readonly wait: Millis
 }
 
@@ -17,12 +19,12 @@ export interface HeaderFault {
   readonly message: string
 }
 
-/** The difficulty a child of the block must state. */
+/** Returns the difficulty that a child of the block must state. */
 export function childDifficulty({ height, difficulty, wait }: ParentFacts, blockIntervalMs: number): number {
   return height === 0 ? difficulty : retarget(difficulty, wait, blockIntervalMs)
 }
 
-/** The first rule broken, cheap ones first; undefined when all hold. */
+/** Returns the first rule that the header breaks, if any. The cheap rules are checked first. */
 export function headerFault(
   { message: header }: SignedHeader,
   parent: ParentFacts,
@@ -49,19 +51,19 @@ export function headerFault(
   return undefined
 }
 
-/** The two signatures of a header: the producer's over the block, and its ticket over the parent. */
+/** Lists the two signatures of a header: the producer's over the block, and its ticket over the parent. */
 export function headerJobs({ message, signature }: SignedHeader, genesis: Uint8Array): SignatureJob[] {
   return [
     { publicKey: message.producer, message: headerSigningRoot(message, genesis), signature },
     {
       publicKey: message.producer,
-      message: ticketSigningRoot(message.parents[0]!, genesis),
+      message: ticketSigningRoot(selectedParent(message), genesis),
       signature: message.ticket,
     },
   ]
 }
 
-/** A valid header as the parent of the next one. `work`: cumulative, its own included. */
+/** Describes a valid header as the parent of the next one. `work` is cumulative and includes this header. */
 export function factsOf(
   { message }: SignedHeader,
   work: bigint,

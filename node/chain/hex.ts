@@ -1,4 +1,4 @@
-// Bytes as lowercase hex: map keys and JSON.
+// Converts between bytes and lowercase hex, which is used for map keys and JSON.
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 
 /** V8 moves a small array out of its heap when native code reads it, which costs ten times as much as this copy. */

@@ -44,4 +44,5 @@ export {
 } from './ssz.ts'
 export { proveAccount, verifyAccountProof } from './state/account-proof.ts'
 export type { Account, State } from './state/accounts.ts'
+export { selectedParent } from './tree.ts'
 export type * from './types.ts'

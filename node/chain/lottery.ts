@@ -12,7 +12,8 @@ const DRAW_BITS = 64n
 const LN2 = 12_786_308_645_202_655_660n
 
 /**
- * -ln(draw / 2^64) * 2^32, rounded up, for 1 <= draw <= 2^64. Never negative; error below 2^-31.
+ * Computes -ln(draw / 2^64) * 2^32, rounded up, for 1 <= draw <= 2^64. It is never negative, and errs by less than
+ * 2^-31.
  */
 export function negativeLog(draw: bigint): bigint {
   const whole = BigInt(draw.toString(2).length - 1)
@@ -30,7 +31,7 @@ export function negativeLog(draw: bigint): bigint {
   return (((DRAW_BITS << FRACTION_BITS) - log2) * LN2) >> 64n
 }
 
-/** The ticket's draw, 1 to 2^64. */
+/** Returns the ticket's draw, from 1 to 2^64. */
 export function drawOf(ticket: Uint8Array): bigint {
   const hash = digest(ticket)
   return new DataView(hash.buffer, hash.byteOffset).getBigUint64(0) + 1n
@@ -52,10 +53,10 @@ const GAIN = 16n
 const WAIT_CAP = 8n
 
 /**
- * Difficulty, in weight·ms, of the child of a block whose producer had to wait `waitMs` at `difficulty`:
- * D + D*(T - min(wait, 8T)) / 16T, at least 1.
- * The wait tells how much weight takes part. The time between two blocks also has what nodes need to execute and spread
- * them: with that, slow nodes would make blocks easier, get more of them, and be slower still.
+ * Returns the difficulty, in weight·ms, of the child of a block whose producer had to wait `waitMs` at `difficulty`: D
+ * + D*(T - min(wait, 8T)) / 16T, and at least 1.
+ * The rule uses the wait, which shows how much weight takes part. The time between two blocks would also include the
+ * time to execute and spread them, so slow nodes would make blocks easier, get more of them, and become slower still.
  */
 export function retarget(difficulty: number, waitMs: number, targetMs: number): number {
   const target = BigInt(targetMs)

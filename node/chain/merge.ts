@@ -1,8 +1,10 @@
-// What a block of a DAG merges: blocks made beside its ancestors. Which ones it may take follows from its own past alone,
-// so all nodes agree, in whatever order blocks arrived and whatever is final.
-// Its merge set is its past without the selected parent's past (the word is that of Sompolinsky, Wyborski and Zohar,
-// "PHANTOM and GHOSTDAG", 2020). All of it descends from the last checkpoint below the block: finality never discards
-// what a later block may still merge, and no node looks further back than one interval.
+// The rules for what a block of a DAG may merge: blocks that were made beside its ancestors. The rules read only the
+// block's own past, so all nodes agree, whatever the order of arrival and whatever is final.
+// A block's merge set is its past without the past of its selected (first) parent. The term is from Sompolinsky,
+// Wyborski and Zohar, "PHANTOM and GHOSTDAG", 2020. The whole set descends from the last checkpoint below the block,
+// its floor. So finality never discards what a later block may still merge, and no node looks back more than one
+// interval.
+import { required } from '../../foundation/required.ts'
 import { MAX_MERGE_SET } from './bounds.ts'
 import { type BlockTree, byHeight, type ForkChoice, mergedParents } from './tree.ts'
 import type { BlockRecord, Hash, Invalid } from './types.ts'
@@ -34,7 +36,7 @@ export class MergeRules {
     for (const hash of others) {
       const record = this.#tree.get(hash)
       if (!record) return { kind: 'unknown-parent', parent: hash }
-      // One order for one set of parents, and none of them twice.
+      // A fixed order gives a set of parents one encoding, and rules out duplicates.
       if (!this.#better(before, record)) return refused(`parent ${hash} is not in the order of the fork choice`)
       const fault = this.#faultOf(record, selected, floor)
       if (fault) return refused(`parent ${hash} ${fault}`)
@@ -43,7 +45,7 @@ export class MergeRules {
     return this.#setOf(selected, others, floor)
   }
 
-  /** The tips that a block on `selected` should merge, at most `max`, and its merge set. `usable` may refuse a set. */
+  /** Chooses at most `max` tips for a block on `selected` to merge, with its merge set. `usable` may refuse a set. */
   choose(
     selected: BlockRecord,
     max: number,
@@ -69,10 +71,10 @@ export class MergeRules {
     return parent.height >= this.#floor(selected).height && this.#tree.isAncestor(parent, selected)
   }
 
-  /** The last checkpoint among the selected parent and its ancestors. */
+  /** Returns the last checkpoint among the selected parent and its ancestors. */
   #floor(selected: BlockRecord): BlockRecord {
     const height = selected.height - (selected.height % this.#checkpointInterval)
-    return this.#tree.ancestorAt(selected, height)!
+    return required(this.#tree.ancestorAt(selected, height), 'the checkpoint at height', height)
   }
 
   #faultOf(record: BlockRecord, selected: BlockRecord, floor: BlockRecord): string | undefined {
@@ -104,10 +106,10 @@ export class MergeRules {
     return { kind: 'ok', set: [...set.values()].sort(byHeight).map(({ hash }) => hash) }
   }
 
-  /** The block and its past, down to the floor. */
+  /** Returns the block and its past, down to the floor. */
   #pastOf(block: BlockRecord, floor: BlockRecord): Set<Hash> {
     const past = new Set<Hash>([floor.hash])
-    for (let at = block; at.height > floor.height; at = this.#tree.get(at.parent)!) {
+    for (let at = block; at.height > floor.height; at = this.#tree.getKnown(at.parent)) {
       past.add(at.hash)
       for (const merged of at.merged) past.add(merged)
     }

@@ -1,4 +1,5 @@
-// Blocks of which a parent is not known yet. Bounded by count, bytes and peer; the oldest makes room.
+// Keeps the blocks whose parent is not known yet. They are limited by count, by bytes and for each peer. When the limit
+// is reached, the oldest block is dropped.
 import type { Block, Hash, Millis } from './types.ts'
 
 export interface OrphanBounds {
@@ -46,7 +47,7 @@ export class Orphans {
     return this.#orphans.has(hash)
   }
 
-  /** False when the peer has its share already or the block is larger than the whole pool. */
+  /** Adds an orphan. Returns false if the peer has reached its limit, or the block is larger than the whole pool. */
   add(orphan: Orphan): boolean {
     if (this.#orphans.has(orphan.hash)) return true
     if (orphan.bytes > this.#bounds.maxBytes) return false
@@ -61,12 +62,12 @@ export class Orphans {
     return this.#orphans.has(orphan.hash)
   }
 
-  /** Orphans that name this block as their parent. */
+  /** Returns the orphans that name this block as their parent. */
   children(parent: Hash): Orphan[] {
     return [...this.#orphans.values()].filter(orphan => orphan.parent === parent)
   }
 
-  /** Removes one. */
+  /** Removes an orphan and returns it. */
   take(hash: Hash): Orphan | undefined {
     const orphan = this.#orphans.get(hash)
     if (!orphan) return undefined

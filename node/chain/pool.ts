@@ -1,7 +1,11 @@
-// Transactions waiting for a block. Bounded by count, bytes and per sender; one transaction a sender and nonce, so two in
-// the pool never exclude each other. Signatures are verified before `add`.
+// The transactions that wait for a block. The pool is limited by count, by bytes and for each sender. It has one
+// transaction for each sender and nonce, so two never exclude each other. The caller verifies signatures before `add`.
+// An own sender is an account that has submitted through this node. Its queue is "kept": a full pool refuses its new
+// transactions, and does not evict those that it has accepted.
+
 import TinyQueue from 'tinyqueue'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import { transactionBytes } from './body.ts'
 import { toHex } from './hex.ts'
 import { transactionId } from './roots.ts'
@@ -41,7 +45,7 @@ export type AddResult =
   | { readonly kind: 'known'; readonly id: Hash }
   | { readonly kind: 'refused'; readonly id: Hash; readonly code: Refusal }
 
-/** The account at the head. */
+/** Returns an account as it is at the head. */
 export type AccountReader = (address: Uint8Array) => Account
 
 interface Entry {
@@ -57,19 +61,26 @@ interface Entry {
 interface Queue {
   readonly address: Uint8Array
   readonly entries: Map<number, Entry>
+  /** The highest nonce among the entries. */
   highest: number
   bytes: number
-  /** Its entries are not evicted. */
+  /** The entries of a kept queue are not evicted. */
   isKept: boolean
 }
+
+// The entry with the highest nonce. A queue in the pool is never empty.
+const tailOf = ({ entries, highest }: Queue): Entry => required(entries.get(highest), 'the entry with nonce', highest)
 
 const cheaper = (a: Entry, b: Entry): number => a.fee - b.fee || (a.id > b.id ? -1 : 1)
 const dearer = (a: Entry, b: Entry): number => cheaper(b, a)
 
-/** Whether a block can include the entry now, and earns a fee. Keeping other queues would let anybody hold room for ever. */
-function paysNext(entry: Entry | undefined, view: AccountReader): boolean {
+/**
+ * Tells whether a block can include the entry now and earns a fee. Only such queues are kept, or anybody could occupy
+ * room forever.
+ */
+function paysNext(entry: Entry | undefined, accountAt: AccountReader): boolean {
   if (!entry || entry.fee === 0) return false
-  const { nonce, balance } = view(entry.signed.message.sender)
+  const { nonce, balance } = accountAt(entry.signed.message.sender)
   return entry.nonce === nonce && entry.signed.message.amount + entry.fee <= balance
 }
 
@@ -85,7 +96,7 @@ export class Pool {
   /** The accounts that have sent through this node. */
   readonly ownSenders = new Set<Address>()
 
-  /** `domain` is Chain.domain. */
+  /** @param domain The genesis hash as bytes, on which the ids of transactions depend. */
   constructor(domain: Uint8Array, bounds: Partial<PoolBounds> = {}) {
     this.#domain = domain
     this.#bounds = { ...defaultPoolBounds, ...bounds }
@@ -107,32 +118,34 @@ export class Pool {
     return Array.from(this.#byId.values(), ({ signed }) => signed)
   }
 
-  /** The nonce a sender's next transaction should have, after those in the pool without a gap. */
-  nextNonce(address: Uint8Array, view: AccountReader): number {
-    let { nonce } = view(address)
+  /** Returns the nonce for a sender's next transaction, which follows those that are in the pool without a gap. */
+  nextNonce(address: Uint8Array, accountAt: AccountReader): number {
+    let { nonce } = accountAt(address)
     const entries = this.#queues.get(toHex(address))?.entries
     while (entries?.has(nonce)) nonce++
     return nonce
   }
 
-  /** Why the account cannot send this now, whatever else is in the pool; undefined when it can. Needs no signature. */
-  refusal({ message }: SignedTransaction, view: AccountReader): Refusal | undefined {
-    const { balance, nonce } = view(message.sender)
+  /**
+   * Returns why the account cannot send this now, whatever else is in the pool, or undefined. It needs no signature.
+   */
+  refusal({ message }: SignedTransaction, accountAt: AccountReader): Refusal | undefined {
+    const { balance, nonce } = accountAt(message.sender)
     if (message.nonce < nonce) return 'stale-nonce'
     if (message.nonce > nonce + this.#bounds.maxNonceAhead) return 'nonce-too-far'
-    // Only what this one costs: what waits before it may still be replaced, and `select` counts exactly.
+    // Only this transaction's cost counts, because earlier ones may still be replaced, and `select` counts exactly.
     return message.amount + message.fee > balance ? 'insufficient-balance' : undefined
   }
 
   /** Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted (ADR 7). */
-  add(signed: SignedTransaction, view: AccountReader, isOwn = false): AddResult {
+  add(signed: SignedTransaction, accountAt: AccountReader, isOwn = false): AddResult {
     const entry = this.#entryOf(signed)
     const { id, sender } = entry
     if (this.#byId.has(id)) return { kind: 'known', id }
-    const code = this.refusal(signed, view)
+    const code = this.refusal(signed, accountAt)
     if (code) return { kind: 'refused', id, code }
     // Empty accounts cost nothing, so they displace no other sender.
-    if (isOwn && (this.ownSenders.size < MAX_OWN_SENDERS || view(signed.message.sender).balance > 0))
+    if (isOwn && (this.ownSenders.size < MAX_OWN_SENDERS || accountAt(signed.message.sender).balance > 0))
       dropOldest(this.ownSenders.add(sender), MAX_OWN_SENDERS)
     const queue = this.#queues.get(sender)
     const isNew = !queue?.entries.has(entry.nonce)
@@ -140,13 +153,16 @@ export class Pool {
       return { kind: 'refused', id, code: 'sender-limit' }
     const isKept =
       queue?.isKept ||
-      (this.ownSenders.has(sender) && paysNext(queue?.entries.get(view(queue.address).nonce) ?? entry, view))
+      (this.ownSenders.has(sender) && paysNext(queue?.entries.get(accountAt(queue.address).nonce) ?? entry, accountAt))
     if (!isKept || this.#canKeep(entry, queue)) return this.#place(entry, isKept)
-    // Only clients get a promise, so a peer may still add to a queue that is too long to be kept.
+    // Only the node's clients are promised that nothing is evicted, so a peer may still add to a queue that is too long
+    // to be kept.
     return !isOwn && !queue?.isKept ? this.#place(entry, false) : { kind: 'refused', id, code: 'pool-full' }
   }
 
-  /** Own senders get half of the pool, so that they cannot keep out the transactions of the network. */
+  /**
+   * Tells whether the entry can be kept. Own senders get half of the pool, so that they cannot crowd out the network.
+   */
   #canKeep(entry: Entry, queue: Queue | undefined): boolean {
     const rival = queue?.entries.get(entry.nonce)
     const joining = queue?.isKept ? undefined : queue
@@ -169,14 +185,18 @@ export class Pool {
       return { kind: 'refused', id, code: 'replacement-underpriced' }
     if (rival) this.#remove(rival)
     this.#insert(entry)
-    if (isKept) this.#setKept(this.#queues.get(sender)!, true)
+    if (isKept) this.#setKept(this.#queueOf(sender), true)
     const evicted = this.#evict()
     if (!this.#byId.has(id)) {
-      // It was the cheapest itself. What was evicted before it is put back: a refusal changes nothing.
+      // The new entry was itself the cheapest. What was evicted before it is put back, so a refusal changes nothing.
       for (const other of rival ? [rival, ...evicted] : evicted) if (other !== entry) this.#insert(other)
       return { kind: 'refused', id, code: 'pool-full' }
     }
     return { kind: 'added', id, ...(rival && { replaced: rival.id }), evicted: evicted.map(one => one.id) }
+  }
+
+  #queueOf(sender: Address): Queue {
+    return required(this.#queues.get(sender), 'the queue of', sender)
   }
 
   #insert(entry: Entry): void {
@@ -194,7 +214,7 @@ export class Pool {
   }
 
   #remove({ id, sender, nonce, bytes }: Entry): void {
-    const queue = this.#queues.get(sender)!
+    const queue = this.#queueOf(sender)
     queue.entries.delete(nonce)
     this.#byId.delete(id)
     this.#count(queue, -1, -bytes)
@@ -202,7 +222,7 @@ export class Pool {
       this.#queues.delete(sender)
     } else if (nonce === queue.highest) {
       while (!queue.entries.has(queue.highest)) queue.highest--
-      this.#pushTail(queue.entries.get(queue.highest)!)
+      this.#pushTail(tailOf(queue))
     }
   }
 
@@ -219,23 +239,26 @@ export class Pool {
     queue.isKept = isKept
     this.#kept.count += change * queue.entries.size
     this.#kept.bytes += change * queue.bytes
-    if (change < 0) this.#pushTail(queue.entries.get(queue.highest)!)
+    if (change < 0) this.#pushTail(tailOf(queue))
   }
 
   #mayEvict({ id, sender, nonce }: Entry): boolean {
-    const queue = this.#queues.get(sender)
-    return this.#byId.has(id) && !queue!.isKept && queue!.highest === nonce
+    if (!this.#byId.has(id)) return false
+    const queue = this.#queueOf(sender)
+    return !queue.isKept && queue.highest === nonce
   }
 
   #pushTail(entry: Entry): void {
     this.#tails.push(entry)
     // Outdated entries pile up while nothing is evicted: start over with the senders' present tails.
     if (this.#tails.length <= 2 * this.#byId.size + 64) return
-    const tails = [...this.#queues.values()].map(({ entries, highest }) => entries.get(highest)!)
+    const tails = [...this.#queues.values()].map(tailOf)
     this.#tails = new TinyQueue(tails, cheaper)
   }
 
-  /** Drops the cheapest last entries of senders until the bounds hold: what is left can still be included. */
+  /**
+   * Drops the cheapest last entries of senders until the pool is within its bounds. That leaves no gap in any nonces.
+   */
   #evict(): Entry[] {
     const evicted: Entry[] = []
     while (this.#byId.size > this.#bounds.maxCount || this.#bytes > this.#bounds.maxBytes) {
@@ -250,18 +273,23 @@ export class Pool {
   }
 
   /**
-   * What a block on the head can hold: nonce order per sender, at most `maxBytes`. Across senders the highest fee comes
-   * first, or, with a `lot` above 0 and up to 1 for each of them, a weighted draw: a sender that pays twice as much is first
-   * twice as often (Efraimidis and Spirakis, "Weighted random sampling with a reservoir", 2006).
+   * Yields the transactions for a block on the head, in nonce order for each sender, up to `maxBytes`.
+   * Among senders, the highest fee comes first. With `lot`, which gives each sender a number above 0 and up to 1, the
+   * order is a weighted draw: a sender that pays twice as much is first twice as often (Efraimidis and Spirakis,
+   * "Weighted random sampling with a reservoir", 2006).
    */
-  *select(view: AccountReader, maxBytes: number, lot?: (sender: Uint8Array) => number): Generator<SignedTransaction> {
+  *select(
+    accountAt: AccountReader,
+    maxBytes: number,
+    lot?: (sender: Uint8Array) => number,
+  ): Generator<SignedTransaction> {
     const waits = new Map<Address, number>()
-    const place = ({ sender, fee }: Entry): number => waits.get(sender)! / (fee + 1)
+    const place = ({ sender, fee }: Entry): number => required(waits.get(sender), 'the lot of', sender) / (fee + 1)
     const first = lot ? (a: Entry, b: Entry): number => place(a) - place(b) : dearer
     const balances = new Map<Address, number>()
     const ready: Entry[] = []
     for (const [sender, { address, entries }] of this.#queues) {
-      const { nonce, balance } = view(address)
+      const { nonce, balance } = accountAt(address)
       const next = entries.get(nonce)
       if (!next) continue
       balances.set(sender, balance)
@@ -272,7 +300,8 @@ export class Pool {
     let bytes = 0
     for (let entry = heap.pop(); entry; entry = heap.pop()) {
       const { message } = entry.signed
-      const balance = balances.get(entry.sender)! - message.amount - message.fee
+      const balance =
+        required(balances.get(entry.sender), 'the balance of', entry.sender) - message.amount - message.fee
       // What does not fit or cannot be paid keeps the sender's later ones out too.
       if (balance < 0 || bytes + entry.bytes > maxBytes) continue
       bytes += entry.bytes
@@ -283,41 +312,43 @@ export class Pool {
     }
   }
 
-  /** The head jumped over blocks: takes out the transactions whose nonces those used. */
-  dropExecuted(view: AccountReader): void {
-    for (const sender of this.#queues.keys()) this.#dropStale(sender, view)
+  /** Removes the transactions whose nonces are used, after the head has jumped over blocks. */
+  dropExecuted(accountAt: AccountReader): void {
+    for (const sender of this.#queues.keys()) this.#dropStale(sender, accountAt)
   }
 
   /**
-   * The head moved. Takes out what was applied or became stale, takes back what was reverted and can still be included.
-   * Balances are not checked: what pays for a returned transaction may itself have been reverted.
+   * Follows a move of the head. It removes what was applied or became stale, and takes back what was reverted and can
+   * still be included. It checks no balances, because what pays for a returned transaction may itself have been
+   * reverted.
    */
   reorg(
     reverted: readonly SignedTransaction[],
     applied: readonly SignedTransaction[],
-    view: AccountReader,
+    accountAt: AccountReader,
   ): { readonly returned: readonly Hash[]; readonly dropped: readonly Hash[] } {
     const sendersOf = (all: typeof applied) => new Set(all.map(({ message }) => toHex(message.sender)))
     const returning = sendersOf(reverted)
-    if (this.count > 0) for (const sender of sendersOf(applied)) this.#dropStale(sender, view, returning.has(sender))
+    if (this.count > 0)
+      for (const sender of sendersOf(applied)) this.#dropStale(sender, accountAt, returning.has(sender))
     if (reverted.length === 0) return { returned: [], dropped: [] }
     const included = new Set(applied.map(signed => transactionId(signed, this.#domain)))
     const lost = reverted.map(signed => this.#entryOf(signed)).filter(({ id }) => !included.has(id))
     // Gossip may have brought one back before the reorg did. The limit of a sender does not apply, or it would leave a gap.
     for (const entry of lost)
-      if (!this.has(entry.id) && entry.nonce >= view(entry.signed.message.sender).nonce)
+      if (!this.has(entry.id) && entry.nonce >= accountAt(entry.signed.message.sender).nonce)
         this.#place(entry, this.ownSenders.has(entry.sender))
-    for (const sender of returning) this.#dropStale(sender, view)
+    for (const sender of returning) this.#dropStale(sender, accountAt)
     const ids = lost.map(({ id }) => id)
     return { returned: ids.filter(id => this.has(id)), dropped: ids.filter(id => !this.has(id)) }
   }
 
-  #dropStale(sender: Address, view: AccountReader, awaitsReturns = false): void {
+  #dropStale(sender: Address, accountAt: AccountReader, awaitsReturns = false): void {
     const queue = this.#queues.get(sender)
     if (!queue) return
-    const { nonce } = view(queue.address)
+    const { nonce } = accountAt(queue.address)
     for (const entry of queue.entries.values()) if (entry.nonce < nonce) this.#remove(entry)
-    if (!awaitsReturns && queue.entries.size > 0 && !paysNext(queue.entries.get(nonce), view))
+    if (!awaitsReturns && queue.entries.size > 0 && !paysNext(queue.entries.get(nonce), accountAt))
       this.#setKept(queue, false)
   }
 }

@@ -10,7 +10,7 @@ import { equalBytes, toHex } from './hex.ts'
 import { bodyRootsType, headerType, transactionType, voteType, voteValue } from './ssz.ts'
 import type { Hash, Header, SignedTransaction, Transaction, Vote } from './types.ts'
 
-// WebAssembly, twice as fast here as the default pure JavaScript one (1.2 against 2.8 microseconds a node).
+// The WebAssembly hasher is twice as fast as the default in pure JavaScript (1.2 against 2.8 microseconds a node).
 setHasher(hasher)
 
 const KIND_BYTES = 16
@@ -38,7 +38,7 @@ function signingRoot(name: Uint8Array, genesis: Uint8Array, content: Uint8Array)
 
 const headerRoots = new WeakMap<Header, Uint8Array>()
 
-/** Hash-tree-root of the header, 32 bytes: the block's hash. Its signature is not part of it. */
+/** Returns the header's hash-tree-root, which is the block's hash (32 bytes). It does not cover the signature. */
 export function blockRoot(header: Header): Uint8Array {
   let root = headerRoots.get(header)
   if (!root) {
@@ -49,7 +49,8 @@ export function blockRoot(header: Header): Uint8Array {
 }
 export const blockHash = (header: Header): Hash => toHex(blockRoot(header))
 
-// Filled and hashed at once, so one buffer serves all; bytes of its own for each cost as much as hashing them.
+// One buffer serves all transactions, because it is hashed immediately. Allocating one for each would cost as much as
+// the hash.
 const rootBytes = new Uint8Array(KIND_BYTES + ROOT_BYTES + MAX_TRANSACTION_BYTES)
 rootBytes.set(kinds.transaction)
 const rootOutput = { uint8Array: rootBytes, dataView: new DataView(rootBytes.buffer) }
@@ -58,7 +59,7 @@ interface TransactionDigest {
   readonly genesis: Uint8Array
   readonly root: Uint8Array
   readonly id: Hash
-  /** Its leaf in a body, which competing blocks need again. */
+  /** The transaction's leaf in a body is cached, because competing blocks need it again. */
   leaf: { readonly signature: Uint8Array; readonly root: Uint8Array } | undefined
 }
 /** A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a tenth slower. */
@@ -83,24 +84,27 @@ function hashTransaction(message: Transaction, genesis: Uint8Array): Transaction
   return value
 }
 
-/** What the sender signs, 32 bytes; also the transaction's id, so the id does not depend on the signature. */
+/**
+ * Returns the 32 bytes that the sender signs. They are also the transaction's id, which so does not depend on the
+ * signature.
+ */
 export const transactionRoot = (message: Transaction, genesis: Uint8Array): Uint8Array =>
   digestOf(message, genesis).root
 export const transactionId = (signed: SignedTransaction, genesis: Uint8Array): Hash =>
   digestOf(signed.message, genesis).id
 
 const SIGNATURE_BYTES = 64
-// Filled and hashed at once, so one buffer serves all.
+// One buffer serves all leaves, because it is hashed immediately.
 const leafBytes = new Uint8Array(ROOT_BYTES + SIGNATURE_BYTES)
 
-/** A transaction in the body's tree: sha256(id, signature). */
+/** Returns a transaction's leaf in the body's tree: sha256(id, signature). */
 export function bodyLeaf(id: Uint8Array, signature: Uint8Array): Uint8Array {
   leafBytes.set(id)
   leafBytes.set(signature, ROOT_BYTES)
   return digest(leafBytes)
 }
 
-/** Root of the body: an SSZ list with the leaf of each transaction, so it binds the signatures too. */
+/** Returns the root of the SSZ list of the transactions' leaves, which binds their signatures too. */
 export const bodyRoot = (body: readonly SignedTransaction[], genesis: Uint8Array): Uint8Array =>
   bodyRootsType.hashTreeRoot(
     body.map(({ message, signature }) => {
@@ -110,10 +114,10 @@ export const bodyRoot = (body: readonly SignedTransaction[], genesis: Uint8Array
     }),
   )
 
-/** What the producer signs for its block. */
+/** Returns what the producer signs for its block. */
 export const headerSigningRoot = (header: Header, genesis: Uint8Array): Uint8Array =>
   signingRoot(kinds.header, genesis, blockRoot(header))
-/** What a producer signs to get its lottery ticket on a parent. */
+/** Returns what a producer signs to get its lottery ticket on a parent. */
 export const ticketSigningRoot = (parent: Uint8Array, genesis: Uint8Array): Uint8Array =>
   signingRoot(kinds.ticket, genesis, parent)
 export const voteSigningRoot = (vote: Vote, genesis: Uint8Array): Uint8Array =>

@@ -1,8 +1,9 @@
-// Finds where our main chain and a peer's part, and the headers that follow.
+// Finds the block at which our main chain and a peer's diverge, and the headers that follow it.
 import { MAX_HEADERS, MAX_LOCATOR } from './bounds.ts'
 import type { BlockTree } from './tree.ts'
 import type { BlockRecord, Hash, SignedHeader } from './types.ts'
 
+/** A locator lists this many of the newest blocks without gaps. */
 const DENSE = 10
 
 /**
@@ -34,7 +35,7 @@ function lowestMain(tree: BlockTree, from: BlockRecord): BlockRecord {
   return lowest
 }
 
-/** The first locator entry that is on our main chain. */
+/** Returns the first locator entry that is on our main chain. */
 function startOf(tree: BlockTree, wanted: readonly Hash[]): BlockRecord | undefined {
   for (const hash of wanted.slice(0, MAX_LOCATOR)) {
     const record = tree.get(hash)
@@ -43,7 +44,9 @@ function startOf(tree: BlockTree, wanted: readonly Hash[]): BlockRecord | undefi
   return undefined
 }
 
-/** Main-chain headers after the first locator entry we share, oldest first; empty when none is shared or we have no more. */
+/**
+ * Returns the main-chain headers after the first shared locator entry, oldest first. It is empty if no entry is shared.
+ */
 export function headersAfter(tree: BlockTree, wanted: readonly Hash[], max: number): SignedHeader[] {
   const start = startOf(tree, wanted)
   const headers: SignedHeader[] = []

@@ -105,30 +105,31 @@ export function decode<T>(name: string, type: Type<T>, maxBytes: number, bytes: 
   }
 }
 
-function exact(name: string, ...values: number[]): void {
+/** Throws a DecodeError unless a JavaScript number holds each of the values exactly. */
+function checkIntegers(name: string, ...values: number[]): void {
   for (const value of values) {
     if (!Number.isSafeInteger(value)) throw new DecodeError('malformed', `${name}: integer above 2^53-1`)
   }
 }
 
-function exactTransaction({ message }: SignedTransaction): void {
-  exact('transaction', message.amount, message.fee, message.nonce)
+function checkTransactionIntegers({ message }: SignedTransaction): void {
+  checkIntegers('transaction', message.amount, message.fee, message.nonce)
 }
 
-function exactHeader({ message }: SignedHeader): void {
-  exact('header', message.height, message.timestamp, message.difficulty)
+function checkHeaderIntegers({ message }: SignedHeader): void {
+  checkIntegers('header', message.height, message.timestamp, message.difficulty)
 }
 
 type VoteValue = ValueOf<typeof voteType>
 
-/** A vote as SSZ sees it: hashes as bytes. */
+/** Converts a vote to its SSZ value, which has the hashes as bytes. */
 export function voteValue(vote: Vote): VoteValue {
   const checkpoint = ({ hash, height }: Checkpoint) => ({ hash: fromHex(hash), height })
   return { source: checkpoint(vote.source), target: checkpoint(vote.target) }
 }
 
 function voteOf(value: VoteValue): Vote {
-  exact('vote', value.source.height, value.target.height)
+  checkIntegers('vote', value.source.height, value.target.height)
   return {
     source: { hash: toHex(value.source.hash), height: value.source.height },
     target: { hash: toHex(value.target.hash), height: value.target.height },
@@ -142,7 +143,7 @@ export const encodeTransaction = (signed: SignedTransaction): Uint8Array => sign
 /** Throws DecodeError. */
 export function decodeTransaction(bytes: Uint8Array): SignedTransaction {
   const signed = decode('transaction', signedTransactionType, MAX_TRANSACTION_BYTES, bytes)
-  exactTransaction(signed)
+  checkTransactionIntegers(signed)
   return signed
 }
 
@@ -150,7 +151,7 @@ export const encodeHeader = (header: SignedHeader): Uint8Array => signedHeaderTy
 /** Throws DecodeError. */
 export function decodeHeader(bytes: Uint8Array): SignedHeader {
   const header = decode('header', signedHeaderType, MAX_HEADER_BYTES, bytes)
-  exactHeader(header)
+  checkHeaderIntegers(header)
   return header
 }
 
@@ -158,7 +159,7 @@ export const encodeHeaders = (headers: readonly SignedHeader[]): Uint8Array => h
 /** Throws DecodeError. */
 export function decodeHeaders(bytes: Uint8Array): readonly SignedHeader[] {
   const headers = decode('headers', headersType, MAX_HEADERS_BYTES, bytes)
-  for (const header of headers) exactHeader(header)
+  for (const header of headers) checkHeaderIntegers(header)
   return headers
 }
 
@@ -166,23 +167,27 @@ export function decodeHeaders(bytes: Uint8Array): readonly SignedHeader[] {
 const bodyBytes = new WeakMap<readonly SignedTransaction[], Uint8Array>()
 
 export function encodeBody(body: readonly SignedTransaction[]): Uint8Array {
-  if (!bodyBytes.has(body)) bodyBytes.set(body, bodyType.serialize(writable(body)))
-  return bodyBytes.get(body)!
+  let bytes = bodyBytes.get(body)
+  if (!bytes) {
+    bytes = bodyType.serialize(writable(body))
+    bodyBytes.set(body, bytes)
+  }
+  return bytes
 }
 
 let lastBody: { readonly bytes: Uint8Array; readonly body: readonly SignedTransaction[] } | undefined
 
-/** Like `encodeBlockForImport`, for a message of transactions. */
+/** Encodes a message of transactions, and caches it for `decodeBody` as `encodeBlockForImport` does for a block. */
 export function encodeBodyForImport(body: readonly SignedTransaction[]): Uint8Array {
   lastBody = { bytes: encodeBody(body), body }
   return lastBody.bytes
 }
 
-/** The bytes must not change afterwards. Throws DecodeError. */
+/** Decodes a body. The bytes are cached, so they must not change afterwards. @throws DecodeError */
 export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
   if (lastBody?.bytes === bytes) return lastBody.body
   const body = decode('body', bodyType, MAX_BODY_BYTES, bytes)
-  for (const signed of body) exactTransaction(signed)
+  for (const signed of body) checkTransactionIntegers(signed)
   bodyBytes.set(body, bytes)
   return body
 }
@@ -200,8 +205,8 @@ function remember(bytes: Uint8Array, block: Block): void {
 }
 
 /**
- * For a block of pooled transactions that this node will decode next. `decodeBlock` then returns those transactions, which are
- * hashed already. The bytes must not change afterwards.
+ * Encodes a block of pooled transactions that this node will decode next. `decodeBlock` then returns the same
+ * transactions, which are already hashed. The bytes must not change afterwards.
  */
 export function encodeBlockForImport(block: Block): Uint8Array {
   const bytes = encodeBlock(block)
@@ -209,12 +214,13 @@ export function encodeBlockForImport(block: Block): Uint8Array {
   return bytes
 }
 
-/** The bytes must not change afterwards. Throws DecodeError. */
+/** Decodes a block. The bytes are cached, so they must not change afterwards. @throws DecodeError */
 export function decodeBlock(bytes: Uint8Array): Block {
-  if (decodedBlocks.has(bytes)) return decodedBlocks.get(bytes)!
+  const cached = decodedBlocks.get(bytes)
+  if (cached) return cached
   const block = decode('block', blockType, MAX_BLOCK_BYTES, bytes)
-  exactHeader(block.header)
-  for (const signed of block.transactions) exactTransaction(signed)
+  checkHeaderIntegers(block.header)
+  for (const signed of block.transactions) checkTransactionIntegers(signed)
   remember(bytes, block)
   return block
 }
@@ -228,7 +234,7 @@ export function tryDecode<T>(decoder: (bytes: Uint8Array) => T, bytes: Uint8Arra
   }
 }
 
-/** An encoded block of its encoded header and body, as the store keeps them. */
+/** Joins an encoded header and body, which the store keeps apart, into an encoded block. */
 export function joinBlock(header: Uint8Array, body: Uint8Array): Uint8Array {
   const block = new Uint8Array(2 * OFFSET_BYTES + header.length + body.length)
   const offsets = new DataView(block.buffer)
@@ -239,13 +245,13 @@ export function joinBlock(header: Uint8Array, body: Uint8Array): Uint8Array {
   return block
 }
 
-/** The header of an encoded block; the body is not decoded. Throws DecodeError. */
+/** Decodes only the header of an encoded block. @throws DecodeError */
 export function headerOfBlock(bytes: Uint8Array): SignedHeader {
   if (bytes.length < 2 * OFFSET_BYTES) throw new DecodeError('malformed', 'block: too short')
   return decodeHeader(bytes.subarray(2 * OFFSET_BYTES, bodyOffset(bytes)))
 }
 
-/** The second offset of an encoded block. */
+/** Reads where the body begins, which is the second offset of an encoded block. */
 const bodyOffset = (bytes: Uint8Array): number =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(OFFSET_BYTES, true)
 const OFFSET_BYTES = 4

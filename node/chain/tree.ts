@@ -1,5 +1,7 @@
 // The block records the chain holds, as a tree, with the main chain indexed by height.
+
 import type { Genesis } from '../../api/configs/node-config.ts'
+import { required } from '../../foundation/required.ts'
 import { toHex } from './hex.ts'
 import { blockHash } from './roots.ts'
 import type { BlockRecord, Checkpoint, Hash, Header, SignedHeader } from './types.ts'
@@ -7,7 +9,7 @@ import type { BlockRecord, Checkpoint, Hash, Header, SignedHeader } from './type
 interface Entry {
   readonly record: BlockRecord
   readonly children: Hash[]
-  /** Blocks that merge it: they name it as a parent, but not as the selected one. */
+  /** The number of blocks that merge this one. They name it as a parent, but not as the selected one. */
   mergers: number
 }
 
@@ -23,8 +25,9 @@ export type ForkChoice = (a: BlockRecord, b: BlockRecord) => boolean
 const better: ForkChoice = (a, b) => (a.work === b.work ? a.hash < b.hash : a.work > b.work)
 
 /**
- * In a DAG producers finish blocks beside the head. The earlier block stays the head, else every second of them would cause
- * a reorg. No producer gains by an early timestamp: the lottery's rules check its wait.
+ * In a DAG, producers also finish blocks beside the head. On equal work the earlier block stays the head, because
+ * otherwise every second such block would cause a reorg. No producer gains by an early timestamp, because the lottery's
+ * rules check its wait.
  */
 const betterInDag: ForkChoice = (a, b) =>
   a.work === b.work && a.timestamp !== b.timestamp ? a.timestamp < b.timestamp : better(a, b)
@@ -32,10 +35,13 @@ const betterInDag: ForkChoice = (a, b) =>
 export const forkChoiceOf = ({ consensus }: Pick<Genesis, 'consensus'>): ForkChoice =>
   consensus === 'dag' ? betterInDag : better
 
-/** Parents beside the selected one. */
+/** Returns the parent that a block builds on. The genesis block has none, and a peer's header must be checked first. */
+export const selectedParent = ({ parents }: Header): Uint8Array => required(parents[0], 'the selected parent')
+
+/** Returns the parents other than the selected one. */
 export const mergedParents = ({ parents }: Header): Hash[] => parents.slice(1).map(toHex)
 
-/** The record of a header with a given cumulative work and what it merges, in the order of execution. */
+/** Makes the record of a header from its cumulative work and its merge set, which is in the order of execution. */
 export function recordOf(header: SignedHeader, work: bigint, merged: readonly Hash[] = []): BlockRecord {
   const { parents, height, timestamp, producer, difficulty } = header.message
   // Genesis has no parent; its record names zero.
@@ -53,7 +59,9 @@ export function recordOf(header: SignedHeader, work: bigint, merged: readonly Ha
   }
 }
 
-/** Parents are lower than their children, so this is a topological order too, and one that all nodes have. */
+/**
+ * Orders blocks by height and hash. Parents are lower than their children, so all nodes get the same topological order.
+ */
 export const byHeight = (a: BlockRecord, b: BlockRecord): number => a.height - b.height || (a.hash < b.hash ? -1 : 1)
 
 export class BlockTree {
@@ -73,6 +81,11 @@ export class BlockTree {
     return this.#entries.get(hash)?.record
   }
 
+  /** Returns a block that the caller knows to be in the tree. */
+  getKnown(hash: Hash): BlockRecord {
+    return required(this.get(hash), 'block', hash)
+  }
+
   children(hash: Hash): readonly Hash[] {
     return this.#entries.get(hash)?.children ?? []
   }
@@ -81,7 +94,7 @@ export class BlockTree {
     return this.#entries.values()
   }
 
-  /** Blocks at a height or above that nothing builds on and nothing merges. */
+  /** Returns the blocks at or above a height that no block builds on or merges. */
   tipsFrom(height: number): BlockRecord[] {
     const tips: BlockRecord[] = []
     for (const { record, children, mergers } of this.#entries.values()) {
@@ -90,10 +103,13 @@ export class BlockTree {
     return tips
   }
 
-  /** The selected parent has to be there. What was merged below finality is not: a snapshot has the main chain alone. */
+  /**
+   * Adds a block whose selected parent is in the tree. Merged blocks may be absent, because a snapshot has only the
+   * main chain.
+   */
   add(record: BlockRecord): void {
     this.#entries.set(record.hash, { record, children: [], mergers: 0 })
-    this.#entries.get(record.parent)!.children.push(record.hash)
+    required(this.#entries.get(record.parent), 'parent block', record.parent).children.push(record.hash)
     this.#countMergers(record, 1)
   }
 
@@ -104,7 +120,7 @@ export class BlockTree {
     this.#countMergers(entry.record, -1)
     const siblings = this.#entries.get(entry.record.parent)?.children
     const index = siblings?.indexOf(hash) ?? -1
-    if (index >= 0) siblings!.splice(index, 1)
+    if (siblings && index >= 0) siblings.splice(index, 1)
     if (this.#main.get(entry.record.height) === hash) this.#main.delete(entry.record.height)
   }
 
@@ -124,7 +140,7 @@ export class BlockTree {
     return this.#main.get(record.height) === record.hash
   }
 
-  /** The block's ancestor (or itself) at a height; undefined above it or below what is kept. */
+  /** Returns the block or its ancestor at a height. Returns undefined above the block, or below what is kept. */
   ancestorAt(record: BlockRecord, height: number): BlockRecord | undefined {
     let current: BlockRecord | undefined = record
     while (current && current.height > height) {
@@ -138,7 +154,7 @@ export class BlockTree {
     return this.ancestorAt(of, ancestor.height)?.hash === ancestor.hash
   }
 
-  /** The highest block both descend from; undefined when it was pruned. */
+  /** Returns the highest block that both descend from, or undefined if it was pruned. */
   commonAncestor(a: BlockRecord, b: BlockRecord): BlockRecord | undefined {
     const height = Math.min(a.height, b.height)
     let left = this.ancestorAt(a, height)
@@ -156,23 +172,19 @@ export class BlockTree {
     let ancestor = head
     while (!this.isMain(ancestor)) {
       applied.push(ancestor.hash)
-      ancestor = this.get(ancestor.parent)!
+      ancestor = this.getKnown(ancestor.parent)
     }
     applied.reverse()
     const reverted: Hash[] = []
-    for (
-      let given: BlockRecord | undefined = from;
-      given && given.hash !== ancestor.hash;
-      given = this.get(given.parent)
-    ) {
-      reverted.push(given.hash)
-      this.#main.delete(given.height)
+    for (let old: BlockRecord | undefined = from; old && old.hash !== ancestor.hash; old = this.get(old.parent)) {
+      reverted.push(old.hash)
+      this.#main.delete(old.height)
     }
     for (const [index, hash] of applied.entries()) this.#main.set(ancestor.height + 1 + index, hash)
     return { reverted, applied, ancestor }
   }
 
-  /** The block and all that descend from it. */
+  /** Returns the block and all its descendants. */
   subtree(root: Hash): Set<Hash> {
     const found = new Set<Hash>()
     const stack = [root]

@@ -41,7 +41,7 @@ export interface SignedHeader {
 /** A valid header as the parent of the next ones; its block need not be in the chain yet. */
 export interface HeaderTail {
   readonly header: SignedHeader
-  /** Cumulative, this header included. */
+  /** The cumulative work, which includes this header. */
   readonly work: bigint
 }
 export interface Block {
@@ -71,7 +71,7 @@ export interface Certificate {
 /** What the chain keeps of every block it holds. */
 export interface BlockRecord {
   readonly hash: Hash
-  /** Selected parent. */
+  /** The hash of the selected parent. */
   readonly parent: Hash
   readonly height: number
   readonly timestamp: Millis
@@ -118,7 +118,7 @@ export type HeaderVerdict =
   | { readonly kind: 'ok'; readonly hash: Hash; readonly jobs: readonly SignatureJob[] }
   | { readonly kind: 'known'; readonly hash: Hash }
   | { readonly kind: 'unknown-parent'; readonly hash: Hash; readonly parent: Hash }
-  /** Timestamp beyond now + maxClockDrift: try again at `at`. */
+  /** The timestamp is too far ahead of our clock. Try again at `at`. */
   | { readonly kind: 'early'; readonly hash: Hash; readonly at: Millis }
   | { readonly kind: 'invalid'; readonly code: InvalidCode; readonly message: string }
 

@@ -1,4 +1,5 @@
-// The wallet of the built-in chain: transfers between funded accounts. A cursor is a nonce, and a key is a balance.
+// The wallet through which the workload uses the built-in chain. It sends transfers between funded accounts. In the
+// wallet's terms, an account's cursor is its nonce, and a key that can be read is a balance.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/workload/batches.ts'
@@ -11,19 +12,22 @@ import type {
   WalletQuery,
   WalletTerms,
 } from '../../api/workload/wallet.ts'
+import { required } from '../../foundation/required.ts'
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { toHex } from './hex.ts'
 import { transactionId, transactionRoot } from './roots.ts'
 import type { SignedTransaction } from './types.ts'
 
-/** So many transfers of all accounts may wait for a block. With the usual payload, no mempool drops any of them. */
+/**
+ * The most transfers of all accounts that may wait for a block. With the usual payload, no mempool drops any of them.
+ */
 const MAX_BACKLOG = 20_000
 const MAX_AMOUNT = 97
 /** Different fees give the pool an order to keep. */
 const MAX_FEE = 10
-/** A light node sends a request to a peer for each item. */
+/** A light node sends a request to a peer for each item, so its batches are small. */
 const LIGHT_BATCH = 8
-/** The journal names an account by so many digits of its address. */
+/** The journal names an account by this many digits of its address. */
 const NAME_DIGITS = 16
 
 /** The node behind a wallet. Each list of results has the order of its items. */
@@ -76,7 +80,7 @@ export class BuiltInWallet implements Wallet {
   }
 
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
-    const found = await this.#node.accounts(accounts.map(index => this.#addresses[index]!))
+    const found = await this.#node.accounts(accounts.map(index => required(this.#addresses[index], 'account', index)))
     return found.map(account => {
       if (account && 'reason' in account) throw new Error(account.reason)
       // A pool accepts each transfer that the account could pay for alone, also if the earlier ones leave nothing.
@@ -89,7 +93,8 @@ export class BuiltInWallet implements Wallet {
     const payload = new TextEncoder().encode(''.padEnd(payloadBytes, `${run} `))
     const affordable = budget === undefined ? orders : orders.slice(0, Math.max(0, Number(budget) / MAX_FEE))
     const transactions = affordable.map(({ serial, account = 0, cursor }) => {
-      const nonce = cursor === undefined ? nonces.get(account)! + 1 : Number(cursor)
+      const nonce =
+        cursor === undefined ? required(nonces.get(account), 'the nonce of account', account) + 1 : Number(cursor)
       nonces.set(account, nonce)
       return this.#sign(account, nonce, serial, payload)
     })
@@ -102,20 +107,22 @@ export class BuiltInWallet implements Wallet {
         next: String(signed.message.nonce + 1),
         cost: String(signed.message.fee),
         ...this.#effectsOf(describeTransfer(signed, this.#domain)),
-        ...(answers instanceof Error ? unknownAfter(answers) : sendOutcome(answers[index]!)),
+        ...(answers instanceof Error ? unknownAfter(answers) : sendOutcome(resultAt(answers, index))),
       }
     })
   }
 
   async query(queries: readonly WalletQuery[]): Promise<QueryResult[]> {
     const ids = queries.flatMap(query => (query.kind === 'lookup' ? query.id : []))
-    const addresses = queries.flatMap(query => (query.kind === 'read' ? this.#addressOfKey.get(query.key)! : []))
-    const answers = await Promise.all([this.#node.transactions(ids), this.#node.accounts(addresses)])
-    const transactions = answers[0].values()
-    const accounts = answers[1].values()
+    const addresses = queries.flatMap(query =>
+      query.kind === 'read' ? required(this.#addressOfKey.get(query.key), 'key', query.key) : [],
+    )
+    const [transactions, accounts] = await Promise.all([this.#node.transactions(ids), this.#node.accounts(addresses)])
+    let lookups = 0
+    let reads = 0
     return queries.map(query => {
-      if (query.kind === 'lookup') return lookupResult(query.id, transactions.next().value!)
-      if (query.kind === 'read') return readResult(query.key, accounts.next().value!)
+      if (query.kind === 'lookup') return lookupResult(query.id, resultAt(transactions, lookups++))
+      if (query.kind === 'read') return readResult(query.key, resultAt(accounts, reads++))
       return { ...query, outcome: 'unknown', reason: 'this chain has no events' }
     })
   }
@@ -139,10 +146,11 @@ export class BuiltInWallet implements Wallet {
 
   #sign(account: number, nonce: number, serial: number, payload: Uint8Array): SignedTransaction {
     const { length } = this.#signers
-    const sender = this.#signers[account]!
+    const sender = required(this.#signers[account], 'account', account)
+    const receiver = (account + 1 + (serial % Math.max(1, length - 1))) % length
     const message = {
       sender: sender.publicKey,
-      recipient: this.#signers[(account + 1 + (serial % Math.max(1, length - 1))) % length]!.publicKey,
+      recipient: required(this.#signers[receiver], 'account', receiver).publicKey,
       amount: 1 + (serial % MAX_AMOUNT),
       fee: 1 + (serial % MAX_FEE),
       nonce,
@@ -150,6 +158,13 @@ export class BuiltInWallet implements Wallet {
     }
     return { message, signature: sender.sign(transactionRoot(message, this.#domain)) }
   }
+}
+
+/** Returns the node's result for one item of a batch. Null is a valid result, so `required` cannot check this. */
+function resultAt<Result>(results: readonly Result[], index: number): Result {
+  const result = results[index]
+  if (result === undefined) throw new Error(`the node gave no result for item ${index} of a batch`)
+  return result
 }
 
 function sendOutcome(answer: BatchResult<'submissions'>): Pick<SentTransaction, 'outcome' | 'reason' | 'isPoolFull'> {

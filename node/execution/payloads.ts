@@ -10,6 +10,7 @@ import {
   type Hash,
   type Millis,
   type SignedTransaction,
+  selectedParent,
   toHex,
 } from '../chain/index.ts'
 import type { Invalid } from '../chain/types.ts'
@@ -29,7 +30,7 @@ export class Payloads {
     this.#store = store
   }
 
-  /** The body of a block on the head; undefined when the client refuses the head or builds no payload. */
+  /** Builds the body of a block on the head. Returns undefined if the client refuses the head or builds no payload. */
   build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
     return acrossRestarts(() => this.#build(key, timestamp))
   }
@@ -46,11 +47,14 @@ export class Payloads {
     return payload && carriersOf(payload, key, chain.account(key.publicKey).nonce, chain.domain)
   }
 
-  /** Has the client execute the payload of a block before the chain takes it. Undefined unless the client refuses it. */
+  /**
+   * Lets the client execute a block's payload before the chain takes the block. Returns undefined unless the client
+   * refuses it.
+   */
   async check({ header, transactions }: Block): Promise<Invalid | undefined> {
     // `Chain.insert` reports a block that has no place in the chain.
     if (this.#chain.checkHeader(header, header.message.timestamp).kind !== 'ok') return undefined
-    const parent = toHex(header.message.parents[0]!)
+    const parent = toHex(selectedParent(header.message))
     const message = await acrossRestarts(
       async () =>
         (await this.#replayTo(parent)) ??
@@ -60,7 +64,7 @@ export class Payloads {
     return { kind: 'invalid', code: message === BELOW_FINALIZED ? 'below-finalized' : 'bad-payload', message }
   }
 
-  /** Passes on the head and the checkpoints. False when the client refuses a block of the main chain. */
+  /** Tells the client the head and the checkpoints. Returns false if the client refuses a block of the main chain. */
   follow(): Promise<boolean> {
     return acrossRestarts(() => this.#follow())
   }
@@ -81,7 +85,7 @@ export class Payloads {
     return payloadsIn(carriers).flatMap(payload => this.#client.transactionIds(payload))
   }
 
-  /** The client's transactions that a reorg took out of the main chain. */
+  /** Returns the ids of the client's transactions that a reorg took out of the main chain. */
   returned(reverted: readonly SignedTransaction[], applied: readonly SignedTransaction[]): Hash[] {
     if (reverted.length === 0) return []
     const kept = new Set(this.transactionIds(applied))
@@ -94,7 +98,7 @@ export class Payloads {
     let known = newest
     while (known !== this.#chain.genesisHash && !(await this.#client.has(await this.payloadOf(known)))) {
       missing.push(known)
-      known = toHex(decodeHeader(await this.#stored('header', known)).message.parents[0]!)
+      known = toHex(selectedParent(decodeHeader(await this.#stored('header', known)).message))
     }
     for (const hash of missing.reverse()) {
       const refusal = await this.#client.execute(await this.payloadOf(hash), await this.#payloadOrGenesis(known))

@@ -17,7 +17,7 @@ export interface PayloadRequest {
 
 export type PayloadChoice = Readonly<Record<'head' | 'justified' | 'finalized', PayloadOrGenesis>>
 
-/** The client has another process since the last call, which may lack blocks that it had. */
+/** The client's process was restarted since the last call, so it may have lost blocks. */
 export class ClientRestarted extends Error {}
 
 /** What `execute` returns for a payload that may be valid, but is not on the final chain that the client has downloaded. */
@@ -25,9 +25,9 @@ export const BELOW_FINALIZED = 'the execution client has another final block at 
 
 /** The node makes one call at a time. Calls wait while the client does not answer, or downloads its state. They reject with ClientRestarted, or when the process stops. */
 export interface ExecutionPort {
-  /** A payload with transactions from the client's pool; undefined when the client cannot build one. */
+  /** Builds a payload with transactions from the client's pool. Returns undefined if the client cannot build one. */
   build(request: PayloadRequest): Promise<Payload | undefined>
-  /** False for a payload that the client has not executed, or has lost in a crash. */
+  /** Tells whether the client has executed the payload, and has not lost it in a crash. */
   has(payload: Payload): Promise<boolean>
   /** Executes a payload on a parent that the client has, which may become its head until the next `choose`. Returns why it is invalid, or undefined. */
   execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined>

@@ -5,9 +5,11 @@ import type { PeerId, ValidationResult } from '../port/stack.ts'
 /** Derived from the content, so that a peer cannot pass one message off as another. */
 export type MessageId = string
 
-/** Ids remembered: minutes of a busy network. The chain and the pool recognise what returns later. */
+/**
+ * The remembered ids cover minutes of a busy network. The chain and the pool recognize a message that returns later.
+ */
 const MAX_SEEN = 32_768
-/** Messages whose verdict is awaited. */
+/** The most messages that are being validated at one time. */
 const MAX_JUDGED_AT_ONCE = 16_384
 
 export interface FloodBounds {
@@ -26,14 +28,16 @@ export class Flood {
     this.#bounds = bounds
   }
 
-  /** True when the message came before. It will not be sent to the peer. */
+  /** Tells whether the message came before, and notes that this peer has it and need not be sent it. */
   repeats(id: MessageId, from: PeerId): boolean {
     const holders = this.#judged.get(id)
     holders?.add(from)
     return holders !== undefined || this.#seen.has(id)
   }
 
-  /** Call it before a new message is validated. False when too many are: another copy will count as new. */
+  /**
+   * Begins the validation of a new message. Returns false if too many are in progress. A later copy then counts as new.
+   */
   begin(id: MessageId, from: PeerId): boolean {
     if (this.#judged.size >= this.#bounds.judged) return false
     this.#judged.set(id, new Set([from]))
@@ -49,7 +53,7 @@ export class Flood {
     return forward ? holders : null
   }
 
-  /** A message of our own. Returns as `judged` does: null when it was published already. */
+  /** Notes a message of our own. Returns the peers that already have it, or null if it was published before. */
   publish(id: MessageId): ReadonlySet<PeerId> | null {
     if (this.#seen.get(id) === true) return null
     const holders = this.#judged.get(id) ?? new Set()
@@ -58,7 +62,7 @@ export class Flood {
     return holders
   }
 
-  /** No peer was there to take the published message: it may be published again. */
+  /** Notes that no peer took a published message, so that it may be published again. */
   unsent(id: MessageId): void {
     this.#seen.set(id, false)
   }

@@ -6,6 +6,7 @@
 import { wholeOf } from '../../api/values/shares.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import type { Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 
@@ -13,7 +14,7 @@ import type { PeerId } from '../port/stack.ts'
 export type ItemId = string
 
 export interface InfectionOptions {
-  /** Peers to infect with each item; as many are asked at once. */
+  /** The number of peers to infect with each item. As many peers are asked at one time. */
   readonly infectionTarget: number
   /** The item counts as spread when this share of the asked peers had it already; at most 0.99. */
   readonly saturation: number
@@ -28,14 +29,14 @@ export interface InfectionOptions {
 }
 
 /**
- * Items on their way in or out. Beyond it offers of peers are declined, and the oldest item makes room for one of our
- * own.
+ * The most items on their way in or out. Beyond it, the offers of peers are declined, and an item of our own replaces
+ * the oldest item.
  */
 export const MAX_ACTIVE_ITEMS = 8_192
-/** Items awaited from one peer, so that none can fill the table with items that do not exist. */
+/** The most items that are awaited from one peer, so that no peer can fill the table with items that do not exist. */
 export const MAX_FETCHES_PER_PEER = 1_024
 const MAX_FINISHED_ITEMS = 65_536
-/** Holders remembered of one item; more than the connections a node may have. */
+/** The most holders that are remembered of one item. It exceeds the connections that a node may have. */
 const MAX_HOLDERS = 2_048
 
 export type InfectionEvent =
@@ -99,7 +100,7 @@ interface Entry {
   attempts: number
 }
 
-/** Peers asked about one item at most: 15 for a target of 3 and a saturation of 80 %. */
+/** Returns the most peers that are asked about one item: 15 for a target of 3 and a saturation of 80 %. */
 export const attemptLimit = ({ infectionTarget, saturation }: InfectionOptions): number =>
   wholeOf(infectionTarget, 1 - saturation)
 
@@ -110,9 +111,9 @@ export class InfectionTable {
   readonly #peers = new Set<PeerId>()
   /** The items, in order of arrival. */
   readonly #active = new Map<ItemId, Entry>()
-  /** When each is forgotten, soonest first. */
+  /** The time at which each finished item is forgotten, soonest first. */
   readonly #finished = new Map<ItemId, Millis>()
-  /** Items awaited from each peer. */
+  /** The number of items that are awaited from each peer. */
   readonly #fetches = new Map<PeerId, number>()
   #now: Millis = 0
   #effects: InfectionEffect[] = []
@@ -166,7 +167,7 @@ export class InfectionTable {
     return entry?.phase === 'fetching' && entry.holders.has(from)
   }
 
-  /** The other peers that have offered an item which is being validated. */
+  /** Returns the other peers that have offered an item which is being validated. */
   holders(item: ItemId): readonly PeerId[] {
     return this.#active.get(item)?.alternates ?? []
   }
@@ -219,7 +220,8 @@ export class InfectionTable {
     let entry = this.#active.get(item)
     if (entry?.phase === 'spreading') return
     if (entry === undefined) {
-      if (this.#active.size >= MAX_ACTIVE_ITEMS) this.#finish(this.#active.keys().next().value!, 'crowded-out')
+      if (this.#active.size >= MAX_ACTIVE_ITEMS)
+        this.#finish(required(this.#active.keys().next().value, 'the oldest item'), 'crowded-out')
       entry = createEntry('spreading', 0)
       this.#active.set(item, entry)
     }
@@ -257,7 +259,7 @@ export class InfectionTable {
         for (const [peer] of late) entry.waiting.delete(peer)
         if (late.length > 0) this.#spread(item, entry)
       } else if (entry.until <= this.#now) {
-        if (entry.phase === 'fetching') this.#unserved(item, entry.source!)
+        if (entry.phase === 'fetching') this.#unserved(item, required(entry.source, 'the source of', item))
         else this.#forget(item, entry)
       }
     }
@@ -278,7 +280,8 @@ export class InfectionTable {
       }
     }
     if (entry.waiting.size > 0 || entry.awaitsSweep) return
-    this.#finish(item, entry.infected >= infectionTarget ? 'infected' : left <= 0 ? 'saturated' : 'no-peers-left')
+    if (entry.infected >= infectionTarget) this.#finish(item, 'infected')
+    else this.#finish(item, left <= 0 ? 'saturated' : 'no-peers-left')
   }
 
   #fetchFromNext(item: ItemId, entry: Entry): void {
@@ -304,7 +307,7 @@ export class InfectionTable {
     this.#effects.push({ kind: 'finished', item, reason })
   }
 
-  /** An item that no peer could send may be offered again: it is not remembered as finished. */
+  /** Drops an item that no peer could send. It is not remembered as finished, so it may be offered again. */
   #forget(item: ItemId, entry: Entry): void {
     this.#release(entry)
     this.#active.delete(item)
@@ -322,7 +325,7 @@ export class InfectionTable {
 
   #release(entry: Entry): void {
     if (entry.source === null) return
-    const left = this.#fetches.get(entry.source)! - 1
+    const left = required(this.#fetches.get(entry.source), 'the fetches from', entry.source) - 1
     if (left > 0) this.#fetches.set(entry.source, left)
     else this.#fetches.delete(entry.source)
     entry.source = null

@@ -3,11 +3,11 @@ import sodium from 'sodium-native'
 import type { SignedTransaction } from '../chain/index.ts'
 
 export const HASH_KEY_BYTES = 16
-/** A number holds no more whole bytes exactly. */
+/** A JavaScript number cannot hold more whole bytes exactly. */
 export const MAX_KEYED_HASH_BYTES = 6
 
 const digest = Buffer.alloc(8)
-/** A copy is cheaper, as in chain/hex.ts. */
+/** Copying into this buffer is cheaper than passing a small array to native code (see chain/hex.ts). */
 const input = Buffer.alloc(64)
 
 /**

@@ -1,15 +1,16 @@
-// Items that peers offer by id. Each is fetched once, from one peer at a time, and from the next one when that fails.
-// Source: CasperLabs' specification, "Deploy Gossiping", which gossips deploys as it does blocks. They need no order, so
-// this is enough.
+// Tracks the items that peers offer by id. Each item is fetched once, from one peer at a time, and from the next peer
+// when that fails. An item is settled once this node has it.
+// Source: CasperLabs' specification, "Deploy Gossiping", which gossips deploys (transactions) as it does blocks.
+// Transactions need no order, so this simpler scheme is enough.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId } from '../port/stack.ts'
 
-/** Settled items remembered: minutes of a busy network. */
+/** The remembered settled items cover minutes of a busy network. */
 export const MAX_SETTLED = 65_536
-/** Items in progress. Further offers are answered as known; those items arrive in another way. */
+/** The most items in progress. Further offers are answered as known, and those items arrive in another way. */
 export const MAX_COMING = 32_768
-/** Peers remembered to have an item. */
+/** The most peers that are remembered as holders of one item. */
 export const MAX_OFFERING_PEERS = 8
 
 interface PendingItem {
@@ -28,7 +29,9 @@ export class Offers {
     return this.#coming.size
   }
 
-  /** `isNew`: some of the items are not settled yet. `fetch`: those to fetch from this peer, because no other is asked. */
+  /**
+   * Notes an offer. `isNew` says that some items are not settled yet, and `fetch` lists those to fetch from this peer.
+   */
   offered(peer: PeerId, items: readonly string[]): { readonly isNew: boolean; readonly fetch: readonly string[] } {
     let isNew = false
     const fetch: string[] = []
@@ -45,7 +48,7 @@ export class Offers {
     return { isNew, fetch }
   }
 
-  /** When the item was last settled; undefined when it was not, or long ago. */
+  /** Returns when the item was last settled, or undefined if it never was or has been forgotten. */
   settledAt(item: string): number | undefined {
     return this.#settled.get(item)
   }
@@ -65,7 +68,7 @@ export class Offers {
     return next
   }
 
-  /** This node has the items. Returns the peers that are known to have all of them. */
+  /** Notes that this node has the items. Returns the peers that are known to have all of them. */
   settle(items: readonly string[], now: number): PeerId[] {
     const holders = this.release(items)
     for (const item of items) {
@@ -76,7 +79,7 @@ export class Offers {
     return holders
   }
 
-  /** As `settle`, but the items may be offered again. */
+  /** Works like `settle`, but the items may be offered again. */
   release(items: readonly string[]): PeerId[] {
     const counts = new Map<PeerId, number>()
     for (const item of items) {

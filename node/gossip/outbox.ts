@@ -1,6 +1,7 @@
 // The messages that wait to be sent to one peer, urgent ones first. Each kind has its own limit, so a slow peer costs a
 // bounded amount of memory and delays no other peer.
 // Consensus messages and blocks go before transactions.
+import { required } from '../../foundation/required.ts'
 
 /** `consensus`: votes and everything small that keeps a connection going. `answer`: answers to the peer's requests. */
 export const lanes = ['consensus', 'block', 'answer', 'transaction'] as const
@@ -34,7 +35,7 @@ export class Outbox<Item> {
     this.#room = room
   }
 
-  /** False when there is no room: the item is not kept. */
+  /** Queues an item. Returns false, and drops the item, if its lane is full. */
   offer(lane: Lane, item: Item, bytes: number): boolean {
     const queue = this.#queues[lane]
     const room = this.#room[lane]
@@ -44,13 +45,13 @@ export class Outbox<Item> {
     return true
   }
 
-  /** The next to be sent, or undefined. */
+  /** Removes and returns the next item to send, if there is one. */
   take(): Item | undefined {
     const lane = this.#next()
     if (lane === undefined) return undefined
     if (lane === this.#turn) this.#turn = lane === 'answer' ? 'transaction' : 'answer'
     const queue = this.#queues[lane]
-    const { item, bytes } = queue.waiting.shift()!
+    const { item, bytes } = required(queue.waiting.shift(), 'the next item of lane', lane)
     queue.bytes -= bytes
     return item
   }

@@ -1,7 +1,9 @@
 // A Bloom filter of a node's pool, so that a new peer sends only what the node lacks.
 // Encoded as a key and the bits, the lowest of each byte first. Each request has its own key: what one filter hides by chance,
 // the next peer sends.
+
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import type { SignedTransaction } from '../chain/index.ts'
 import { HASH_KEY_BYTES, keyedHash, MAX_KEYED_HASH_BYTES } from './keyed-hash.ts'
 
@@ -14,7 +16,7 @@ const PROBES = 16
 /** The bits come in words as long as an id, so a filter with its key never has the length of a list of ids. */
 const WORD_BYTES = 32
 const MAX_FILTER_BYTES = 8_192
-/** Transactions in one filter. */
+/** The most transactions in one filter. */
 export const MAX_FILTERED = 1_024
 
 export const isPoolFilter = ({ length }: Uint8Array): boolean =>
@@ -26,13 +28,16 @@ export function poolFilterOf(transactions: readonly SignedTransaction[], rng: Rn
   const filter = new Uint8Array(HASH_KEY_BYTES + words * WORD_BYTES)
   filter.set(Array.from({ length: HASH_KEY_BYTES }, () => Math.floor(rng() * 256)))
   for (const bit of transactions.flatMap(transaction => bitsOf(filter, transaction)))
-    filter[bit >> 3]! |= 1 << (bit & 7)
+    filter[bit >> 3] = byteOf(filter, bit) | (1 << (bit & 7))
   return filter
 }
 
 /** True for every transaction that the filter was made of, and rarely for another. */
 export const isInFilter = (filter: Uint8Array, transaction: SignedTransaction): boolean =>
-  bitsOf(filter, transaction).every(bit => (filter[bit >> 3]! & (1 << (bit & 7))) !== 0)
+  bitsOf(filter, transaction).every(bit => (byteOf(filter, bit) & (1 << (bit & 7))) !== 0)
+
+/** Returns the byte that has one of the bits of `bitsOf`, which all lie within the filter. */
+const byteOf = (filter: Uint8Array, bit: number): number => required(filter[bit >> 3], 'filter bit', bit)
 
 /** The generator of Park and Miller ("Random number generators: good ones are hard to find", 1988) makes probes of one hash. */
 const MODULUS = 2 ** 31 - 1

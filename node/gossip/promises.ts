@@ -7,11 +7,11 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId } from '../port/stack.ts'
 
 /**
- * Promises in a row without a sign that the peer keeps them. An honest peer announces at least every tenth item to a
- * neighbour.
+ * A peer counts as a liar after this many promises in a row without a sign that it keeps them. An honest peer announces
+ * at least every tenth item to a neighbour.
  */
 export const MAX_UNKEPT = 64
-/** Items remembered of each peer that it called known. */
+/** The most items that are remembered as called known by one peer. */
 const MAX_DENIED = 256
 const MAX_PEERS = 2_048
 
@@ -30,7 +30,7 @@ export class Promises {
     return this.#answers.size
   }
 
-  /** We announced an item that the peer would have to fetch; `isNew` is its answer. */
+  /** Notes the peer's answer to our announcement of an item. Returns the lie if it has broken too many promises. */
   answered(peer: PeerId, item: string, isNew: boolean): Lie | undefined {
     const answers = this.#answersOf(peer)
     if (isNew) {
@@ -43,7 +43,7 @@ export class Promises {
     return undefined
   }
 
-  /** The peer fetches an item from us. */
+  /** Notes that the peer fetches an item from us. Returns the lie if it had called that item known. */
   fetched(peer: PeerId, item: string): Lie | undefined {
     const answers = this.#answers.get(peer)
     if (answers === undefined) return undefined
@@ -51,7 +51,7 @@ export class Promises {
     return answers.denied.delete(item) ? 'false-denial' : undefined
   }
 
-  /** The peer announced an item to us. */
+  /** Notes that the peer announced an item to us, which shows that it relays. */
   relayed(peer: PeerId): void {
     const answers = this.#answers.get(peer)
     if (answers !== undefined) answers.unkept = 0

@@ -20,12 +20,12 @@ import type { SyncOffence } from '../sync/offences.ts'
 import { decodeAccountProof, decodeInclusion, encodeProofRequest } from '../sync/proofs.ts'
 import { isLight } from '../syncer/contacts.ts'
 
-/** Peers asked for one item before the request fails. */
+/** A request fails after this many peers were asked. */
 const MAX_ASKED_FULL_PEERS = 8
 /** A proof is one small frame; a body may take some of them. */
 const TIMEOUT_MS = 3_000
 
-/** Requests in progress at one time; further clients get the error `busy`. */
+/** The most requests in progress at one time. Further clients get the error `busy`. */
 const MAX_QUESTIONS = 64
 
 /** No peer gave an answer that could be checked. */
@@ -61,7 +61,7 @@ export class FullPeers {
     this.#parts = parts
   }
 
-  /** The account at the head, with the head it was proved against. Throws UnprovenError. */
+  /** Returns the account at the head, with the head that it was proved against. @throws UnprovenError */
   async account(address: Hash): Promise<{ readonly account: Account; readonly head: BlockPosition }> {
     const { chain } = this.#parts
     const found = await this.#ask(`account ${address}`, 'proofs', 'sync-wrong-proof', () => {
@@ -80,8 +80,8 @@ export class FullPeers {
   }
 
   /**
-   * The block of our main chain with the transaction; undefined when no peer knows of one. Throws UnprovenError when none
-   * answers.
+   * Finds the main-chain block with the transaction. Returns undefined if no peer knows of one.
+   * @throws UnprovenError if no peer answers.
    */
   transaction(id: Hash): Promise<BlockPosition | undefined> {
     const request = encodeProofRequest({ kind: 'transaction', id })
@@ -98,7 +98,9 @@ export class FullPeers {
     }))
   }
 
-  /** The body of a header we hold; undefined when no peer has it. Throws UnprovenError when none answers. */
+  /**
+   * Fetches the body of a known header. Returns undefined if no peer has it. @throws UnprovenError if no peer answers.
+   */
   body(hash: Hash, header: SignedHeader): Promise<Block['transactions'] | undefined> {
     const request = encodeBodiesRequest([hash])
     return this.#ask(`the body of ${hash}`, 'bodies', 'sync-wrong-body', () => ({
@@ -119,7 +121,7 @@ export class FullPeers {
     return header && (await store.mainAt(header.message.height)) === hash ? header : undefined
   }
 
-  /** The first answer that holds; undefined when peers answered and none could prove it. */
+  /** Returns the first answer that is proved, or undefined if peers answered and none could prove it. */
   async #ask<T>(
     what: string,
     method: Method,
@@ -160,7 +162,9 @@ export class FullPeers {
     }
   }
 
-  /** Full peers, those that have our head or more first, then those with older blocks, then the near before the far. */
+  /**
+   * Lists the full peers to ask. They are ordered by whether they have our head, by their oldest block, and by latency.
+   */
   #candidates(): PeerId[] {
     const { chain, stack, statusOf } = this.#parts
     const known = stack.peers().flatMap(({ id, latencyMs }) => {

@@ -21,7 +21,7 @@ export interface HeaderImporterParts {
 
 export class HeaderImporter {
   readonly #parts: HeaderImporterParts
-  /** Headers come in order: none waits for its parent. */
+  /** A light node has no orphans, because headers arrive in order. */
   readonly orphans = 0
   #tail: Promise<unknown> = Promise.resolve()
 

@@ -24,7 +24,7 @@ export class LightLedger implements ChainService {
   readonly importer: HeaderImporter
   readonly readers: Omit<ServeReaders, 'status'>
   readonly capabilities = [LIGHT]
-  /** Always empty: transactions are forwarded, not kept. */
+  /** The pool is always empty, because a light node only forwards transactions. */
   readonly pool = { count: 0, bytes: 0, get: () => undefined, all: () => [] }
   readonly hasWork = false
   readonly isSoleValidator = false
@@ -65,7 +65,7 @@ export class LightLedger implements ChainService {
     })
   }
 
-  /** What the node shows as final: unlike `chain.finalized`, it survives a kill and a power loss. */
+  /** The checkpoint that the node shows as final. Unlike `chain.finalized`, it survives a kill and a power loss. */
   get finalized(): Checkpoint {
     return this.#votes.finalized
   }
@@ -93,7 +93,7 @@ export class LightLedger implements ChainService {
     return this.#votes.addCertificate(bytes)
   }
 
-  /** The finalized header with some below it, so that the next start does not read the whole chain. */
+  /** Stores the finalized header with some below it, so that the next start does not read the whole chain. */
   async runMaintenance(): Promise<void> {
     const { chain, store } = this
     if (chain.finalized.height <= this.#snapshotHeight) return

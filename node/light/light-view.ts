@@ -25,7 +25,7 @@ export class LightView extends BaseView implements NodeReader {
   readonly #parts: LightViewParts
   readonly #peers: FullPeers
   readonly #forwarder: TransactionForwarder
-  /** Always empty: it only checks what a pool would refuse. */
+  /** This pool stays empty. It only tells what a full node's pool would refuse. */
   readonly #rules: Pool
 
   constructor(parts: LightViewParts) {
@@ -96,7 +96,7 @@ export class LightView extends BaseView implements NodeReader {
   }
 }
 
-/** The client gets the error `busy` when no peer could prove the answer. */
+/** Turns an UnprovenError into the HTTP error `busy`. */
 async function orBusy<T>(answer: Promise<T>): Promise<T> {
   try {
     return await answer

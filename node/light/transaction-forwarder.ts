@@ -5,7 +5,7 @@ import type { Submission } from '../../runtime/http/view.ts'
 import { encodeBody, type Hash, type SignedTransaction } from '../chain/index.ts'
 import type { Stack } from '../port/stack.ts'
 
-/** Ids remembered; a client that repeats itself does so soon. */
+/** The most ids that are remembered. A client that submits a transaction again does so soon. */
 const MAX_REMEMBERED = 4_096
 
 export class TransactionForwarder {

@@ -13,7 +13,7 @@ import { topics } from '../port/stack.ts'
 import type { Syncer } from '../syncer/syncer.ts'
 import { readEvidence } from './evidence.ts'
 
-/** Main-chain blocks listed in /status. */
+/** The number of main-chain blocks that /status lists. */
 const RECENT_BLOCKS = 64
 
 export interface BaseViewParts {

@@ -7,7 +7,7 @@ import type { Ledger } from '../ledger.ts'
 /** The fields that come from the header. */
 export type HeaderView = Omit<BlockDetail, 'transactions' | 'transactionCount'>
 
-/** undefined when the block is not stored. */
+/** Reads a header with its view for HTTP. Returns undefined if the block is not stored. */
 export async function readHeader(
   { store, finalized }: Pick<Ledger, 'store' | 'finalized'>,
   hash: Hash,
@@ -32,7 +32,7 @@ export async function readHeader(
   return { header, view }
 }
 
-/** The block without the fields that only its detail has. */
+/** Returns the block without the fields that only its detail has. */
 export function summaryOf<T extends HeaderView>({
   canonical: _,
   stateRoot: _s,

@@ -49,7 +49,11 @@ export class FullView extends BaseView implements NodeReader {
     })
   }
 
-  /** Throws HttpError for a height up to the node's base: "not found" would mean that the chain ends below it. */
+  /**
+   * Finds a block by hash or height.
+   * @throws HttpError `gone` for a height up to the snapshot's, because "not found" would mean that the chain ends
+   * below it.
+   */
   async block(id: string | number): Promise<BlockDetail | undefined> {
     const { base } = this.#parts.ledger.store
     if (typeof id === 'number' && base > 0 && id <= base)
@@ -64,7 +68,7 @@ export class FullView extends BaseView implements NodeReader {
   async account(address: string): Promise<AccountView | undefined> {
     const { chain, pool } = this.#parts.ledger
     const { head } = chain
-    // Until then the chain answers from the state of an earlier head.
+    // Without the head's state, the chain would answer from the state of an earlier head.
     if (!chain.stateAt(head.hash)) throw new HttpError('busy', 'the state of a new head is being computed: try again')
     const bytes = fromHex(address)
     const { balance, nonce } = chain.account(bytes)
@@ -105,9 +109,10 @@ export class FullView extends BaseView implements NodeReader {
     const { ledger } = this.#parts
     const [found, body] = await Promise.all([readHeader(ledger, hash), ledger.store.body(hash)])
     if (found === undefined || body === undefined) return undefined
-    const own = decodeBody(body)
+    const inBody = decodeBody(body)
     const transactions =
-      ledger.payloads?.transactionIds(own) ?? own.map(transaction => transactionId(transaction, ledger.chain.domain))
+      ledger.payloads?.transactionIds(inBody) ??
+      inBody.map(transaction => transactionId(transaction, ledger.chain.domain))
     return { ...found.view, transactionCount: transactions.length, transactions }
   }
 }

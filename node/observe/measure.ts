@@ -3,6 +3,7 @@
 import { trueTimeOf } from '../../api/control/time-jumps.ts'
 import { nodeMetrics } from '../../api/metrics/node.ts'
 import { nearestRank } from '../../foundation/math/statistics.ts'
+import { required } from '../../foundation/required.ts'
 import { steadyNow } from '../../runtime/clock.ts'
 import type { LinkRows } from '../../runtime/links/link-rows.ts'
 import type { ClockOffset } from '../../runtime/observe/clock-offset.ts'
@@ -21,7 +22,7 @@ export interface MeasureParts extends Pick<NodeContext, 'jumps'> {
   readonly links: LinkRows
   readonly partition: PartitionWatch
   readonly clockOffset: ClockOffset
-  /** Milliseconds since the epoch. */
+  /** Returns the milliseconds since the epoch. */
   readonly now: () => number
 }
 
@@ -73,13 +74,14 @@ function measurePeers(metrics: Metrics, { network }: MeasureParts): void {
   const scores = metrics.get('trellis_node_peer_score')
   scores.reset()
   const wanted = nodeMetrics.trellis_node_peer_score.values.quantile
-  for (const [score, of] of [
+  for (const [score, scoreOf] of [
     ['conduct', peering.scoreOf.bind(peering)],
     ['routing', stack.routingScore?.bind(stack)],
   ] as const) {
-    const found = of === undefined ? [] : peers.map(({ id }) => of(id))
+    const found = scoreOf === undefined ? [] : peers.map(({ id }) => scoreOf(id))
     if (found.length === 0) continue
-    for (const quantile of wanted) scores.set({ score, quantile }, nearestRank(found, Number(quantile))!)
+    for (const quantile of wanted)
+      scores.set({ score, quantile }, required(nearestRank(found, Number(quantile)), 'quantile', quantile))
   }
   for (const { protocol, ...bytes } of stack.traffic?.() ?? []) {
     metrics.raise('trellis_node_protocol_bytes_total', { protocol, direction: 'in' }, bytes.in)

@@ -11,13 +11,15 @@ export interface PartitionWatchParts {
   readonly keeper: Pick<PeerKeeper, 'lost'>
   readonly syncing: () => boolean
   readonly silence: BlockSilence
-  /** What block timestamps are compared with. */
+  /** Returns the time that block timestamps are compared with. */
   readonly clock: () => number
   /** A clock that only runs forward. */
   readonly now: () => number
 }
 
-/** `isCutOff` is called several times a second, and the suspicion reads many blocks. */
+/**
+ * A suspicion is reused for this long, because it reads many blocks and `isCutOff` is called several times a second.
+ */
 const SUSPICION_VALID_MS = 2_000
 
 const unsuspected: Suspicion = { suspected: false, probability: 1, lostRatio: 0 }
@@ -36,14 +38,15 @@ export class PartitionWatch {
     this.#since ??= this.#parts.clock()
   }
 
-  /** No blocks are missing from the time that a jump has skipped. */
+  /** Starts the watch anew, because no blocks are missing from the time that a jump has skipped. */
   clockJumped(): void {
     this.#since = undefined
   }
 
   /**
-   * Whether to look for other peers: a partition is suspected, or peers are silent. That also covers a node that has seen no
-   * block since its restart, and a false alarm costs only a dial. At genesis the testnet may not have begun.
+   * Tells whether to look for other peers, because a partition is suspected or peers are silent. Silence also covers a
+   * node that has seen no block since its restart, and a false alarm costs only a dial. At genesis it is false, because
+   * the testnet may not have begun.
    */
   isCutOff(): boolean {
     const { chain, silence, now } = this.#parts
@@ -53,7 +56,7 @@ export class PartitionWatch {
     return this.#last.suspected
   }
 
-  /** Nothing is suspected before the first block since the start, nor while older blocks are being fetched. */
+  /** Computes the suspicion. There is none before the first block since the start, or while the node is syncing. */
   read(): Suspicion {
     const { chain, stack, keeper, syncing, clock, now } = this.#parts
     if (this.#since === undefined || syncing()) return unsuspected

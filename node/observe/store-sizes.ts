@@ -11,7 +11,9 @@ export async function measureStore(metrics: Metrics, store: Store, directory: st
   }
 }
 
-/** Bytes of the files in LevelDB's directory that are no tables: its write-ahead log and manifest. */
+/**
+ * Sums the bytes of the files in LevelDB's directory that are not tables, which are its write-ahead log and manifest.
+ */
 async function bytesBesideTables(directory: string): Promise<number> {
   let total = 0
   for (const name of await readdir(directory)) {

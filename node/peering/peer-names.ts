@@ -2,7 +2,7 @@
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId } from '../port/stack.ts'
 
-/** More than the connections a node may have, so that a name outlives a disconnection for a while. */
+/** The limit exceeds the connections that a node may have, so that a name outlives a disconnection for a while. */
 const MAX_NAMES = 8_192
 
 export class PeerNames {
@@ -17,7 +17,7 @@ export class PeerNames {
     dropOldest(this.#names, MAX_NAMES)
   }
 
-  /** Empty for a peer whose name is unknown. */
+  /** Returns the peer's name, or an empty string if it is unknown. */
   of(peer: PeerId): string {
     return this.#names.get(peer) ?? ''
   }

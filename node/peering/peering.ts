@@ -13,11 +13,11 @@ import {
   type Traversal,
 } from '../port/stack.ts'
 
-/** Interval of the plans when nothing happens. */
+/** The time between two plans when nothing happens. */
 const PLAN_INTERVAL_MS = 250
-/** Wait for the next plan after a loss or an offence, so that several of them make one plan. */
+/** After a loss or an offence the next plan waits this long, so that several of them lead to one plan. */
 const PLAN_SOON_MS = 20
-/** Relays that are asked in turn for one dial. */
+/** The most relays that are asked in turn for one dial. */
 const MAX_RELAYS_ASKED = 3
 
 export interface PeeringParts extends KeeperInit {
@@ -61,7 +61,7 @@ export class Peering {
     return this.keeper.denies(peer, this.#parts.now())
   }
 
-  /** -100..0. */
+  /** Returns the peer's score, from -100 to 0. */
   scoreOf(peer: PeerId): number {
     return this.keeper.scores.score(peer, this.#parts.now())
   }
@@ -93,7 +93,7 @@ export class Peering {
     return this.#punch(traversal, peer.id).then(() => stack.connect(peer, options))
   }
 
-  /** Rejects with RequestFailed when no relay reaches the peer. */
+  /** Asks relays in turn for a hole punch. Rejects with RequestFailed if no relay reaches the peer. */
   async #punch(traversal: Traversal, peer: PeerId): Promise<void> {
     const { stack, now } = this.#parts
     const { relays } = this.keeper

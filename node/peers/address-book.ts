@@ -4,6 +4,7 @@
 import type { Defences } from '../../api/control/attack.ts'
 import type { Rng } from '../../foundation/math/random.ts'
 import { hostOf, isShared } from '../../foundation/net/address-host.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerAddress, PeerId } from '../port/stack.ts'
 import { Buckets, fullestBucket } from './buckets.ts'
 import { MAX_ADDRESS_LENGTH, MAX_ADDRESSES } from './exchange.ts'
@@ -12,16 +13,22 @@ import { MAX_ANCHORS } from './usefulness.ts'
 export const MAX_NEW = 1_024
 export const MAX_TRIED = 1_024
 export const MAX_NEW_PER_HOST = 16
-/** New peers in the book that one peer reported. */
+/** The most new entries in the book that one peer may have reported. */
 export const MAX_NEW_PER_SOURCE = 128
-/** After so many failures a new address makes room for any other. */
+/** After this many failures, a new address is replaced by any other. */
 const MAX_FAILURES = 10
-/** Peers that wait, beyond MAX_TRIED, for the test of the entry that they would replace; as in Bitcoin. */
+/**
+ * The most peers that wait, beyond MAX_TRIED, for the test of the entry that they would replace. Bitcoin has the same
+ * limit.
+ */
 const MAX_TRIED_COLLISIONS = 10
 
 /** A connection that is lost sooner was not wanted by the peer. */
 const EARLY_DISCONNECT_MS = 1_000
-/** Connections also close immediately when both sides dial at the same time, as they do after a partition. */
+/**
+ * This many early disconnects cause no backoff. Connections also close immediately when both sides dial at the same
+ * time, as they do after a partition.
+ */
 export const FREE_EARLY_DISCONNECTS = 3
 /** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. */
 export const BOOTSTRAP_GRACE_MS = 3_000
@@ -38,12 +45,12 @@ export interface BookEntry {
   from: PeerId
   /** The network group of the first peer that reported it; empty when that is unknown. */
   readonly sourceGroup: string
-  /** Milliseconds since the epoch; null when it never happened. */
+  /** Both times are in milliseconds since the epoch, and null if it never happened. */
   lastSuccess: number | null
   lastAttempt: number | null
-  /** Failed dials since the last success. */
+  /** The number of failed dials since the last success. */
   failures: number
-  /** 0..1, drawn again at each failure: spreads the redials of nodes that lost the same peer. */
+  /** A number from 0 to 1 that is drawn at each failure. It spreads the redials of nodes that lost the same peer. */
   jitter: number
   /** When the connection was lost; null while connected, after this node closed it, or after the peer turned this node away. */
   lostAt: number | null
@@ -52,15 +59,19 @@ export interface BookEntry {
   earlyDisconnects?: number
 }
 
-/** The peer answers dials, but has no slot for this node. */
+/** Tells whether the peer answers dials, but has no slot for this node. */
 export const hasTurnedAway = ({ source, failures, earlyDisconnects = 0 }: BookEntry): boolean =>
   failures === 0 && earlyDisconnects > (source === 'bootstrap' ? FREE_BOOTSTRAP_DISCONNECTS : FREE_EARLY_DISCONNECTS)
 
+/** Returns the host of the entry's first address. The book takes no entry without an address. */
+export const hostOfEntry = ({ id, addresses }: BookEntry): string =>
+  hostOf(required(addresses[0], 'the address of', id))
+
 export interface BookOptions {
-  /** Selects the buckets. Peers must not know it. */
+  /** The secret selects the buckets, so peers must not know it. */
   readonly secret?: string
   readonly defences?: Defences | undefined
-  /** Entries of each table. @default MAX_NEW and MAX_TRIED */
+  /** The number of entries in each table. @default MAX_NEW and MAX_TRIED */
   readonly tableSize?: number
 }
 
@@ -99,7 +110,7 @@ export class AddressBook {
     return added
   }
 
-  /** A dial or an inbound connection proved the peer's identity. */
+  /** Notes that a dial or an inbound connection has proved the peer's identity. */
   succeeded(id: PeerId, now: number): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
@@ -113,14 +124,18 @@ export class AddressBook {
     if (entry !== undefined) {
       // A full peer that stops answering may be behind a partition.
       const lostAt = hasTurnedAway(entry) ? now : entry.lostAt
-      // One that cannot be dialled right after it was lost has died, and did not close the connection for lack of a slot.
+      // A peer that cannot be dialled right after it was lost has died. It did not close the connection for lack of a
+      // slot.
       if (entry.lostAt !== null && entry.failures === 0) entry.earlyDisconnects = 0
       Object.assign(entry, { lastAttempt: now, failures: entry.failures + 1, jitter: rng(), lostAt })
     }
     this.#resolveCollision(id, false)
   }
 
-  /** The connection ended. `lost` when this node did not close it: the peer is dialled again, unless it turned this node away. */
+  /**
+   * Notes that a connection has ended. It is `lost` if this node did not close it. A lost peer is dialled again, unless
+   * it turned this node away.
+   */
   ended(id: PeerId, now: number, lost: boolean, latencyMs: number | null): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
@@ -134,7 +149,7 @@ export class AddressBook {
     this.#boundTried(id)
   }
 
-  /** The peers that should be dialled, because the result decides whether they stay in the book. */
+  /** Lists the peers that should be dialled, because the result decides whether they stay in the book. */
   colliding(): PeerId[] {
     return [...this.#triedCollisions.keys()]
   }
@@ -151,7 +166,7 @@ export class AddressBook {
     return this.#entries.size
   }
 
-  /** What is saved for the next start: peers that once worked. */
+  /** Returns what is saved for the next start, which is the peers that once worked. */
   toJSON(): readonly SavedEntry[] {
     return this.entries()
       .filter(entry => entry.lastSuccess !== null)
@@ -166,7 +181,7 @@ export class AddressBook {
       .slice(0, MAX_ANCHORS)
       .map(({ id }) => id)
     for (const item of saved.slice(0, MAX_TRIED)) {
-      if (!isKept(item)) continue
+      if (!isSavedEntry(item)) continue
       this.add([item], item.source, item.from)
       const entry = this.#entries.get(item.id)
       if (entry !== undefined) Object.assign(entry, { lastSuccess: item.lastSuccess, latencyMs: item.latencyMs })
@@ -181,7 +196,7 @@ export class AddressBook {
     }
   }
 
-  /** False when the entry is refused. */
+  /** Adds an entry, and returns false if it is refused. */
   #insert(entry: BookEntry): boolean {
     const evicted = isConfigured(entry) ? undefined : this.#evictedBy(entry)
     if (evicted === entry) return false
@@ -190,7 +205,7 @@ export class AddressBook {
     return true
   }
 
-  /** The new entry that has to go, which may be the newcomer; undefined when there is room. */
+  /** Returns the new entry that has to go, which may be the newcomer, or undefined if there is room. */
   #evictedBy(newcomer: BookEntry): BookEntry | undefined {
     const buckets = this.#buckets
     const fresh = this.entries().filter(entry => entry.lastSuccess === null && !isConfigured(entry))
@@ -209,7 +224,9 @@ export class AddressBook {
     if (tried.length - this.#triedCollisions.size <= tableSize) return
     const waiting = new Set([newcomer, ...[...this.#triedCollisions].flat()])
     const crowd = buckets ? fullestBucket(tried, entry => buckets.ofTried(entry)) : tried
-    const [oldest] = crowd.filter(({ id }) => !waiting.has(id)).sort((a, b) => a.lastSuccess! - b.lastSuccess!)
+    const lastSuccessOf = ({ id, lastSuccess }: BookEntry) =>
+      required(lastSuccess, 'the last success of tried peer', id)
+    const [oldest] = crowd.filter(({ id }) => !waiting.has(id)).sort((a, b) => lastSuccessOf(a) - lastSuccessOf(b))
     if (oldest === undefined || this.#triedCollisions.size >= MAX_TRIED_COLLISIONS) this.#entries.delete(newcomer)
     else if (defences?.testBeforeEvict === false) this.#entries.delete(oldest.id)
     else this.#triedCollisions.set(oldest.id, newcomer)
@@ -226,16 +243,16 @@ export class AddressBook {
 const neverDialled = { failures: 0, jitter: 0, lastSuccess: null, lastAttempt: null, lostAt: null, latencyMs: null }
 
 const isConfigured = ({ source }: BookEntry): boolean => source === 'bootstrap' || source === 'static'
-/** The first of those with the most failures. */
+/** Returns the first of the entries with the most failures. */
 const mostFailed = (entries: readonly BookEntry[]): BookEntry =>
   entries.reduce((a, b) => (b.failures > a.failures ? b : a))
 
 /** Whether the host of the entry, or the peer that reported it, already has its share of the new entries. */
-function exceedsShare({ addresses, from }: BookEntry, fresh: readonly BookEntry[]): boolean {
-  const host = hostOf(addresses[0]!)
-  const onHost = fresh.filter(entry => hostOf(entry.addresses[0]!) === host).length
+function exceedsShare(newcomer: BookEntry, fresh: readonly BookEntry[]): boolean {
+  const host = hostOfEntry(newcomer)
+  const onHost = fresh.filter(entry => hostOfEntry(entry) === host).length
   if (!isShared(host) && onHost >= MAX_NEW_PER_HOST) return true
-  return fresh.filter(entry => entry.from === from).length >= MAX_NEW_PER_SOURCE
+  return fresh.filter(entry => entry.from === newcomer.from).length >= MAX_NEW_PER_SOURCE
 }
 
 function isAnchor(item: unknown): item is Pick<SavedEntry, 'id'> {
@@ -243,7 +260,7 @@ function isAnchor(item: unknown): item is Pick<SavedEntry, 'id'> {
   return typeof entry?.id === 'string' && entry.isAnchor === true
 }
 
-function isKept(item: unknown): item is BookEntry {
+function isSavedEntry(item: unknown): item is BookEntry {
   const entry = item as Partial<BookEntry> | null
   return (
     typeof entry?.id === 'string' &&

@@ -4,19 +4,20 @@ import { type BookEntry, FREE_EARLY_DISCONNECTS, hasTurnedAway } from './address
 
 const BACKOFF_BASE_MS = 250
 export const BACKOFF_CAP_MS = 60_000
-/** For peers that once worked, while we have too few: a heal must not take longer because the cut was long. */
+/**
+ * The cap for peers that once worked, while the node has too few. A heal must not take longer because the cut was long.
+ */
 export const URGENT_CAP_MS = 500
 
-/** Enough for TCP, Noise, Yamux and the gater over an unknown path. */
+/** This is enough for TCP, Noise, Yamux and the gater over an unknown path. */
 const DIAL_TIMEOUT_MS = 5_000
-/** A lost SYN is repeated only after a second, then two: a fresh dial is sooner through a link that has just healed. */
+/** TCP repeats a lost SYN only after one second, and then two. A fresh dial gets through a healed link sooner. */
 const REDIAL_TIMEOUT_MIN_MS = 1_000
-/** Round trips of a handshake, with room for slow answers. */
+/** The round trips of a handshake, with room for slow answers. */
 const HANDSHAKE_ROUND_TRIPS = 8
 
 /**
- * Milliseconds to wait after the last of `failures` failed dials: exponential, and spread over its upper half by
- * `jitter`.
+ * Returns the wait after `failures` failed dials. It grows exponentially, and `jitter` spreads it over its upper half.
  */
 export function backoffMs(failures: number, jitter: number, urgent: boolean): number {
   const maxMs = urgent ? URGENT_CAP_MS : BACKOFF_CAP_MS
@@ -36,16 +37,20 @@ export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
   return lastAttempt === null || now - lastAttempt >= backoffMs(failures, jitter, urgent)
 }
 
-/** False while the node backs off from a full bootstrap node. The wait doubles with each visit. */
+/**
+ * Tells whether the node may dial the entry, or still backs off from a full bootstrap node. That wait doubles with each
+ * visit.
+ */
 export function mayVisit(entry: BookEntry, now: number): boolean {
-  if (entry.source !== 'bootstrap' || !hasTurnedAway(entry)) return true
-  return now - entry.lastSuccess! >= backoffMs(entry.earlyDisconnects!, 1, false)
+  const { source, lastSuccess, earlyDisconnects = 0 } = entry
+  if (source !== 'bootstrap' || !hasTurnedAway(entry)) return true
+  return lastSuccess === null || now - lastSuccess >= backoffMs(earlyDisconnects, 1, false)
 }
 
-/** Redials that get the whole time-out: every fourth, for a peer or a machine that has become slow. */
+/** Every fourth redial gets the whole timeout, in case the peer or the machine has become slow. */
 const PATIENT_EVERY = 4
 
-/** Whole milliseconds a dial of this peer may take. */
+/** Returns how long a dial of this peer may take, in whole milliseconds. */
 export function dialTimeoutMs(entry: BookEntry): number {
   if (entry.latencyMs === null || entry.failures % PATIENT_EVERY === PATIENT_EVERY - 1) return DIAL_TIMEOUT_MS
   return Math.min(DIAL_TIMEOUT_MS, REDIAL_TIMEOUT_MIN_MS + Math.ceil(HANDSHAKE_ROUND_TRIPS * entry.latencyMs))

@@ -1,7 +1,10 @@
 // Notices that peers have stopped delivering blocks. A node's own blocks prove nothing: an eclipsed miner still makes them.
 import type { Genesis } from '../../api/configs/node-config.ts'
 
-/** The time in which the other validators make so many blocks. By chance, one gap in 3,000 is longer. */
+/**
+ * Silence is too long once the other validators should have made this many blocks. By chance, one gap in 3,000 is
+ * longer.
+ */
 const MISSED_BLOCKS = 8
 /** A busy machine can stall a fast chain for a few seconds. */
 const MIN_SILENCE_MS = 8_000
@@ -26,8 +29,8 @@ export class BlockSilence {
   /** This node made a block with that public key. */
   produced(producer: string): void {
     const { validators } = this.#lottery
-    const own = validators.find(({ publicKey }) => publicKey === producer)?.weight ?? 0
-    this.#othersShare = 1 - own / validators.reduce((sum, { weight }) => sum + weight, 0)
+    const ownWeight = validators.find(({ publicKey }) => publicKey === producer)?.weight ?? 0
+    this.#othersShare = 1 - ownWeight / validators.reduce((sum, { weight }) => sum + weight, 0)
   }
 
   isTooLong(now: number): boolean {

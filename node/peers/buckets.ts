@@ -10,7 +10,7 @@ const BUCKETS = 64
 /** Bitcoin's shares: 64 of 1,024 new buckets, and 8 of 256 tried ones. */
 const NEW_BUCKETS_PER_SOURCE_GROUP = 4
 const TRIED_BUCKETS_PER_GROUP = 2
-/** Twice the entries of a full book. */
+/** The cache holds twice the entries of a full book. */
 const MAX_CACHED = 4_096
 
 export class Buckets {
@@ -21,7 +21,7 @@ export class Buckets {
     this.#secret = secret
   }
 
-  /** `sourceGroup`: the network group of the peer that reported the address. */
+  /** Returns the bucket of a new address. `sourceGroup` is the network group of the peer that reported it. */
   ofNew(peer: PeerAddress, sourceGroup: string): number {
     return this.#bucket(`new ${sourceGroup}`, groupOfPeer(peer), NEW_BUCKETS_PER_SOURCE_GROUP)
   }
@@ -30,7 +30,7 @@ export class Buckets {
     return this.#bucket(`tried ${groupOfPeer(peer)}`, peer.id, TRIED_BUCKETS_PER_GROUP)
   }
 
-  /** The item selects one of the owner's `count` buckets. */
+  /** Returns the bucket that the item selects among the `count` buckets of its owner, which is a network group. */
   #bucket(owner: string, item: string, count: number): number {
     const key = `${owner} ${item}`
     const cached = this.#cache.get(key)
@@ -41,6 +41,6 @@ export class Buckets {
   }
 }
 
-/** The entries of the fullest bucket, in their order. `entries` must not be empty. */
+/** Returns the entries of the fullest bucket, in their order. `entries` must not be empty. */
 export const fullestBucket = <T>(entries: readonly T[], bucketOf: (entry: T) => number): T[] =>
   [...Map.groupBy(entries, bucketOf).values()].reduce((a, b) => (b.length > a.length ? b : a))

@@ -1,16 +1,16 @@
-// In which order known peers are considered for free outbound slots.
+// The order in which known peers are considered for free outbound slots.
 
 import { type Rng, shuffled } from '../../foundation/math/random.ts'
-import { groupOfPeer, hostOf, isHostName } from '../../foundation/net/address-host.ts'
+import { groupOfPeer, isHostName } from '../../foundation/net/address-host.ts'
 import type { PeerId } from '../port/stack.ts'
-import type { BookEntry } from './address-book.ts'
+import { type BookEntry, hostOfEntry } from './address-book.ts'
 
 /**
- * Network groups in random order, so that a group gains nothing by having many identities. Leaves out DNS names, whose
- * group is unknown.
+ * Orders the entries by network group, with the groups in random order, so that a group gains nothing by having many
+ * identities. It leaves out DNS names, whose group is unknown.
  */
 export function byRandomGroup(entries: readonly BookEntry[], rng: Rng): BookEntry[] {
-  const located = entries.filter(({ addresses }) => !isHostName(hostOf(addresses[0]!)))
+  const located = entries.filter(entry => !isHostName(hostOfEntry(entry)))
   return shuffled([...Map.groupBy(located, groupOfPeer).values()], rng).flat()
 }
 
@@ -32,6 +32,9 @@ export function missingRegionsFirst(
   return [...first, ...entries.filter(entry => !first.has(entry))]
 }
 
-/** The order without `outboundSpread`. Bitcoin favoured recent addresses until 0.10.1 (Heilman et al. 2015). */
+/**
+ * Orders the entries when the defence `outboundSpread` is off. Bitcoin favoured recent addresses until 0.10.1 (Heilman
+ * et al. 2015).
+ */
 export const mostRecentFirst = (entries: readonly BookEntry[]): BookEntry[] =>
   entries.toSorted((a, b) => (b.lastSuccess ?? 0) - (a.lastSuccess ?? 0))

@@ -1,6 +1,7 @@
 // Chooses the peer to disconnect when there are too many.
 
 import { networkGroup } from '../../foundation/net/address-host.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerInfo } from '../port/stack.ts'
 import { type BlockDeliveries, byUsefulness } from './usefulness.ts'
 
@@ -12,14 +13,15 @@ const PROTECTED_BY_AGE = 8
 const FULL_PROTECTION_FROM = 40
 
 /**
- * The inbound peer to disconnect, or null when there is none. After Bitcoin's AttemptToEvictConnection: protect those an
- * attacker cannot cheaply imitate (useful, from rare networks, near, long connected), then take the youngest of the largest
- * network groups.
+ * Chooses the inbound peer to disconnect, or null if there is none. It follows Bitcoin's AttemptToEvictConnection.
+ * Peers that an attacker cannot cheaply imitate are protected: useful ones, those from rare networks, near ones and old
+ * ones. Of the rest, it takes the youngest in the largest network groups.
  */
 export function chooseEviction(inbound: readonly PeerInfo[], deliveries: BlockDeliveries): PeerInfo | null {
   if (inbound.length === 0) return null
   const groups = Map.groupBy(inbound, peer => networkGroup(peer.host))
-  const groupSize = (peer: PeerInfo): number => groups.get(networkGroup(peer.host))!.length
+  const groupSize = (peer: PeerInfo): number =>
+    required(groups.get(networkGroup(peer.host)), 'the group of', peer.host).length
   const byAge = inbound.toSorted((a, b) => a.connectedAt - b.connectedAt)
   const useful = byAge.filter(({ id }) => deliveries.has(id))
   const measured = byAge.filter(({ latencyMs }) => latencyMs !== null)
@@ -30,16 +32,18 @@ export function chooseEviction(inbound: readonly PeerInfo[], deliveries: BlockDe
     [byAge, PROTECTED_BY_AGE],
   ]
   const share = Math.min(1, inbound.length / FULL_PROTECTION_FROM)
-  const open = new Set(inbound)
+  const unprotected = new Set(inbound)
   for (const [ranking, count] of rankings)
-    for (const peer of ranking.filter(each => open.has(each)).slice(0, Math.round(count * share))) open.delete(peer)
-  const largest = Math.max(...[...open].map(groupSize))
-  return youngest([...open].filter(peer => groupSize(peer) === largest))
+    for (const peer of ranking.filter(each => unprotected.has(each)).slice(0, Math.round(count * share)))
+      unprotected.delete(peer)
+  const largest = Math.max(...[...unprotected].map(groupSize))
+  return youngest([...unprotected].filter(peer => groupSize(peer) === largest))
 }
 
 /**
- * The outbound peer that adds least to those beside it: of the most crowded networks the most crowded distance, and there
- * the slowest. So what stays is near, and spread over networks and regions.
+ * Chooses the outbound peer that adds least to the others. It takes the most crowded network groups, then the most
+ * crowded distance among them, and there the slowest peer. So the peers that stay are near, and spread over networks
+ * and regions.
  */
 export function leastUseful(outbound: readonly PeerInfo[]): PeerInfo | null {
   const crowd = crowded(
@@ -50,10 +54,10 @@ export function leastUseful(outbound: readonly PeerInfo[]): PeerInfo | null {
 }
 
 const latencyOf = ({ latencyMs }: PeerInfo): number => latencyMs ?? Number.POSITIVE_INFINITY
-/** Where regions are not known, round trips within a factor of two stand for one. */
+/** Regions are not known here, so round trips within a factor of two count as one region. */
 const distance = (peer: PeerInfo): number => Math.floor(Math.log2(Math.max(1, latencyOf(peer))))
 
-/** The peers of the largest groups. */
+/** Returns the peers of the largest groups. */
 function crowded(peers: readonly PeerInfo[], groupOf: (peer: PeerInfo) => unknown): PeerInfo[] {
   const groups = [...Map.groupBy(peers, groupOf).values()]
   const largest = Math.max(...groups.map(group => group.length))

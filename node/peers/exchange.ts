@@ -13,9 +13,12 @@ export interface PeerRecord {
   readonly bytes: Uint8Array
 }
 
-/** Records in one answer. Bitcoin sends at most 23 % of what it knows, so that one request does not reveal the network. */
+/**
+ * The most records in one answer. Bitcoin sends at most 23 % of what it knows, so that one request does not reveal the
+ * network.
+ */
 export const MAX_EXCHANGED = 32
-/** Answers per peer: a joining node asks every few seconds. */
+/** The rate of answers to one peer. A joining node asks every few seconds. */
 export const EXCHANGE_RATE = { perSecond: 1, burst: 4 }
 const MAX_ASKERS = 2_048
 export const MAX_ADDRESSES = 8
@@ -24,7 +27,10 @@ export const MAX_ADDRESS_LENGTH = 256
 /** How long one host gets the same sample. Bitcoin caches its answers for a day; testnets change faster. */
 const STABLE_ANSWER_MS = 600_000
 
-/** The records that may be shown to the asker. Neither more requests nor more identities on its host reveal others. */
+/**
+ * Returns the records that may be shown to the asker. Neither more requests nor more identities on its host reveal
+ * others.
+ */
 export function stableSample(
   records: readonly PeerRecord[],
   asker: Pick<PeerInfo, 'id' | 'host'>,
@@ -44,7 +50,7 @@ export function stableSample(
 export class ExchangeServer {
   readonly #limiter = new RateLimiter<PeerId>(EXCHANGE_RATE, MAX_ASKERS)
 
-  /** A random sample of the records, without the asker's own. Throws RequestRefused when the asker comes too often. */
+  /** Returns a random sample of the records, without the asker's own. @throws RequestRefused if it asks too often. */
   answer(records: () => readonly PeerRecord[], asker: PeerId, now: number, rng: Rng): Uint8Array[] {
     if (!this.#limiter.take(asker, now))
       throw new RequestRefused('rate-limited', 'peer exchange is answered once a second')
@@ -56,7 +62,7 @@ export class ExchangeServer {
   }
 }
 
-/** The received addresses that may be kept: each peer once and not ourselves, bounded in number and length. */
+/** Filters received addresses. It keeps each peer once, leaves out this node, and limits their number and length. */
 export function acceptable(received: readonly PeerAddress[], self: PeerId): PeerAddress[] {
   const kept = new Map<PeerId, PeerAddress>()
   for (const peer of received) {

@@ -3,7 +3,9 @@
 // The order in a bucket: Maymounkov and Mazières, "Kademlia" (2002), section 2.2.
 //
 // Ids are lower-case hex digits, all of one length: prefixes and distances are read off the digits.
+
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 
 export type NodeId = string
 
@@ -20,7 +22,7 @@ export class KademliaTable<Node extends { readonly id: NodeId }> {
   readonly #k: number
   /** The buckets, by length of the common prefix; in each the least recently seen node first. */
   readonly #buckets: Node[][]
-  /** One for each bucket at most. */
+  /** Each bucket has at most one challenge. */
   readonly #challenges = new Map<number, Challenge<Node>>()
 
   constructor(self: NodeId, k: number) {
@@ -52,12 +54,12 @@ export class KademliaTable<Node extends { readonly id: NodeId }> {
     }
     const index = commonPrefix(this.self, node.id)
     if (this.#challenges.has(index)) return undefined
-    const challenge = { oldest: bucket[0]!, newcomer: node }
+    const challenge = { oldest: required(bucket[0], 'the oldest node of bucket', index), newcomer: node }
     this.#challenges.set(index, challenge)
     return challenge
   }
 
-  /** The oldest node of a challenge answered its ping and stays, or did not and makes room. */
+  /** Ends a challenge. The oldest node stays if it answered its ping, and otherwise makes room for the newcomer. */
   settle({ oldest, newcomer }: Challenge<Node>, alive: boolean): void {
     this.#challenges.delete(commonPrefix(this.self, newcomer.id))
     if (alive) {
@@ -67,16 +69,16 @@ export class KademliaTable<Node extends { readonly id: NodeId }> {
     }
     this.remove(oldest.id)
     // Another node may have taken its place in the meantime.
-    if (this.#bucketOf(newcomer.id)!.length < this.#k) this.seen(newcomer)
+    if (required(this.#bucketOf(newcomer.id), 'the bucket of', newcomer.id).length < this.#k) this.seen(newcomer)
   }
 
   remove(id: NodeId): void {
     const bucket = this.#bucketOf(id)
     const at = bucket?.findIndex(node => node.id === id) ?? -1
-    if (at >= 0) bucket!.splice(at, 1)
+    if (bucket && at >= 0) bucket.splice(at, 1)
   }
 
-  /** From near to far of `id`, at most `count`. */
+  /** Returns at most `count` nodes, ordered by their distance to `id`, the nearest first. */
   closest(id: NodeId, count = Number.POSITIVE_INFINITY): Node[] {
     return this.#buckets
       .flat()
@@ -85,24 +87,25 @@ export class KademliaTable<Node extends { readonly id: NodeId }> {
   }
 
   /**
-   * A key to look up where the table has the fewest nodes. Of the prefixes longer than any it holds only the next one
-   * counts: no node shares 200 bits with us.
+   * Returns a key to look up where the table has the fewest nodes. Of the prefixes that are longer than any in the
+   * table, only the next one counts, because no node shares 200 bits with us.
    */
   sparseKey(rng: Rng): NodeId {
     const deepest = this.#buckets.findLastIndex(bucket => bucket.length > 0)
     const candidates = this.#buckets.slice(0, deepest + 2).map((bucket, prefix) => ({ prefix, count: bucket.length }))
     const fewest = Math.min(...candidates.map(({ count }) => count))
     const sparsest = candidates.filter(({ count }) => count === fewest)
-    return artificialKey(this.self, sparsest[Math.floor(rng() * sparsest.length)]!.prefix, rng)
+    const { prefix } = required(sparsest[Math.floor(rng() * sparsest.length)], 'the sparsest bucket')
+    return artificialKey(this.self, prefix, rng)
   }
 
-  /** Undefined for our own id. */
+  /** Returns the bucket for an id, or undefined for our own id. */
   #bucketOf(id: NodeId): Node[] | undefined {
     return this.#buckets[commonPrefix(this.self, id)]
   }
 }
 
-/** Bits that both ids begin with. */
+/** Returns the number of leading bits that both ids share. */
 export function commonPrefix(a: NodeId, b: NodeId): number {
   for (let i = 0; i < a.length; i++) {
     const difference = digit(a, i) ^ digit(b, i)
@@ -111,7 +114,7 @@ export function commonPrefix(a: NodeId, b: NodeId): number {
   return a.length * BITS_PER_DIGIT
 }
 
-/** Negative when `a` is nearer to `target` than `b`: by common prefix, and within the same prefix by the bits after it. */
+/** Compares two ids by their XOR distance to `target`. The result is negative if `a` is nearer. */
 export function compareDistance(target: NodeId, a: NodeId, b: NodeId): number {
   for (let i = 0; i < target.length; i++) {
     const difference = (digit(a, i) ^ digit(target, i)) - (digit(b, i) ^ digit(target, i))
@@ -120,7 +123,7 @@ export function compareDistance(target: NodeId, a: NodeId, b: NodeId): number {
   return 0
 }
 
-/** A random id that shares exactly the first `prefix` bits with `self`. */
+/** Returns a random id that shares exactly the first `prefix` bits with `self`. */
 export function artificialKey(self: NodeId, prefix: number, rng: Rng): NodeId {
   const at = Math.floor(prefix / BITS_PER_DIGIT)
   const flipped = 1 << (BITS_PER_DIGIT - 1 - (prefix % BITS_PER_DIGIT))
@@ -130,4 +133,4 @@ export function artificialKey(self: NodeId, prefix: number, rng: Rng): NodeId {
   return self.slice(0, at) + turning.toString(16) + rest.join('')
 }
 
-const digit = (id: NodeId, index: number): number => Number.parseInt(id[index]!, 16)
+const digit = (id: NodeId, index: number): number => Number.parseInt(id.charAt(index), 16)

@@ -1,4 +1,5 @@
-// Combines address book, scores and policy: events in, a plan out. node/peering carries out the plan over a stack.
+// Combines the address book, the scores and the policy. It takes events and returns a plan, which node/peering carries
+// out.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { Defences } from '../../api/control/attack.ts'
@@ -13,7 +14,10 @@ import { RelayTable } from './relay-table.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
 import { chooseAnchors } from './usefulness.ts'
 
-/** How long a lost peer counts as lost. (It is dialled again for LOST_MEMORY_MS.) */
+/**
+ * How long a lost peer counts towards a suspected partition. It is redialled for longer (`LOST_MEMORY_MS` in
+ * policy.ts).
+ */
 export const LOST_RECENTLY_MS = 600_000
 
 /** How a node knows of a peer. */
@@ -29,7 +33,7 @@ export interface KeeperInit extends BookOptions {
   readonly savedBook?: unknown
   /** Other nodes join through this one. */
   readonly isBootstrap?: boolean
-  /** Without it, peers behind NAT are never dialled. */
+  /** Whether the node can punch holes. If it cannot, it never dials a peer behind NAT. */
   readonly canPunch?: boolean
   /** The regions of the peers whose region is known. */
   readonly regions?: ReadonlyMap<PeerId, string>
@@ -50,7 +54,7 @@ export class PeerKeeper {
   readonly #connected = new Map<PeerId, PeerInfo>()
   readonly #deliveries = new Map<PeerId, number>()
   readonly #dialling = new Set<PeerId>()
-  /** Peers we are disconnecting: their end is no loss. */
+  /** The peers that this node is disconnecting. They do not count as lost. */
   readonly #dropping = new Set<PeerId>()
   #savedAnchors: readonly PeerId[]
   #lastSeekAt = Number.NEGATIVE_INFINITY
@@ -78,7 +82,7 @@ export class PeerKeeper {
     if (from !== undefined) for (const { id } of peers.filter(isBehindNat)) this.relays.reported(id, from)
   }
 
-  /** False for a peer behind NAT; undefined when no address of it is known. */
+  /** Returns false for a peer behind NAT, and undefined if no address of the peer is known. */
   isReachable(peer: PeerId): boolean | undefined {
     const entry = this.book.get(peer)
     return entry && !isBehindNat(entry)
@@ -87,24 +91,24 @@ export class PeerKeeper {
   connected(peer: PeerInfo, now: number): void {
     this.#dropping.delete(peer.id)
     this.#connected.set(peer.id, peer)
-    // A lost peer is back, so the others follow at a steady pace, behind its blocks.
+    // A lost peer is back. The other lost peers are now redialled at a steady pace, after this peer's blocks.
     if (this.book.get(peer.id)?.failures) this.#seekJitter = 0.5
     this.book.succeeded(peer.id, now)
   }
 
-  /** The peer counts as lost unless the plan disconnected it. */
+  /** Notes a disconnection. The peer counts as lost unless the plan disconnected it. */
   disconnected(peer: PeerInfo, now: number): void {
     this.#connected.delete(peer.id)
     this.#deliveries.delete(peer.id)
     this.book.ended(peer.id, now, !this.#dropping.delete(peer.id), peer.latencyMs)
   }
 
-  /** The peer was the first to deliver a block. */
+  /** Notes that the peer was the first to deliver a block. */
   delivered(peer: PeerId, now: number): void {
     if (this.#connected.has(peer)) this.#deliveries.set(peer, now)
   }
 
-  /** The records from which the asker's peer exchange is answered. */
+  /** Returns the records from which the asker's peer exchange is answered. */
   shownTo(asker: PeerId, records: readonly PeerRecord[], now: number): readonly PeerRecord[] {
     if (this.#defences.stableAnswers === false) return records
     return stableSample(records, this.#connected.get(asker) ?? { id: asker, host: '' }, this.#secret, now)
@@ -115,7 +119,7 @@ export class PeerKeeper {
     return source === 'static' || source === 'bootstrap' ? source : 'discovered'
   }
 
-  /** How many peers were lost within LOST_RECENTLY_MS and are not back. */
+  /** Returns how many peers were lost within LOST_RECENTLY_MS and are not back. */
   lost(now: number): number {
     return this.book.entries().filter(({ lostAt }) => lostAt !== null && now - lostAt < LOST_RECENTLY_MS).length
   }
@@ -126,7 +130,7 @@ export class PeerKeeper {
     return entry === undefined || entry.failures === 0 || entry.lastAttempt === null ? null : now - entry.lastAttempt
   }
 
-  /** A planned dial ended. (`connected` records a success.) */
+  /** Notes that a planned dial has ended. A success is recorded by `connected`. */
   dialEnded(peer: PeerId, ok: boolean, now: number): void {
     this.#dialling.delete(peer)
     if (!ok) this.book.failed(peer, now, this.#rng)
@@ -142,7 +146,10 @@ export class PeerKeeper {
     return this.scores.blocked(peer, now) !== null || this.#lacksSlotFor(peer)
   }
 
-  /** Without eviction, inbound slots go to the peers that come first. */
+  /**
+   * Tells whether the inbound slots are full. This matters only without eviction, when they go to the peers that come
+   * first.
+   */
   #lacksSlotFor(peer: PeerId): boolean {
     if (this.#defences.inboundEviction !== false) return false
     if (this.#connected.has(peer) || this.#dialling.has(peer) || this.kindOf(peer) === 'static') return false
@@ -153,8 +160,8 @@ export class PeerKeeper {
   }
 
   /**
-   * The plan for now. Each dial must be reported by `dialEnded`; call again a few times a second and after a peer was
-   * lost. `isCutOff`: too few blocks arrive.
+   * Plans whom to dial and to disconnect now. Report each dial with `dialEnded`. Call this a few times a second, and
+   * after a peer was lost. `isCutOff` says that too few blocks arrive.
    */
   plan(connected: readonly PeerInfo[], now: number, isCutOff = false): PeerPlan {
     this.#updateBook(connected, now)

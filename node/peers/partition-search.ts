@@ -1,8 +1,10 @@
 // A node that seems cut off although its slots are full dials scouts: extra peers in network groups where it has none.
 // After Bitcoin's extra outbound peer for a stale tip. Scouts take no slot, so they never delay the redial of a lost peer.
+
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'
 import { groupOfPeer, networkGroup } from '../../foundation/net/address-host.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerId } from '../port/stack.ts'
 import { type BookEntry, hasTurnedAway } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'
@@ -18,15 +20,20 @@ import {
 import { byUsefulness } from './usefulness.ts'
 
 export const MAX_SCOUTS = 4
-/** The whole chain may have stopped, so nodes wait up to twice as long, by chance, and double the wait with each scout. */
+/**
+ * The wait before the first scout. The whole chain may have stopped, so each node waits up to twice as long at random,
+ * and doubles its wait with each scout.
+ */
 const FIRST_WAIT_MS = 500
-/** So many lost peers that do not answer explain the missing blocks. Scouts are then as rare as feelers. */
+/**
+ * This many lost peers that do not answer explain the missing blocks. Scouts are then as rare as feelers (policy.ts).
+ */
 const EXPLAINING_LOSSES = 2
 
 export class PartitionSearch {
-  /** Connected, or being dialled. */
+  /** The scouts that are connected or being dialled. */
   readonly scouts = new Set<PeerId>()
-  /** Undefined while the node is not cut off. */
+  /** The wait for the next scout. It is undefined while the node is not cut off. */
   #wait: { readonly since: number; readonly ms: number } | undefined
 
   /** Ends the trial of a scout that had its time: it takes a free slot, or that of a less useful peer, or is dropped. */
@@ -40,16 +47,17 @@ export class PartitionSearch {
     const exempt = new Set([...this.scouts, ...entries.filter(({ source }) => source === 'static').map(({ id }) => id)])
     const rivals = connected.filter(({ id, direction }) => direction === 'outbound' && !exempt.has(id))
     if (rivals.length <= limits.outbound) return []
-    return [{ peer: byUsefulness(rivals, deliveries).at(-1)!.id, reason: 'other peers deliver newer blocks' }]
+    const leastUseful = required(byUsefulness(rivals, deliveries).at(-1), 'the least useful peer')
+    return [{ peer: leastUseful.id, reason: 'other peers deliver newer blocks' }]
   }
 
-  /** The scout to dial now, if one is due. */
+  /** Returns the scout to dial now, if one is due. */
   dial(state: PolicyState, isCutOff: boolean, now: number, rng: Rng): Dial[] {
     this.#wait = isCutOff ? (this.#wait ?? { since: now, ms: FIRST_WAIT_MS * (1 + rng()) }) : undefined
     if (this.#wait === undefined || this.scouts.size >= MAX_SCOUTS || state.dialling.size >= MAX_DIALS) return []
     const losses = state.entries.filter(({ lostAt, failures }) => lostAt !== null && failures > 0).length
     if (now - this.#wait.since < (losses >= EXPLAINING_LOSSES ? FEELER_INTERVAL_MS : this.#wait.ms)) return []
-    const entry = elsewhere(state, now, rng)
+    const entry = chooseScout(state, now, rng)
     if (entry === undefined) return []
     this.#wait = { since: now, ms: Math.min(FEELER_INTERVAL_MS, 2 * this.#wait.ms) }
     this.scouts.add(entry.id)
@@ -57,8 +65,11 @@ export class PartitionSearch {
   }
 }
 
-/** A peer of a group without a connection. The first scout is a bootstrap node: no peer can have planted its address. */
-function elsewhere(
+/**
+ * Chooses a peer from a network group to which there is no connection. The first scout is a bootstrap node, because no
+ * peer can have planted its address.
+ */
+function chooseScout(
   { connected, dialling, entries, blocked }: PolicyState,
   now: number,
   rng: Rng,

@@ -1,12 +1,15 @@
-// Decides which peers to dial and which to disconnect: a pure function of the known peers.
+// Decides which peers to dial and which to disconnect, as a pure function of the known peers.
+// A peer is "lost" if its connection ended without this node closing it. A "feeler" is a dial that tests an address,
+// and an "anchor" is a peer that is dialled first after a restart. Both terms are Bitcoin's.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import type { Defences } from '../../api/control/attack.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'
-import { groupOfPeer, hostOf, isShared, networkGroup } from '../../foundation/net/address-host.ts'
+import { groupOfPeer, isShared, networkGroup } from '../../foundation/net/address-host.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
-import { BOOTSTRAP_GRACE_MS, type BookEntry, hasTurnedAway } from './address-book.ts'
+import { BOOTSTRAP_GRACE_MS, type BookEntry, hasTurnedAway, hostOfEntry } from './address-book.ts'
 import { BACKOFF_CAP_MS, dialTimeoutMs, isDue, mayVisit } from './backoff.ts'
 import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
@@ -14,7 +17,7 @@ import { type BlockDeliveries, chooseAnchors } from './usefulness.ts'
 
 export type Limits = NodeConfig['network']['limits']
 
-/** Dials in flight at once, whatever the reason. */
+/** The most dials in progress at one time, whatever their reason. */
 export const MAX_DIALS = 16
 /** The most dials that need a hole punch. They must leave room for reachable peers, through which a partition heals. */
 export const MAX_PUNCHES = 3
@@ -23,21 +26,34 @@ export const OUTBOUND_SLACK = 2
 /** An excess outbound peer is disconnected after this; one at a time. */
 export const TRIM_AFTER_MS = 30_000
 /**
- * One lost peer is dialled this often, also with enough peers. Without that a partition of a large network would never heal: each
- * side fills its slots with its own nodes. With more, handshakes would take the CPU time that the missed blocks need (ADR 7).
+ * One lost peer is dialled this often, even with enough peers. Otherwise a partition of a large network would never
+ * heal, because each side fills its slots with its own nodes. More frequent dials would take the CPU time that the
+ * missed blocks need. See ADR 7.
  */
 export const SEEK_INTERVAL_MS = 1_000
-/** One connection heals a whole side, so each connected peer adds up to one interval. At most so many count. */
+/**
+ * One connection heals a whole side, so each connected peer adds up to one interval to the wait. At most this many
+ * peers count.
+ */
 const MAX_SHARERS = 4
-/** A handshake and a sync take about six round trips, so a lost peer that is nearer by so much does not wait for its turn. */
+/**
+ * A lost peer that is nearer by this much does not wait for its turn, because a handshake and a sync take about six
+ * round trips.
+ */
 const NEARER_MS = 20
 /** How long lost peers are dialled. */
 const LOST_MEMORY_MS = 86_400_000
-/** With enough peers, an address is tested this often (Bitcoin's feeler): one that collides, is untried or was full. */
+/** With enough peers, one address is tested this often. It is one that collides in the book, is untried or was full. */
 export const FEELER_INTERVAL_MS = 120_000
-/** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
+/**
+ * A bootstrap node keeps this many new peers above its limit, for a short time. That is half of what a stack admits
+ * above the limit, so visitors cannot lock out a peer that eviction would keep.
+ */
 export const MAX_VISITORS = 4
-/** A node with so many tries no further one. Else the first nodes of a large testnet fill all of them, and the others cannot join. */
+/**
+ * A node that has this many bootstrap peers dials no further one. Otherwise the first nodes of a large testnet would
+ * fill all bootstrap nodes, and the others could not join.
+ */
 export const MAX_BOOTSTRAP_PEERS = 2
 
 export interface PolicyState {
@@ -45,7 +61,7 @@ export interface PolicyState {
   readonly connected: readonly PeerInfo[]
   readonly dialling: ReadonlySet<PeerId>
   readonly entries: readonly BookEntry[]
-  /** Why a peer may not be connected, or null. */
+  /** Returns why a peer may not be connected, or null. */
   readonly blocked: (peer: PeerId) => string | null
   /** Whether a connected peer can be asked for a hole punch with this one; absent when the node cannot punch. */
   readonly hasRelay?: (peer: PeerId) => boolean
@@ -55,13 +71,15 @@ export interface PolicyState {
   readonly regions: ReadonlyMap<PeerId, string>
   /** The anchors of the last run; empty after the first plan. */
   readonly anchors: readonly PeerId[]
-  /** See AddressBook.colliding. */
+  /** The peers that must answer a dial to stay in the address book. */
   readonly colliding: readonly PeerId[]
-  /** See partition-search.ts. */
+  /** The extra peers that the search for a partition has dialled (partition-search.ts). */
   readonly scouts: ReadonlySet<PeerId>
   /** When a lost peer was last dialled. */
   readonly lastSeekAt: number
-  /** From 0 to 1, drawn at that time: the nodes of a side lose their peers at the same moment. */
+  /**
+   * A number from 0 to 1 that is drawn at that time, because the nodes of a side lose their peers at the same moment.
+   */
   readonly seekJitter?: number
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
@@ -82,23 +100,23 @@ export interface PeerPlan {
   readonly disconnect: readonly Drop[]
 }
 
-/** Takes no slot: a static peer or a scout. */
+/** Tells whether a peer is outside the limits on connections, as static peers and scouts are. */
 type TakesNoSlot = (peer: PeerId) => boolean
 
 /**
- * What to do now (`now` in milliseconds since the epoch). Never dials a blocked, connected or dialled peer, or one in its
- * back-off.
+ * Plans the dials and disconnections for `now`, in milliseconds since the epoch. It never dials a peer that is blocked,
+ * connected, being dialled or in its backoff.
  */
 export function planPeers(state: PolicyState, limits: Limits, now: number, rng: Rng): PeerPlan {
   const ids = new Set(state.entries.filter(entry => entry.source === 'static').map(entry => entry.id))
-  const pinned = (id: PeerId) => ids.has(id) || state.scouts.has(id)
-  const disconnect = drops(state, pinned, limits, now)
+  const takesNoSlot = (id: PeerId) => ids.has(id) || state.scouts.has(id)
+  const disconnect = planDrops(state, takesNoSlot, limits, now)
   const going = new Set(disconnect.map(drop => drop.peer))
   const staying = state.connected.filter(peer => !going.has(peer.id))
-  return { connect: dials(state, staying, pinned, limits, now, rng), disconnect }
+  return { connect: planDials(state, staying, takesNoSlot, limits, now, rng), disconnect }
 }
 
-function drops(state: PolicyState, pinned: TakesNoSlot, limits: Limits, now: number): Drop[] {
+function planDrops(state: PolicyState, takesNoSlot: TakesNoSlot, limits: Limits, now: number): Drop[] {
   const out: Drop[] = []
   let left = state.connected.filter(peer => {
     const reason = state.blocked(peer.id)
@@ -109,7 +127,7 @@ function drops(state: PolicyState, pinned: TakesNoSlot, limits: Limits, now: num
     out.push({ peer: peer.id, reason })
     left = left.filter(other => other.id !== peer.id)
   }
-  const inbound = () => left.filter(peer => peer.direction === 'inbound' && !pinned(peer.id))
+  const inbound = () => left.filter(peer => peer.direction === 'inbound' && !takesNoSlot(peer.id))
   for (const [host, peers] of Map.groupBy(inbound(), peer => peer.host)) {
     if (isShared(host)) continue
     for (let rest = peers; rest.length > limits.perHost; rest = rest.filter(peer => left.includes(peer))) {
@@ -123,12 +141,14 @@ function drops(state: PolicyState, pinned: TakesNoSlot, limits: Limits, now: num
   const inSlots = () => inbound().filter(peer => !visitors.includes(peer))
   for (let peers = inSlots(); peers.length > limits.inbound; peers = inSlots()) {
     const evicted =
-      state.defences.inboundEviction === false ? youngest(peers) : chooseEviction(peers, state.deliveries)!
+      state.defences.inboundEviction === false
+        ? youngest(peers)
+        : required(chooseEviction(peers, state.deliveries), 'the peer to evict')
     drop(evicted, 'too many inbound connections')
   }
   // A new peer gets time to show its latency, and no settled peer makes room for a trial.
   const settled = left.filter(
-    peer => peer.direction === 'outbound' && !pinned(peer.id) && now - peer.connectedAt >= TRIM_AFTER_MS,
+    peer => peer.direction === 'outbound' && !takesNoSlot(peer.id) && now - peer.connectedAt >= TRIM_AFTER_MS,
   )
   if (settled.length > limits.outbound && now - state.lastTrimAt >= TRIM_AFTER_MS)
     drop(toTrim(state, settled, limits), 'more outbound connections than wanted')
@@ -138,13 +158,17 @@ function drops(state: PolicyState, pinned: TakesNoSlot, limits: Limits, now: num
 function toTrim({ defences, deliveries }: PolicyState, settled: readonly PeerInfo[], limits: Limits): PeerInfo {
   const anchors = defences.anchors === false ? [] : chooseAnchors(settled, deliveries, limits.outbound)
   const others = settled.filter(({ id }) => !anchors.includes(id))
-  return defences.outboundSpread === false ? youngest(others) : leastUseful(others)!
+  return defences.outboundSpread === false ? youngest(others) : required(leastUseful(others), 'the peer to trim')
 }
 
-function dials(
+/**
+ * Picks the peers to dial, in three steps. Static peers come first. Then the free outbound slots are filled, with
+ * anchors first. If there is still room, it seeks a lost peer or sends a feeler.
+ */
+function planDials(
   state: PolicyState,
   connected: readonly PeerInfo[],
-  pinned: TakesNoSlot,
+  takesNoSlot: TakesNoSlot,
   limits: Limits,
   now: number,
   rng: Rng,
@@ -156,23 +180,25 @@ function dials(
   const groups = new Set([...dialled.map(peer => networkGroup(peer.host)), ...pending.map(groupOfPeer)])
   const perHost = new Map<string, number>()
   for (const { host } of connected) perHost.set(host, (perHost.get(host) ?? 0) + 1)
-  const few = connected.length < limits.outbound
-  const alone = connected.length === 0
+  const hasFewPeers = connected.length < limits.outbound
+  const isAlone = connected.length === 0
   const urgent = (entry: BookEntry) =>
-    entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
+    entry.source === 'static' ||
+    (hasFewPeers && entry.lastSuccess !== null) ||
+    (isAlone && entry.source === 'bootstrap')
 
-  const outbound = dialled.filter(peer => !pinned(peer.id)).length
-  const underway = [...state.dialling].filter(id => !pinned(id)).length
-  let need = limits.outbound - outbound - underway
+  const outbound = dialled.filter(peer => !takesNoSlot(peer.id)).length
+  const underway = [...state.dialling].filter(id => !takesNoSlot(id)).length
+  let openSlots = limits.outbound - outbound - underway
   // Most plans find all slots filled, and need not look at the whole book.
   const candidates =
-    need > 0 || now - state.lastFeelerAt >= FEELER_INTERVAL_MS
+    openSlots > 0 || now - state.lastFeelerAt >= FEELER_INTERVAL_MS
       ? state.entries
       : state.entries.filter(({ source, lostAt }) => source === 'static' || source === 'bootstrap' || lostAt !== null)
   const unblocked = sample(candidates, candidates.length, rng).filter(entry => {
-    const host = hostOf(entry.addresses[0]!)
+    const host = hostOfEntry(entry)
     const room = isShared(host) || (perHost.get(host) ?? 0) < limits.perHost
-    return room && !busy.has(entry.id) && state.blocked(entry.id) === null && (alone || mayVisit(entry, now))
+    return room && !busy.has(entry.id) && state.blocked(entry.id) === null && (isAlone || mayVisit(entry, now))
   })
   // A static peer behind NAT dials us.
   const allowed = unblocked.filter(
@@ -190,7 +216,8 @@ function dials(
   }
   for (const entry of due) if (entry.source === 'static' && free() > 0) dial(entry, 'static')
 
-  // Redials neither count nor wait: after a partition the lost nodes are needed, and dead ones must not keep a new one out.
+  // Redials of bootstrap nodes are exempt from MAX_BOOTSTRAP_PEERS. After a partition the lost ones are needed, and
+  // dead ones must not keep a new one out.
   const isNewBootstrap = (entry: BookEntry) => isBootstrap(entry) && !wasPeer(entry)
   const bootstraps = state.entries.filter(entry => isBootstrap(entry) && dialled.some(({ id }) => id === entry.id))
   let bootstrapSlots = MAX_BOOTSTRAP_PEERS - bootstraps.length - pending.filter(isNewBootstrap).length
@@ -201,9 +228,10 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
-  const lost = state.entries.filter(entry => entry.failures > 0 && isLost(entry, now) && !pinned(entry.id))
-  // Otherwise an attacker's new addresses would get the slots first, or its lost ones would take most of the turns.
-  const isPaced = !alone && !othersLeft && lost.length <= MAX_DIALS
+  const lost = state.entries.filter(entry => entry.failures > 0 && isLost(entry, now) && !takesNoSlot(entry.id))
+  // Lost peers are dialled one at a time only when no other peers are left and few are lost. Otherwise an attacker's
+  // new addresses would get the slots first, or its lost ones would take most of the turns.
+  const isPaced = !isAlone && !othersLeft && lost.length <= MAX_DIALS
   // Only a prompt first redial tells a peer that has died from one that is full.
   const isPrompt = allowed.some(entry => entry.failures === 0 && isLost(entry, now))
   const sharers = isPrompt ? 0 : Math.min(connected.length, MAX_SHARERS)
@@ -211,38 +239,38 @@ function dials(
   if (isPaced) retries = Math.min(retries, Number(maySeek))
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
-      if (need <= 0 || free() <= 0) return
+      if (openSlots <= 0 || free() <= 0) return
       if (!mayDial(entry) || !isWanted(entry)) continue
       if (entry.failures > 0 && (retries <= 0 || (isPaced && isLost(entry, now)))) continue
       if (isNewBootstrap(entry) && bootstrapSlots-- <= 0) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
-      need--
+      openSlots--
     }
   }
   const isInNewGroup = (entry: BookEntry) => !groups.has(groupOfPeer(entry))
   const spreads = state.defences.outboundSpread !== false
   fill(due, 'anchor', entry => state.anchors.includes(entry.id))
   // Peers that turned this node away come last, unless it has no peer to ask for addresses.
-  const preferred = alone ? due : due.filter(entry => !hasTurnedAway(entry))
+  const preferred = isAlone ? due : due.filter(entry => !hasTurnedAway(entry))
   // When only peers that failed are left, all get the same chance: a dead group must not hold the last slot for ever.
-  if (spreads && need > 0 && othersLeft)
-    for (const [entries, reason] of byPriority(byRandomGroup(preferred, rng), few)) {
+  if (spreads && openSlots > 0 && othersLeft)
+    for (const [entries, reason] of byPriority(byRandomGroup(preferred, rng), hasFewPeers)) {
       const taken = [...dialled, ...pending, ...picked.map(({ peer }) => peer)].map(({ id }) => id)
       fill(missingRegionsFirst(entries, taken, state.regions), reason, isInNewGroup)
     }
   // No slot stays empty for lack of groups: all pods of a cluster may be in one.
-  for (const [entries, reason] of byPriority(spreads ? preferred : mostRecentFirst(preferred), few)) {
+  for (const [entries, reason] of byPriority(spreads ? preferred : mostRecentFirst(preferred), hasFewPeers)) {
     if (spreads && reason === 'fill') fill(entries, reason, isInNewGroup)
     fill(entries, reason)
   }
   fill(due, 'reconnect', hasTurnedAway)
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
-  if ((few && !isPaced) || spare <= 0 || free() <= 0) return picked
+  if ((hasFewPeers && !isPaced) || spare <= 0 || free() <= 0) return picked
   const sought = maySeek ? toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free())) : []
   if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
-  else if (!few && now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
+  else if (!hasFewPeers && now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
     const open = due.filter(mayDial)
     const tested = open.find(({ id }) => state.colliding.includes(id)) ?? open.find(entry => !wasPeer(entry))
     if (tested !== undefined) dial(tested, 'feeler')
@@ -250,9 +278,12 @@ function dials(
   return picked
 }
 
-/** While few peers are connected, those that once worked come first, then the bootstrap nodes. */
-function byPriority(entries: readonly BookEntry[], few: boolean): [readonly BookEntry[], DialReason][] {
-  if (!few) return [[entries, 'fill']]
+/**
+ * Splits the entries into lists by priority. With few peers, those that once worked come first, and then the bootstrap
+ * nodes.
+ */
+function byPriority(entries: readonly BookEntry[], hasFewPeers: boolean): [readonly BookEntry[], DialReason][] {
+  if (!hasFewPeers) return [[entries, 'fill']]
   return [
     [entries.filter(wasPeer), 'reconnect'],
     [entries.filter(isBootstrap).sort((a, b) => refusals(a) - refusals(b)), 'bootstrap'],
@@ -261,8 +292,9 @@ function byPriority(entries: readonly BookEntry[], few: boolean): [readonly Book
 }
 
 /**
- * The lost peers to dial now: a reachable one, one behind NAT, and one that is nearer than the first. After a partition no relay is
- * connected to both sides, so a node that has lost peers behind NAT returns to a bootstrap node, as they do.
+ * Returns the lost peers to dial now: a reachable one, one behind NAT, and one that is nearer than the first. After a
+ * partition no relay is connected to both sides. So a node that has lost peers behind NAT returns to a bootstrap node,
+ * as those peers do.
  */
 function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number): BookEntry[] {
   const needsBootstrap =

@@ -1,12 +1,12 @@
-// Which connected peers to ask for a hole punch with a node behind NAT. A relay must be connected to both.
+// Chooses which connected peers to ask for a hole punch with a node behind NAT. Such a relay must be connected to both.
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId, PeerInfo } from '../port/stack.ts'
 
-/** A relay that failed is not asked for the same node again within this, unless it has reconnected. */
+/** A relay that failed is not asked for the same node again within this time, unless it has reconnected. */
 export const RELAY_REST_MS = 4_000
-/** As many nodes as the address book has. */
+/** The table has room for as many nodes as the address book. */
 const MAX_TARGETS = 2_048
-/** Reports and failures that are kept for one node. */
+/** The most reports and failures that are kept for one node. */
 const MAX_RELAYS = 16
 
 interface RelayEntry {

@@ -2,6 +2,7 @@
 // below another it is banned. Thresholds and half-life are those of Lodestar's peer score (-20, -50, ten minutes).
 
 import type { PeerPenalty } from '../../api/observing/observation.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 
@@ -11,7 +12,7 @@ export const DISCONNECT_BELOW = -20
 export const BAN_BELOW = -50
 /** A peer that was disconnected or banned may return when its score is above this: at the latest after 34 minutes. */
 export const RETURN_ABOVE = -10
-/** Peers with a score that are remembered; the least guilty are forgotten first. */
+/** The most peers whose score is remembered. Those with the best scores are forgotten first. */
 export const MAX_SCORED_PEERS = 4_096
 
 /** Offences that the stacks and the importer report; node/sync/offences.ts has those of synchronisation. */
@@ -33,7 +34,10 @@ export type Offence =
   | 'broken-promise'
   | 'false-denial'
 
-/** Points an offence costs. 20 disconnect at once, 50 ban at once; what an honest peer may do by accident costs far less. */
+/**
+ * The points that each offence costs. 20 disconnect immediately, and 50 ban. What an honest peer may do by accident
+ * costs far less.
+ */
 export const offenceWeights: Readonly<Record<Offence, number>> = {
   'malformed-frame': 10,
   'oversized-frame': 20,
@@ -63,7 +67,7 @@ export const offenceWeights: Readonly<Record<Offence, number>> = {
   'sync-rate-limited': 2,
   'sync-malformed-request': 10,
 }
-/** An offence this version does not know. */
+/** The cost of an offence that is not in the table. */
 const UNKNOWN_OFFENCE_WEIGHT = 5
 
 export type PeerStanding = 'good' | 'disconnect' | 'ban'
@@ -84,7 +88,7 @@ export class PeerScores {
     const weight = Object.hasOwn(offenceWeights, offence) ? offenceWeights[offence as Offence] : UNKNOWN_OFFENCE_WEIGHT
     const before = this.standing(peer, now)
     const points = Math.max(MIN_SCORE, this.score(peer, now) - weight)
-    const reached: PeerStanding = points <= BAN_BELOW ? 'ban' : points <= DISCONNECT_BELOW ? 'disconnect' : 'good'
+    const reached = standingAt(points)
     const standing = reached === 'good' || before === 'ban' ? before : reached
     this.#entries.delete(peer)
     if (this.#entries.size >= MAX_SCORED_PEERS) this.#forgetBest(now)
@@ -92,29 +96,30 @@ export class PeerScores {
     return standing
   }
 
-  /** -100..0. */
+  /** Returns the peer's score, from -100 to 0. */
   score(peer: PeerId, now: number): number {
     const entry = this.#entries.get(peer)
     return entry === undefined ? 0 : decayed(entry, now)
   }
 
-  /** `disconnect` and `ban` last until the score has decayed above RETURN_ABOVE. */
+  /** Returns the peer's standing. `disconnect` and `ban` last until the score has decayed above RETURN_ABOVE. */
   standing(peer: PeerId, now: number): PeerStanding {
     const entry = this.#entries.get(peer)
     if (entry === undefined || entry.standing === 'good') return 'good'
     return decayed(entry, now) > RETURN_ABOVE ? 'good' : entry.standing
   }
 
-  /** The standing as events name it; undefined while it is good. */
+  /** Returns the standing as events name it, or undefined while it is good. */
   penalty(peer: PeerId, now: number): PeerPenalty | undefined {
     return ({ good: undefined, disconnect: 'score', ban: 'ban' } as const)[this.standing(peer, now)]
   }
 
-  /** Why the peer may not be connected, or null. */
+  /** Returns why the peer may not be connected, or null. */
   blocked(peer: PeerId, now: number): string | null {
     const standing = this.standing(peer, now)
     if (standing === 'good') return null
-    return `${standing === 'ban' ? 'banned' : 'score too low'}: ${this.#entries.get(peer)!.reason}`
+    const { reason } = required(this.#entries.get(peer), 'the score of', peer)
+    return `${standing === 'ban' ? 'banned' : 'score too low'}: ${reason}`
   }
 
   get size(): number {
@@ -133,6 +138,11 @@ export class PeerScores {
     }
     if (best !== null) this.#entries.delete(best)
   }
+}
+
+function standingAt(points: number): PeerStanding {
+  if (points <= BAN_BELOW) return 'ban'
+  return points <= DISCONNECT_BELOW ? 'disconnect' : 'good'
 }
 
 function decayed(entry: Entry, now: number): number {

@@ -16,8 +16,8 @@ export class SearchPace {
   #eagerMs = EAGER_INTERVAL_MS
 
   /**
-   * True when a search is due. `eager`: the node wants more peers; each such search in a row that led to no new one doubles
-   * the wait for the next, up to the calm interval: in a small testnet there may be no more peers.
+   * Tells whether a search is due. `eager` says that the node wants more peers. Each eager search that finds no new
+   * peer doubles the wait, up to the calm interval, because a small testnet may have no more peers.
    */
   due(now: number, eager: boolean, rng: Rng): boolean {
     if (now < this.#nextAt) return false
@@ -27,7 +27,10 @@ export class SearchPace {
     return true
   }
 
-  /** A new peer may know others: search no later than `at`. One that only returns, as after a partition, has been asked. */
+  /**
+   * Brings the next search forward to `at`, because a new peer may know others. A peer that only returns has already
+   * been asked.
+   */
   hasten(at: number, peer: string): void {
     if (this.#met.has(peer)) return
     dropOldest(this.#met.add(peer), MAX_MET)

@@ -5,11 +5,11 @@ export type ConnectionDirection = 'incoming' | 'outgoing'
 
 export interface Symmetry {
   readonly kind: 'Gone' | 'IncomingOnly' | 'OutgoingOnly' | 'Symmetric'
-  /** When this kind began, milliseconds. */
+  /** When this kind began, in milliseconds. */
   readonly since: number
 }
 
-/** A peer without connections. A peer that loses one direction starts again from here. */
+/** Returns the state of a peer without connections. A peer that loses one direction starts again from there. */
 export const gone = (now: number): Symmetry => ({ kind: 'Gone', since: now })
 
 /** Returns the state after a connection in this direction came up. */

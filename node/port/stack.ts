@@ -38,7 +38,7 @@ export interface PeerInfo {
   /** The host part of the address: limits per host and link rows are keyed by it. */
   readonly host: string
   readonly direction: 'inbound' | 'outbound'
-  /** Milliseconds since the epoch. */
+  /** When the connection opened, in milliseconds since the epoch. */
   readonly connectedAt: number
   /** Round trip measured by the stack's keep-alive; null until the first answer. */
   readonly latencyMs: number | null
@@ -61,9 +61,12 @@ export interface StackEvents {
   onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult>
   /** A message arrived again. */
   onDuplicate?(topic: Topic): void
-  /** True makes a stack that answers offers of blocks call this one new, whether it is or not. Only attackers have it. */
+  /**
+   * If this returns true, a stack that answers offers of blocks calls the block new, even if it is known. Only
+   * attackers define it.
+   */
   feignsNew?(peer: PeerId): boolean
-  /** The stack sent so many bytes to a peer to relay a block. */
+  /** The stack sent this many bytes to a peer to relay a block. */
   onBlockSent?(form: BlockForm, bytes: number): void
   /** A peer joined (graft) or left (prune) this node's mesh of a topic; `out` when this node initiated the change. */
   onMeshControl?(change: 'graft' | 'prune', topic: Topic, direction: 'in' | 'out'): void
@@ -74,7 +77,7 @@ export interface StackEvents {
   onDisconnected(peer: PeerInfo, reason: string): void
   /** Discovery (bootstrap list, DHT, peer exchange) found addresses; `from` is the peer that sent them. */
   onDiscovered(peers: readonly PeerAddress[], source: 'bootstrap' | 'dht' | 'exchange', from?: PeerId): void
-  /** The mesh of a topic changed: the peers that receive its messages in full. */
+  /** The mesh of a topic changed. `peers` are those that now receive its messages in full. */
   onMesh(topic: Topic, peers: readonly PeerId[]): void
   /** Messages to or from the peer were lost: the node should compare chains with it. */
   onMissed?(peer: PeerId): void
@@ -87,25 +90,28 @@ export interface StackEvents {
 /** Read access to the node's chain and pool, for stacks that announce objects by hash and serve them on request. */
 export interface StackView {
   hasBlock(hash: Hash): boolean
-  /** Undefined for blocks that were finalized long ago: they are on disk only. */
+  /** Returns a header from memory. It is undefined for blocks that were finalized long ago, which are only on disk. */
   header(hash: Hash): SignedHeader | undefined
   /** Whether the producer's signature and lottery ticket are valid. The node need not have the block. */
   isSigned(header: SignedHeader): Promise<boolean>
   /** Headers of the main chain from this height up, lowest first. */
   mainHeaders(from: number, count: number): Promise<readonly SignedHeader[]>
-  /** The encoded block. */
+  /** Reads the encoded block, or returns undefined if the node does not have it. */
   block(hash: Hash): Promise<Uint8Array | undefined>
-  /** The transaction, while it is in the pool. */
+  /** Returns a transaction while it is in the pool. */
   transaction(id: Hash): SignedTransaction | undefined
-  /** All transactions of the pool. */
+  /** Returns all transactions of the pool. */
   pooled(): readonly SignedTransaction[]
   head(): Checkpoint
-  /** Blocks of the main chain from the head down, with ever wider gaps. At most 64. */
+  /** Returns hashes of the main chain from the head down, with ever wider gaps. There are at most 64. */
   locator(): readonly Hash[]
   /** Blocks above the last final one that no other block builds on, the head first. */
   tips(): readonly Hash[]
   finalized(): Checkpoint
-  /** Height up to which the node has no blocks, because it started from a snapshot; 0 when it has all. */
+  /**
+   * Returns the height up to which the node has no blocks, because it started from a snapshot. It is 0 if the node has
+   * all.
+   */
   base(): number
 }
 
@@ -157,25 +163,36 @@ export interface Stack {
   request(peer: PeerId, method: Method, bytes: Uint8Array, options: RequestOptions): AsyncIterable<Uint8Array>
   peers(): readonly PeerInfo[]
   /**
-   * How far the stack is in syncing. Only stacks that fetch missing blocks themselves, and pass them to `onFetchedBlock`, have it:
-   * the node then requests only the status of peers and finality.
+   * Reports how far the stack is in syncing. Only a stack that fetches missing blocks itself, and passes them to
+   * `onFetchedBlock`, has this method. The node then requests only statuses and finality from peers.
    */
   progress?(): SyncProgress
-  /** Tells the same stacks that `isSyncHeld` has become false. */
+  /** Tells a stack that syncs by itself that `isSyncHeld` has become false. */
   resumeSync?(): void
-  /** Tells the same stacks that a full peer's status claims this head, which may beat ours. The stack reports a false claim. */
+  /**
+   * Tells a stack that syncs by itself which head a full peer claims, and whether it may beat ours. The stack reports a
+   * false claim.
+   */
   checkClaim?(peer: PeerId, head: Checkpoint, isBetter: boolean): void
-  /** The chain has one more block, from any source. For stacks that hold back a block until its parents are there. */
+  /**
+   * Says that the chain has one more block, from any source. It is for stacks that hold back a block until its parents
+   * are there.
+   */
   blockImported?(): void
   /** Peers that receive the messages of a topic in full; every peer in a stack that floods. */
   mesh(topic: Topic): readonly PeerId[]
-  /** Signed address records of connected peers, which the node sends in answer to `peers` (node/peers/exchange.ts). */
+  /**
+   * Returns the signed address records of connected peers, which the node sends in answer to `peers`
+   * (node/peers/exchange.ts).
+   */
   records(): readonly { readonly id: PeerId; readonly bytes: Uint8Array }[]
-  /** The score of a connected peer in the stack's own routing, if it has one. */
+  /** Returns the score of a connected peer in the stack's own routing. */
   routingScore?(peer: PeerId): number
-  /** Payload bytes since the start, by protocol. */
+  /** Returns the payload bytes since the start, by protocol. */
   traffic?(): readonly ProtocolBytes[]
-  /** The node's score of a peer changed (node/peers); the stack may use it in its own routing. */
+  /**
+   * Tells the stack that the node's score of a peer has changed (node/peers). The stack may use it in its own routing.
+   */
   scored(peer: PeerId, score: number): void
 }
 

@@ -3,9 +3,12 @@
 import { MISSING_PEERS_MS } from '../../api/control/wipe.ts'
 import type { Millis } from '../chain/types.ts'
 
-/** Longest wait for one peer: its status may be false, or its chain one that we cannot follow. */
+/** The longest wait for one peer. Its status may be false, or its chain may be one that we cannot follow. */
 export const PEER_PATIENCE_MS = 15_000
-/** Longer than the interval of statuses, so that a peer that is still syncing shows it. */
+/**
+ * A head that is this old counts as a standstill. It exceeds the interval of statuses, so a peer that is still syncing
+ * shows that.
+ */
 export const STANDSTILL_MS = 7_000
 
 export interface PeerProgress {
@@ -16,15 +19,15 @@ export interface PeerProgress {
 }
 
 export interface Situation {
-  /** Its data were deleted on request, or a peer has one of its votes. */
+  /** The validator's data were deleted on request, or a peer has one of its votes. */
   readonly hasSignedBefore: boolean
   readonly isSoleValidator: boolean
   readonly peers: readonly PeerProgress[]
   /** The head was made after this process started, so the validator cannot have built on it or voted for it. */
   readonly isHeadNew: boolean
-  /** Time since the head moved. */
+  /** The time since the head last moved. */
   readonly headAgeMs: Millis
-  /** For how long it has had all expected peers; 0 while it has fewer. */
+  /** How long the node has had all expected peers, or 0 while it has fewer. */
   readonly completeMs: Millis
 }
 

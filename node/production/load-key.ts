@@ -2,11 +2,11 @@
 import sodium from 'sodium-native'
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 
-/** The ed25519 key of a 32-byte seed (64 hex digits). */
+/** Derives the ed25519 key from a 32-byte seed (64 hex digits). */
 export function loadKey(seedHex: string): SigningKey {
   const publicKey = new Uint8Array(sodium.crypto_sign_PUBLICKEYBYTES)
   const secretKey = Buffer.alloc(sodium.crypto_sign_SECRETKEYBYTES)
-  // Its types ask for buffers, but it takes any array of bytes.
+  // The library's types ask for buffers, but it takes any array of bytes.
   sodium.crypto_sign_seed_keypair(publicKey as Buffer, secretKey, Buffer.from(seedHex, 'hex'))
   return {
     publicKey,

@@ -9,7 +9,9 @@ import type { NodeContext } from '../node-context.ts'
 import { Admission } from '../validation/admission.ts'
 import { loadKey } from './load-key.ts'
 
-/** Returns the node's share of `spec.load`. `ledger` returns another one after the store has failed. */
+/**
+ * Creates the node's share of `spec.load`. `ledger` is a function, because the ledger is replaced after a disk failure.
+ */
 export function createLoad({ config, metrics, log }: NodeContext, ledger: () => Ledger): StandingLoad | undefined {
   const { load, genesis } = config
   if (!load) return undefined
@@ -27,7 +29,9 @@ export function createLoad({ config, metrics, log }: NodeContext, ledger: () => 
   })
 }
 
-/** Signs one batch in a turn of the event loop, about 20 ms, so that blocks and requests get their turns. */
+/**
+ * Signs only one batch, about 20 ms of work, in a turn of the event loop, so that blocks and requests are not delayed.
+ */
 class PacedWallet extends BuiltInWallet {
   readonly #turns = new Admission(1)
 

@@ -6,7 +6,7 @@ import { fromHex, type Hash } from '../chain/index.ts'
 const PRODUCER_BYTES = 32
 const PARENT_BYTES = 32
 
-/** A number above 0 and up to 1 for each sender (Pool.select). */
+/** Returns a function that gives each sender a number above 0 and up to 1, for `Pool.select`. */
 export function lotsOf(producer: Uint8Array, parent: Hash): (sender: Uint8Array) => number {
   const bytes = new Uint8Array(PRODUCER_BYTES + PARENT_BYTES + 32)
   bytes.set(producer)

@@ -15,12 +15,18 @@ export interface ProducerParts {
   readonly chain: Chain
   readonly key: SigningKey
   readonly candidates: () => Iterable<SignedTransaction>
-  /** Replaces `candidates` with an execution client. Returns the body of a block on the head; undefined when there is none. */
+  /**
+   * With an execution client, this replaces `candidates`. It builds the body of a block on the head, or returns
+   * undefined.
+   */
   readonly carriers?: (() => Promise<readonly SignedTransaction[] | undefined>) | undefined
   /** Stores, imports and spreads a finished block. */
   readonly deliver: (block: Block) => Promise<void>
   readonly now: () => number
-  /** Default: at every height. Call `headMoved` when the answer may have changed. */
+  /**
+   * Tells whether a block of this height is allowed, which is the default. Call `headMoved` when the answer may have
+   * changed.
+   */
   readonly mayProduce?: (height: number) => boolean
   /** Height of the best chain whose headers were checked. */
   readonly checkedHeight: () => number
@@ -37,10 +43,10 @@ const FINISHED_SHARE = 0.5
  * other, and burden all nodes with useless blocks.
  */
 const MAX_BEHIND = 2
-/** Parents remembered, so that none of them gets a second block. */
+/** This many parents are remembered, so that none of them gets a second block. */
 const MAX_BUILT_ON = 16
 
-/** This validator's lot on one parent. */
+/** This validator's lottery draw on one parent. */
 interface Draw {
   readonly parent: Hash
   readonly ticket: Uint8Array
@@ -49,11 +55,12 @@ interface Draw {
 }
 
 /**
- * A producer fills its block for at most this share of the block interval. Every node takes several such steps on the block, and
- * answers no request during one. Source: geth's miner also has a time limit for filling a block.
+ * A producer fills its block for at most this share of the block interval. Every node needs several steps of similar
+ * length for the block, and answers no request during one. Source: geth's miner also has a time limit for filling a
+ * block.
  */
 const FILLING_SHARE = 0.2
-/** The clock is read after each so many transactions. A block gets the first of them however slow the node is. */
+/** The clock is read once for this many transactions. So a block gets at least that many, however slow the node is. */
 const FILLED_AT_ONCE = 1_024
 
 /** Yields the candidates until the deadline has passed. */
@@ -72,7 +79,7 @@ export class Producer {
   #draw: Draw | undefined
   /** True when a fault forbade the last block that was due. */
   #wasHeld = false
-  /** A draw that is finished beside the head. */
+  /** In a DAG, a draw on an earlier head that still gets its block. */
   #late: Draw | undefined
   #lateTimer: NodeJS.Timeout | undefined
   /** The parents built on last. A second block on one would be an equivocation, even if the first was lost. */
@@ -100,19 +107,21 @@ export class Producer {
     this.#late = undefined
   }
 
-  /** After a jump of the time every wait would be over, so it counts from now, as after a start. */
+  /**
+   * Starts the wait anew, as after a start. Otherwise every validator's wait would be over after a jump of the time.
+   */
   clockJumped(): void {
     if (this.#since === undefined) return
     this.#since = this.#parts.now()
     this.headMoved()
   }
 
-  /** The fork choice has a new head: the wait on the old one is void, unless it is nearly over in a DAG. */
+  /** Draws on the new head. The wait on the old head is void, unless it is nearly over in a DAG. */
   headMoved(): void {
     if (this.#since === undefined) return
     clearTimeout(this.#timer)
     const { chain, key, now } = this.#parts
-    // Otherwise all that were held back would win at once.
+    // Otherwise all validators that a fault held back would win at the same moment.
     if (this.#wasHeld) this.#since = now()
     this.#wasHeld = false
     const { hash: parent, timestamp } = chain.head
@@ -129,8 +138,8 @@ export class Producer {
   }
 
   /**
-   * Blocks that wait to be executed come first: one of them may be the new head. A node that gets more blocks than it can
-   * execute would otherwise add more, each on a head that others have left.
+   * Builds when the wait is over. Blocks that wait to be executed come first, because one of them may be the new head.
+   * An overloaded node would otherwise add more blocks, each on a head that the others have left.
    */
   async #due(): Promise<void> {
     const { chain, now, checkedHeight, settled } = this.#parts
@@ -139,7 +148,7 @@ export class Producer {
     if (draw === undefined || draw !== this.#draw || draw.parent !== chain.head.hash) return
     if (now() < draw.due) this.headMoved()
     else if (checkedHeight() <= chain.head.height + MAX_BEHIND) await this.#buildOnHead(draw)
-    // Those blocks move the head when they arrive. If they never do, sync drops their branch.
+    // The blocks of the better chain move the head when they arrive. If they never do, sync drops their branch.
     else this.#timer = setTimeout(() => this.#due(), chain.genesis.blockIntervalMs)
   }
 
@@ -152,7 +161,9 @@ export class Producer {
     if (body && draw === this.#draw && draw.parent === chain.head.hash) this.#build(draw, () => body)
   }
 
-  /** Producers propose in parallel: a block beside the head is merged by the next one. */
+  /**
+   * Finishes a draw on the previous head if it is nearly over. In a DAG, the next block merges a block beside the head.
+   */
   #finish(draw: Draw): void {
     const { chain, now, settled } = this.#parts
     if (draw.due - now() > FINISHED_SHARE * chain.genesis.blockIntervalMs) return
@@ -160,7 +171,7 @@ export class Producer {
     this.#late = draw
     this.#lateTimer = setTimeout(async () => {
       await settled()
-      // Otherwise it is too late for another block to merge it.
+      // A block that no other block could merge any more is not built.
       if (draw !== this.#late || !chain.mergeable(draw.parent)) return
       if (now() < draw.due) this.#finish(draw)
       else this.#build(draw)

@@ -4,6 +4,7 @@ import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { type Chain, decodeVote, encodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
 
+/** After a vote for a block that left the main chain, the voter waits for this many more blocks on a checkpoint. */
 const DEPTH_PER_LOST_VOTE = 2
 
 export class Voter {
@@ -14,7 +15,7 @@ export class Voter {
   #last: SignedVote | undefined
   /** Height of the chain when the node had caught up with its peers; undefined before. */
   #joinedAt: number | undefined
-  /** What the voter had waited for at its last vote. */
+  /** The depth that the voter waited for before its last vote, and the finalized height at that time. */
   #waited = { depth: 0, finalizedHeight: 0 }
   #busy = false
 
@@ -65,7 +66,7 @@ export class Voter {
     })
   }
 
-  /** Called after every move of the head. */
+  /** Casts the votes that are due. Call it after every move of the head. */
   async headMoved(): Promise<void> {
     if (this.#busy) return
     this.#busy = true
@@ -87,7 +88,10 @@ export class Voter {
     }
   }
 
-  /** Blocks that must lie on a checkpoint before the next vote. Where forks are common, votes for the newest block split (ADR 4). */
+  /**
+   * Returns how many blocks must follow a checkpoint before the next vote. Where forks are common, votes for the newest
+   * block would split. See ADR 4.
+   */
   #depthNow(): number {
     const { finalized, genesis } = this.#chain
     const { depth, finalizedHeight } = this.#waited

@@ -7,7 +7,7 @@ import { acceptable } from '../peers/exchange.ts'
 import type { PeerAddress, PeerId, StackEvents } from '../port/stack.ts'
 import { MAX_ADDRESSES_PER_PEER, MAX_RECORD_BYTES, MAX_RECORDS_PER_ANSWER } from './limits.ts'
 
-/** A signed record of the key owner's addresses, newer than every earlier one. */
+/** Signs a record of the key owner's addresses, which is newer than every earlier one. */
 export async function sealRecord(key: PrivateKey, addresses: readonly string[]): Promise<Uint8Array> {
   const record = new PeerRecord({
     peerId: peerIdFromPrivateKey(key),
@@ -16,7 +16,7 @@ export async function sealRecord(key: PrivateKey, addresses: readonly string[]):
   return (await RecordEnvelope.seal(record, key)).marshal()
 }
 
-/** The addresses in a signed record, or null when its size, signature or signer is wrong. */
+/** Returns the addresses in a signed record, or null if its size, signature or signer is wrong. */
 export async function openRecord(bytes: Uint8Array): Promise<PeerAddress | null> {
   if (bytes.byteLength > MAX_RECORD_BYTES) return null
   try {

@@ -1,11 +1,12 @@
-// Creates the network stack that a configuration names. Only that one is loaded: all four take a quarter of the start of a node.
+// Creates the network stack that a configuration names. It loads only that stack, because loading all four would take a
+// quarter of a node's start time.
 import type { StackName } from '../../api/testnet/stacks.ts'
 import type { Stack } from '../port/stack.ts'
 import type { StackOptions } from './options.ts'
 
 export type AnyStackOptions = StackOptions<StackName>
 
-/** The stack does not listen before its `start`. */
+/** Creates the stack, which does not listen before `start`. */
 export async function createStack(options: AnyStackOptions): Promise<Stack> {
   const { network } = options.config
   const optionsWith = <Network>(network: Network) => ({ ...options, config: { ...options.config, network } })

@@ -10,7 +10,10 @@ export const DEAD_AFTER_TICKS = 4
 export class TickWatch {
   #lastTick = Number.POSITIVE_INFINITY
 
-  /** Call this every PING_INTERVAL_MS with the time in milliseconds. */
+  /**
+   * Tells whether more than two intervals have passed since the last call. Call it every PING_INTERVAL_MS, with the
+   * time in milliseconds.
+   */
   isLate(now: number): boolean {
     const late = now - this.#lastTick > 2 * PING_INTERVAL_MS
     this.#lastTick = now

@@ -14,7 +14,7 @@ export interface MethodLimits {
   readonly maxFrames: number
 }
 
-/** Limits of each request method for blocks of at most `maxBlockBytes`. */
+/** Returns the limits of each request method, for blocks of at most `maxBlockBytes`. */
 export function methodLimits(maxBlockBytes: number): Readonly<Record<Method, MethodLimits>> {
   const block = maxBlockBytes + BLOCK_OVERHEAD_BYTES
   return {
@@ -29,7 +29,7 @@ export function methodLimits(maxBlockBytes: number): Readonly<Record<Method, Met
   }
 }
 
-/** Largest message of each topic. */
+/** Returns the size of the largest message of each topic. */
 export function topicLimits(maxBlockBytes: number): Readonly<Record<Topic, number>> {
   return { block: maxBlockBytes + BLOCK_OVERHEAD_BYTES, transaction: MAX_TRANSACTION_MESSAGE_BYTES, vote: 4 * KIB }
 }
@@ -46,19 +46,20 @@ export const messageRates: Readonly<Record<Topic, { readonly perSecond: number; 
   transaction: { perSecond: 5_000, burst: 10_000 },
   vote: { perSecond: 1_000, burst: 8_192 },
 }
-/** Messages of compact relay: a block takes up to three from one peer. */
+/** The rate for messages of compact relay. A block takes up to three of them from one peer. */
 export const compactRate = { perSecond: 3 * messageRates.block.perSecond, burst: 3 * messageRates.block.burst }
 /** Keep-alive messages, requests and credits that one peer may send: far more than an honest peer does. */
 export const controlRate = { perSecond: 500, burst: 2_000 }
-/** KiB of answers to requests that are not open: some still arrive after a request was cancelled. */
+/** The rate, in KiB, of answers to requests that are not open. Some still arrive after a request was cancelled. */
 export const strayRate = { perSecond: 8 * KIB, burst: 64 * KIB }
-/** The cost of an answer with so many bytes, counted against strayRate. */
+/** Returns what an answer of this size counts against `strayRate`. */
 export const strayCost = (bytes: number): number => 1 + Math.floor(bytes / KIB)
-/** Peers whose rates are tracked: more than a node may have. */
+/** The most peers whose rates are tracked. It exceeds the connections that a node may have. */
 export const MAX_RATED_PEERS = 4_096
 /**
- * Messages and bytes that wait for validation, per peer and in total; messages beyond are dropped without blame. Bytes
- * bound the signatures to verify: a peer cannot queue minutes of work before its first message is found to be invalid.
+ * These limit the messages and bytes that wait for validation, for each peer and in total. Further messages are dropped
+ * without blame. The bytes also limit the signatures to verify, so a peer cannot queue minutes of work before its first
+ * message is found invalid.
  */
 export const MAX_PENDING_VERDICTS_PER_PEER = 4_096
 export const MAX_PENDING_VERDICTS = 16_384
@@ -70,9 +71,9 @@ export const MAX_RECORD_BYTES = 2 * KIB
 export const MAX_RECORDS_PER_ANSWER = 32
 export const MAX_ADDRESSES_PER_PEER = 8
 
-/** Requests of one peer that are served at once, per method. */
+/** The most requests of one peer that are served at one time, for each method. */
 export const MAX_INBOUND_STREAMS_PER_METHOD = 4
-/** Requests to one peer that may be open at once, per method. */
+/** The most requests to one peer that may be open at one time, for each method. */
 export const MAX_OUTBOUND_STREAMS_PER_METHOD = 16
 /** Deadline for the request frame of a new stream. */
 export const REQUEST_READ_TIMEOUT_MS = 5_000

@@ -22,6 +22,6 @@ export interface StackOptions<Name extends StackName> {
   readonly deny?: (peer: PeerId) => boolean
   /** Milliseconds of a monotonic clock. @default Date.now */
   readonly now?: () => number
-  /** Uniform in [0, 1). @default Math.random */
+  /** Returns a uniform random number in [0, 1). @default Math.random */
   readonly rng?: () => number
 }

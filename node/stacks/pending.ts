@@ -1,4 +1,5 @@
 // Counts the messages that wait for validation, so that one peer's messages cannot take all the room.
+import { required } from '../../foundation/required.ts'
 import type { PeerId } from '../port/stack.ts'
 import {
   MAX_PENDING_VERDICT_BYTES,
@@ -13,17 +14,17 @@ interface Load {
 }
 
 export class PendingVerdicts {
-  /** Peers with waiting messages; never more than there are such messages. */
+  /** This has only the peers with waiting messages, so those messages limit its size. */
   readonly #byPeer = new Map<PeerId, Load>()
   readonly #all: Load = { count: 0, bytes: 0 }
 
   /** Reserves room for a message; false when there is none. */
   take(peer: PeerId, bytes: number): boolean {
-    const own = this.#byPeer.get(peer) ?? { count: 0, bytes: 0 }
-    if (!fits(own, bytes, MAX_PENDING_VERDICTS_PER_PEER, MAX_PENDING_VERDICT_BYTES_PER_PEER)) return false
+    const ofPeer = this.#byPeer.get(peer) ?? { count: 0, bytes: 0 }
+    if (!fits(ofPeer, bytes, MAX_PENDING_VERDICTS_PER_PEER, MAX_PENDING_VERDICT_BYTES_PER_PEER)) return false
     if (!fits(this.#all, bytes, MAX_PENDING_VERDICTS, MAX_PENDING_VERDICT_BYTES)) return false
-    this.#byPeer.set(peer, own)
-    for (const load of [own, this.#all]) {
+    this.#byPeer.set(peer, ofPeer)
+    for (const load of [ofPeer, this.#all]) {
       load.count++
       load.bytes += bytes
     }
@@ -32,12 +33,12 @@ export class PendingVerdicts {
 
   /** Frees the room of a message that has been validated. */
   release(peer: PeerId, bytes: number): void {
-    const own = this.#byPeer.get(peer)!
-    for (const load of [own, this.#all]) {
+    const ofPeer = required(this.#byPeer.get(peer), 'the pending messages of', peer)
+    for (const load of [ofPeer, this.#all]) {
       load.count--
       load.bytes -= bytes
     }
-    if (own.count === 0) this.#byPeer.delete(peer)
+    if (ofPeer.count === 0) this.#byPeer.delete(peer)
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { type Rate, RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerId } from '../port/stack.ts'
 import { MAX_RATED_PEERS } from './limits.ts'
 
@@ -34,10 +35,10 @@ export class MessageRates<Kind extends string> {
     this.#onFlood = onFlood
   }
 
-  /** False when the peer is beyond its rate: the caller must drop the message. */
+  /** Counts a message. Returns false if the peer is beyond its rate, and the caller must then drop the message. */
   take(kind: Kind, peer: PeerId, cost = 1): boolean {
     const now = this.#now()
-    if (this.#limiters.get(kind)!.take(peer, now, cost)) return true
+    if (required(this.#limiters.get(kind), 'the rate of', kind).take(peer, now, cost)) return true
     this.#exceeded(peer, cost / this.#rates[kind].burst, now)
     return false
   }

@@ -7,8 +7,8 @@ const SIMULTANEOUS_MS = 5_000
 type Direction = 'inbound' | 'outbound'
 
 /**
- * Whether a second connection to the peer replaces the first. Of two dials that crossed, the one by the smaller id stays.
- * Of two by the same end the newer stays: its dialler has given up the older.
+ * Tells whether a second connection to the peer replaces the first. If two dials crossed, the one by the smaller id
+ * stays. If the same end made both, the newer stays, because that end has given up the older.
  */
 export function replacesFirst(
   self: PeerId,

@@ -2,7 +2,7 @@
 import type { ProtocolBytes } from '../port/stack.ts'
 
 export class Traffic {
-  /** As many entries as the stack has protocols. */
+  /** There is one entry for each protocol of the stack. */
   readonly #totals = new Map<string, { in: number; out: number }>()
 
   count(protocol: string, direction: 'in' | 'out', bytes: number): void {

@@ -16,7 +16,7 @@ export interface OpenOptions {
   readonly lastFailure?: StoreError | undefined
 }
 
-/** @throws StoreError or GenesisError */
+/** Opens the store and restores its chain. @throws StoreError or GenesisError */
 export async function openStoredChain(options: OpenOptions): Promise<{ store: Store; chain: Chain }> {
   const { config, log, lastFailure } = options
   try {

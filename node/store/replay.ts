@@ -41,19 +41,24 @@ export async function withBodies<R extends { readonly kind: string }>(
   return step(bodies)
 }
 
-/** The transactions that a main-chain block executed: those of merged blocks that still applied, then its own. */
+/**
+ * Returns the transactions that a main-chain block executed: those of merged blocks that still applied, and then its
+ * own.
+ */
 export async function executedBy(chain: Chain, store: Store, hash: Hash): Promise<readonly SignedTransaction[]> {
-  const own = await bodyOf(store, hash)
+  const inBody = await bodyOf(store, hash)
   const record = chain.get(hash)
-  if (record === undefined || record.merged.length === 0) return own
+  if (record === undefined || record.merged.length === 0) return inBody
   await replayTo(chain, store, record.parent)
   const result = await withBodies(store, bodies => chain.absorbed(hash, bodies))
   if (result.kind !== 'absorbed')
     throw new Error(`the blocks that block ${hash} merged cannot be executed again: ${result.kind}`)
-  return [...result.transactions, ...own]
+  return [...result.transactions, ...inBody]
 }
 
-/** Returns the same for a block that has just left the main chain: finality may have removed it from memory. */
+/**
+ * Works like `executedBy` for a block that has just left the main chain, which finality may have removed from memory.
+ */
 export async function revertedWith(store: Store, hash: Hash, domain: Uint8Array) {
   return (await storedExecutions(store, hash, domain, true)) ?? (await bodyOf(store, hash))
 }
@@ -71,7 +76,8 @@ export async function storedExecutions(
   const found = new Map<Hash, SignedTransaction>()
   for (const block of [...(await store.mergedBy(hash)), hash])
     for (const signed of await bodyOf(store, block)) found.set(transactionId(signed, domain), signed)
-  return ids.every(id => found.has(id)) ? ids.map(id => found.get(id)!) : undefined
+  const executed = ids.map(id => found.get(id))
+  return executed.every(signed => signed !== undefined) ? executed : undefined
 }
 
 async function bodyOf(store: Store, hash: Hash): Promise<readonly SignedTransaction[]> {

@@ -1,5 +1,7 @@
 // Restores the chain from the store at start, and saves the snapshots that make that fast.
+
 import type { Genesis } from '../../api/configs/node-config.ts'
+import { required } from '../../foundation/required.ts'
 import {
   type BlockRecord,
   blockHash,
@@ -19,7 +21,7 @@ import type { MainBlock, Store } from './store.ts'
 
 /** Without finality a snapshot is still taken once the last one is this far behind the head. */
 const MAX_REPLAY_BLOCKS = 512
-/** Distance of such a snapshot from the head: deep enough that a usual reorg keeps it. */
+/** Such a snapshot lies this far below the head, which is deep enough to survive a usual reorg. */
 const UNFINALIZED_DEPTH = 64
 
 /**
@@ -36,12 +38,12 @@ export function restoreChain(genesis: Genesis, store: Store): Promise<Chain> {
         return chain
       }
       // A crash between storing and executing left a block that breaks a rule: the chain is restored without it.
-      await store.removeBlock(bad, chain.get(bad)!.height)
+      await store.removeBlock(bad, required(chain.get(bad), 'block', bad).height)
     }
   })
 }
 
-/** The same for a node that keeps only headers: there is no state to compute. */
+/** Works like `restoreChain` for a node that keeps only headers, and so has no state to compute. */
 export function restoreHeaders(genesis: Genesis, store: Store): Promise<Chain> {
   return orStoreError(store, async () => {
     const chain = await readChain(genesis, store)
@@ -58,7 +60,10 @@ async function orStoreError<T>(store: Store, work: () => Promise<T>): Promise<T>
   }
 }
 
-/** In a DAG the other tips are executed too: the next block merges them, and one may be what the crash left. */
+/**
+ * Replays the head, and returns the first block that fails. In a DAG it replays the other tips too, because the next
+ * block merges them, and one may be what a crash left.
+ */
 async function firstBad(chain: Chain, store: Store): Promise<Hash | undefined> {
   const ends = chain.genesis.consensus === 'dag' ? chain.tips() : [chain.head.hash]
   for (const end of ends) {
@@ -86,8 +91,8 @@ async function readChain(genesis: Genesis, store: Store): Promise<Chain> {
 }
 
 /**
- * Makes the store's main chain that of the chain. After a crash between storing a block and indexing it, the height would
- * be missing for ever, and peers that synchronise from the store would stop there.
+ * Makes the store's index of the main chain match the chain. After a crash between storing a block and indexing it,
+ * that height would be missing forever, and peers that sync from the store would stop there.
  */
 async function indexMain(chain: Chain, store: Store): Promise<void> {
   const missing: MainBlock[] = []
@@ -131,7 +136,7 @@ export class Snapshots {
     this.#height = chain.finalized.height
   }
 
-  /** Called regularly; writes only when the chain has grown enough. */
+  /** Writes a snapshot if the chain has grown enough. Call it regularly. */
   async save(): Promise<void> {
     const { finalized, head } = this.#chain
     if (finalized.height > this.#height) {
@@ -149,7 +154,10 @@ export class Snapshots {
   }
 }
 
-/** Certificates survive a power loss, and with them all blocks before them, or a node alone would forget what is final. */
+/**
+ * Stores the certificates with a sync, which makes all earlier blocks durable too. Otherwise a node without peers could
+ * forget what is final after a power loss.
+ */
 export async function saveCertificates(chain: Chain, store: Store): Promise<void> {
   const parts = chain.certificates().map(encodeCertificate)
   const bytes = new Uint8Array(parts.reduce((sum, part) => sum + 4 + part.length, 0))

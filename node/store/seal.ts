@@ -1,4 +1,5 @@
-// Notices damage that LevelDB hides. It skips broken records of its log without an error, and does not verify what it reads from a table.
+// Detects damage that LevelDB hides. LevelDB skips broken records of its log without an error, and does not verify what
+// it reads from a table. So the seal numbers every batch, and keeps checksums of the tables in files beside them.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -10,11 +11,13 @@ import { syncDirectory } from './sync-directory.ts'
 type Level = ClassicLevel<string, Uint8Array>
 export type StoreOperation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
 
-/** The number of a batch that was synced. It is written afterwards, so it needs no sync of its own. */
+/**
+ * This file has the number of a batch that was synced. It is written after that batch, so it needs no sync of its own.
+ */
 const SYNCED_FILE = 'SYNCED'
-/** A line for each table, with its name and checksum. Tables never change. */
+/** This file has a line with the name and checksum of each table. Tables never change. */
 const CHECKSUMS_FILE = 'CHECKSUMS'
-/** The last vote and its checksum. */
+/** This file has the last vote and its checksum. */
 const VOTE_FILE = 'VOTE'
 
 /** A log of this size becomes a table, and is in memory until then. With a quarter of it, a sync of the chain is a fifth slower. */
@@ -50,20 +53,27 @@ export class Seal {
       await rm(join(this.#directory, name), { force: true })
   }
 
-  /** Call it before LevelDB opens the directory, and copies a changed table into a new one. @throws StoreError */
+  /**
+   * Checks the log and the tables. Call it before LevelDB opens the directory, which could copy a changed table into a
+   * new one.
+   * @throws StoreError
+   */
   async checkFiles(): Promise<void> {
     // LevelDB skips a log that it cannot read, and then deletes it.
     for (const name of (await unlessMissing(readdir(this.#directory))) ?? [])
       if (/^\d+\.log$/.test(name)) await unlessMissing(readFile(join(this.#directory, name)))
     for (const [, name = '', known = ''] of (await this.#read(CHECKSUMS_FILE)).matchAll(/^(\d+\.ldb) (\w{8})$/gm)) {
-      // LevelDB itself misses a table that it needs.
+      // LevelDB itself reports a missing table that it needs.
       if (((await checksumOf(join(this.#directory, name))) ?? known) !== known)
         throw damagedStore(this.#directory, `its file ${name} has changed`)
       this.#checksums.set(name, known)
     }
   }
 
-  /** @throws StoreError when a batch is missing that was synced, or that others followed */
+  /**
+   * Checks the numbers of the batches. @throws StoreError if a batch is missing that was synced, or that others
+   * followed.
+   */
   async checkBatches(db: Level): Promise<void> {
     const [key = batchKey(0), another] = await db.keys({ gte: 'q:', lt: 'q:~', limit: 2 }).all()
     if (another !== undefined) throw damagedStore(this.#directory, 'its log has a gap')

@@ -13,7 +13,10 @@ export class StoreError extends CannotRunError {
   }
 }
 
-/** Files have changed or are lost: neither waiting nor more space repairs that. The node deletes its chain, so this needs proof. */
+/**
+ * Makes the error for files that have changed or are lost, which neither waiting nor more space repairs. The node then
+ * deletes its chain, so use it only with proof.
+ */
 export const damagedStore = (directory: string, detail: string, cause?: unknown): StoreError =>
   new StoreError(
     'damaged',
@@ -26,7 +29,7 @@ const isFull = /no space|quota|file too large|\b(ENOSPC|EDQUOT|EFBIG)\b/i
 const isDamaged = /LEVEL_CORRUPTION|LEVEL_IO_ERROR .*(MANIFEST-\d+: no such file|\.ldb: invalid argument)/i
 const isUnwritable = /LEVEL_IO_ERROR|\b(EACCES|EPERM|EROFS|EIO|EMFILE|ENFILE|ENOENT|ENOTDIR|EEXIST|EISDIR)\b/
 
-/** The error as a StoreError; undefined when the data directory is not at fault. */
+/** Converts an error into a StoreError. Returns undefined if the data directory is not at fault. */
 export function storeErrorOf(directory: string, error: unknown): StoreError | undefined {
   if (error instanceof StoreError) return error
   const causes: (Error & { readonly code?: unknown })[] = []

@@ -1,8 +1,13 @@
-// What a node keeps on disk: every block it holds, which of them is the main chain, a state snapshot to restart from,
-// and the few values that must survive a crash (the last vote above all). One LevelDB per data directory.
+// What a node keeps on disk: every block that it has, the index of the main chain, a snapshot to restart from, and the
+// few values that must survive a crash, above all the last vote. Each data directory is one LevelDB.
+// The first letter of a key says what it holds: `b` a header, `t` a body, `x` a block by height, `m` the main chain by
+// height, `i` the block of a transaction, `g` a merge set, `r` what a merging block executed, `e` evidence, `s` a slot,
+// and `q` the number of the last batch (seal.ts).
+
 import { access, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
+import { required } from '../../foundation/required.ts'
 import { fromHex, toHex } from '../chain/hex.ts'
 import type { Hash } from '../chain/types.ts'
 import { Seal, type StoreOperation } from './seal.ts'
@@ -12,21 +17,21 @@ import { addSpareNames, removeSpareNames } from './sync-directory.ts'
 export interface StoredBlock {
   readonly hash: Hash
   readonly height: number
-  /** SSZ signed header. */
+  /** The signed header, encoded with SSZ. */
   readonly header: Uint8Array
-  /** SSZ list of signed transactions; absent where only headers are kept. */
+  /** The signed transactions, encoded with SSZ. A light node stores no body. */
   readonly body?: Uint8Array
 }
 
 export interface MainBlock {
   readonly hash: Hash
-  /** Ids of the transactions it executed, those of merged blocks included. */
+  /** The ids of the transactions that the block executed, including those of merged blocks. */
   readonly transactions: readonly Hash[]
-  /** Blocks of a DAG that it merged (BlockRecord.merged). */
+  /** The blocks of a DAG that this block merged (`BlockRecord.merged`). */
   readonly merged?: readonly Hash[]
 }
 
-/** Single values, by name. */
+/** The names of the single values in the store. */
 export type Slot =
   | 'genesis'
   | 'snapshot'
@@ -39,10 +44,10 @@ export type Slot =
   | 'wiped'
   | 'address-book'
 
-/** Equivocations kept; a hostile producer can make any number. */
+/** The most equivocations that are kept, because a hostile producer can make any number. */
 const MAX_STORED_EVIDENCE = 1_024
 
-/** Written and removed to see whether the directory takes files. */
+/** This file is written and removed to see whether the directory takes files. */
 const PROBE_FILE = 'writable'
 
 const heightKey = (height: number): string => height.toString(16).padStart(14, '0')
@@ -56,7 +61,7 @@ export class Store {
   readonly #db: ClassicLevel<string, Uint8Array>
   readonly #seal: Seal
   readonly #onFailure: (error: StoreError) => void
-  /** Settles when the batch being written is. */
+  /** This settles when the batch in progress has been written. */
   #turn: Promise<unknown> = Promise.resolve()
   /** Operations that wait for their turn. Each caller waits for its result, so the callers' limits bound this. */
   #pending: { readonly operations: StoreOperation[]; readonly written: Promise<void>; sync: boolean } | undefined
@@ -78,16 +83,16 @@ export class Store {
     genesis: Hash,
     onFailure: (error: StoreError) => void = () => {},
   ): Promise<Store> {
-    // Before the database object exists: it opens itself on creation.
+    // These checks come before the database object exists, because it opens itself on creation.
     await refuseHeadless(directory)
     const seal = new Seal(directory)
     await seal.checkFiles().catch(error => Promise.reject(storeErrorOf(directory, error) ?? error))
     await addSpareNames(directory)
     const db = new ClassicLevel<string, Uint8Array>(directory, {
       valueEncoding: 'view',
-      // Small testnets, many processes on one machine: little cache, the operating system has its own.
+      // The cache is small, because many nodes share one machine and the operating system has its own cache.
       cacheSize: 2 * 1024 * 1024,
-      // Never reached: the seal begins the next log earlier.
+      // This size is never reached, because the seal begins the next log earlier.
       writeBufferSize: 16 * 1024 * 1024,
     })
     try {
@@ -121,7 +126,7 @@ export class Store {
     return damagedStore(this.#db.location, detail)
   }
 
-  /** The StoreError for an error that occurred while stored bytes were decoded. Another build may have written them. */
+  /** Makes the StoreError for stored bytes that could not be decoded. Another build may have written them. */
   unreadable(error: unknown): StoreError {
     const { location } = this.#db
     const message = `data directory ${location} has a chain that this build cannot read (${(error as Error).message}): run the build that wrote it, or start the node without its data`
@@ -163,7 +168,7 @@ export class Store {
     await this.#write(headers.map(({ hash, header }) => ({ type: 'put', key: `b:${hash}`, value: header })))
   }
 
-  /** Height of the snapshot that the node started from: up to there it may have headers only. 0 when it has every block. */
+  /** The height of the snapshot that the node started from, or 0. Up to that height it may have only headers. */
   get base(): number {
     return this.#base
   }
@@ -225,7 +230,7 @@ export class Store {
     await this.#write(operations)
   }
 
-  /** The blocks that a present or former main-chain block merged. */
+  /** Returns the blocks that a present or former main-chain block merged. */
   async mergedBy(block: Hash): Promise<Hash[]> {
     return (await this.#hashes(`g:${block}`)) ?? []
   }
@@ -241,34 +246,34 @@ export class Store {
   }
 
   /**
-   * The main-chain block that last executed a transaction, its own or one of a merged block. It may have left the main
-   * chain.
+   * Returns the block that last executed a transaction on the main chain, in its own body or in a merged block. That
+   * block may have left the main chain since.
    */
   async blockOf(transaction: Hash): Promise<Hash | undefined> {
     const value = await this.#get(`i:${transaction}`)
     return value && toHex(value)
   }
 
-  /** Main-chain hash at a height. */
+  /** Returns the hash of the main-chain block at a height. */
   async mainAt(height: number): Promise<Hash | undefined> {
     const value = await this.#get(`m:${heightKey(height)}`)
     return value && toHex(value)
   }
 
-  /** Greatest height of the main chain; 0 when there is none. */
+  /** Returns the greatest height of the main chain, or 0 if it is empty. */
   async mainHeight(): Promise<number> {
     const [last] = await this.#guard(() => this.#db.keys({ gte: 'm:', lt: 'm:~', reverse: true, limit: 1 }).all())
     return last === undefined ? 0 : Number.parseInt(last.slice('m:'.length), 16)
   }
 
-  /** Main-chain hashes of [from, from + limit). */
+  /** Returns the hashes of at most `limit` main-chain blocks, from the height `from` up. */
   async mainRange(from: number, limit: number): Promise<Hash[]> {
     const range = { gte: `m:${heightKey(from)}`, lt: `m:${heightKey(from + limit)}` }
     const values = await this.#guard(() => this.#db.values(range).all())
     return values.map(toHex)
   }
 
-  /** Hashes of all blocks held above a height, forks included, lowest first. */
+  /** Yields all stored blocks above a height, including those of forks, the lowest first. */
   async *blocksAbove(height: number): AsyncGenerator<{ hash: Hash; height: number }> {
     for await (const key of this.#db.keys({ gte: `x:${heightKey(height + 1)}`, lt: 'x:~' })) {
       const [, hex = '', hash = ''] = key.split(':')
@@ -282,13 +287,13 @@ export class Store {
       await this.#write([{ type: 'put', key: `e:${name}`, value }])
   }
 
-  /** Everything kept by putEvidence, in the order of the names. */
+  /** Returns everything that `putEvidence` has kept, in the order of the names. */
   async evidence(): Promise<Uint8Array[]> {
     const values = await this.#guard(() => this.#db.values({ gte: 'e:', lt: 'e:~', limit: MAX_STORED_EVIDENCE }).all())
-    return values.map(value => view(value)!)
+    return values.map(plainBytes)
   }
 
-  /** Bytes on disk by kind; the latest writes are not included yet. */
+  /** Returns the bytes on disk by kind. The latest writes are not included yet. */
   async sizes(): Promise<Record<'headers' | 'bodies' | 'index' | 'state' | 'evidence', number>> {
     const of = async (...prefixes: string[]) => {
       const sizes = await Promise.all(prefixes.map(prefix => this.#db.approximateSize(`${prefix}:`, `${prefix}:~`)))
@@ -331,14 +336,14 @@ export class Store {
     )
   }
 
-  /** Waits for what is being written. */
+  /** Closes the store after the pending writes. */
   async close(): Promise<void> {
     await this.#pending?.written.catch(() => undefined)
     await this.#turn
     await this.#db.close()
   }
 
-  /** Joins writes of the same moment into one batch: for LevelDB a call costs more than its bytes. Order is kept. */
+  /** Joins writes of the same moment into one batch, in their order. For LevelDB, a call costs more than its bytes. */
   #write(operations: StoreOperation[], sync = false): Promise<void> {
     this.#pending ??= { operations: [], written: this.#turn.then(() => this.#flush()), sync }
     this.#pending.sync ||= sync
@@ -347,7 +352,7 @@ export class Store {
   }
 
   async #flush(): Promise<void> {
-    const { operations, written, sync } = this.#pending!
+    const { operations, written, sync } = required(this.#pending, 'the pending batch')
     this.#pending = undefined
     this.#turn = written.catch(() => undefined)
     // After a write that failed halfway, LevelDB would append records that it cannot find again.
@@ -356,7 +361,8 @@ export class Store {
   }
 
   async #get(key: string): Promise<Uint8Array | undefined> {
-    return view(await this.#guard(() => this.#db.get(key)))
+    const value = await this.#guard(() => this.#db.get(key))
+    return value && plainBytes(value)
   }
 
   async #guard<T>(work: () => Promise<T>): Promise<T> {
@@ -372,9 +378,9 @@ export class Store {
   }
 }
 
-/** Plain bytes: a Buffer's slice would share memory where decoders expect a copy. */
-function view(value: Uint8Array | undefined): Uint8Array | undefined {
-  return value && new Uint8Array(value.buffer, value.byteOffset, value.length)
+/** Converts a Buffer to plain bytes, because a Buffer's `slice` shares memory where decoders expect a copy. */
+function plainBytes(value: Uint8Array): Uint8Array {
+  return new Uint8Array(value.buffer, value.byteOffset, value.length)
 }
 
 /** Rejects with StoreError when the directory takes no new files. */
@@ -388,7 +394,7 @@ export async function probeDirectory(directory: string): Promise<void> {
   }
 }
 
-/** Without the file CURRENT LevelDB takes a directory for a new one, and deletes its tables. */
+/** Refuses a store without the file CURRENT. LevelDB would take the directory for a new one, and delete its tables. */
 async function refuseHeadless(directory: string): Promise<void> {
   const names = await readdir(directory).catch((): string[] => [])
   if (names.some(name => /^\d+\.(ldb|log)$/.test(name)) && !names.includes('CURRENT'))

@@ -18,9 +18,10 @@ export async function syncDirectory(directory: string): Promise<void> {
  */
 export async function addSpareNames(directory: string): Promise<void> {
   for (const name of await namesIn(directory)) {
-    const [, own, spare] = /^(MANIFEST-\d+|\d+\.log)(\.spare)?$/.exec(name) ?? []
+    const [, mainName, spare] = /^(MANIFEST-\d+|\d+\.log)(\.spare)?$/.exec(name) ?? []
     // The other name may exist, and some file systems have no links.
-    if (own) await link(join(directory, name), join(directory, spare ? own : own + SPARE)).catch(() => {})
+    if (mainName)
+      await link(join(directory, name), join(directory, spare ? mainName : mainName + SPARE)).catch(() => {})
   }
 }
 

@@ -9,25 +9,26 @@ import { Store } from './store.ts'
 import { storeErrorOf } from './store-error.ts'
 import { removeSpareNames, syncDirectory } from './sync-directory.ts'
 
-/** Like WIPE_FILE, but the copy of the last vote stays. */
+/** This file acts like WIPE_FILE, but the copy of the last vote stays. */
 const DAMAGED_FILE = 'DAMAGED'
 
 /**
- * True when the chain was deleted: only LevelDB's own files, even damaged ones. The new store is marked as wiped, so that a
- * validator knows that it may have signed before. Throws StoreError.
+ * Deletes the chain if a file requests that, and returns whether it did. It deletes only LevelDB's own files, even
+ * damaged ones. The new store is marked as wiped, so that a validator knows that it may have signed before.
+ * @throws StoreError
  */
 export async function wipeIfAsked(directory: string, genesis: Hash): Promise<boolean> {
   const requests = [WIPE_FILE, DAMAGED_FILE].map(name => join(directory, name))
   const [isWiped, isDamaged] = await Promise.all(requests.map(exists))
   if (!isWiped && !isDamaged) return false
   try {
-    // First, because it takes the lock.
+    // This comes first, because it takes the lock.
     await ClassicLevel.destroy(directory)
     await removeSpareNames(directory)
     await new Seal(directory).remove({ keepVote: !isWiped })
     const store = await Store.open(directory, genesis)
     await store.setSlot('wiped', Uint8Array.of(1), { sync: true }).finally(() => store.close())
-    // Last: after a crash in between the node repeats the wipe.
+    // The requests are removed last, so that the node repeats the wipe after a crash in between.
     for (const request of requests) await rm(request, { force: true })
     await syncDirectory(directory)
     return true

@@ -32,14 +32,14 @@ export function bodyMissing(state: SyncState, request: OpenBodiesRequest, hash: 
   releaseEntry(entry)
 }
 
-/** Bodies that arrived count as held; the request reserves bytes only for those still to come. */
+/** Updates the bytes that a request reserves for the bodies still to come. Bodies that have arrived count as held. */
 function reserve(state: SyncState, request: OpenBodiesRequest): void {
   const reserved = worstBytes(state, request.pending.size, request.gotBytes)
   state.reservedBytes += reserved - request.reserved
   request.reserved = reserved
 }
 
-/** One body of the answer is malformed: the rest of the answer is ignored. */
+/** Cancels a request and punishes its peer, after one body of the answer was malformed. */
 export function bodyRefuted(state: SyncState, request: OpenBodiesRequest, now: Millis): SyncEffect[] {
   closeRequest(state, request)
   const peer = state.peers.get(request.peer)
@@ -52,7 +52,8 @@ export function bodiesEnded(state: SyncState, request: OpenBodiesRequest, now: M
   const peer = state.peers.get(request.peer)
   if (!peer) return []
   if (request.missing > 0) {
-    // It does not have the chain that we assumed. Until it announces another head, we request only blocks that it announced.
+    // The peer does not have the chain that we assumed. Until it announces another head, we request only blocks that it
+    // announced.
     peer.disagrees = true
     if (!request.optimistic) peer.tip = null
   }

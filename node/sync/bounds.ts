@@ -10,41 +10,47 @@ export const MAX_CERTIFICATES_PER_ANSWER = 64
 export const MAX_POOL_REQUEST = 256
 export const MAX_POOL_ANSWER_BYTES = 1024 * 1024
 
-/** Peers the scheduler knows; as many as a node may have connections (api/configs/node-config.ts: 125 + 1,000). */
+/**
+ * The most peers that the scheduler knows, which is as many as a node may have (125 + 1,000 in
+ * api/configs/node-config.ts).
+ */
 export const MAX_SYNC_PEERS = 1_125
 /**
- * Validated headers whose blocks are not imported yet. The bodies of a longer fork are fetched before it has proved more
- * work.
+ * The most validated headers whose blocks are not imported yet. The bodies of a longer fork are fetched before it has
+ * proved more work.
  */
 export const MAX_PENDING_HEADERS = 8_192
-/** A light node receives every new head by synchronisation: up to so many pending headers it counts as following. */
+/**
+ * A light node receives every new head by sync, so with up to this many pending headers it does not count as syncing.
+ */
 export const MAX_FOLLOWED_HEADERS = 8
-/** Bodies requested, held or in import at one time. */
+/** The most bodies that are requested, held or in import at one time. */
 export const MAX_BODIES_AHEAD = 768
-/** Bytes of bodies held plus what the open requests may bring at worst. */
+/** The limit for the bytes of held bodies, plus what the open requests may bring at worst. */
 export const MAX_BODY_BYTES_AHEAD = 64 * 1024 * 1024
-/** No more bodies are requested while so many bytes wait for import; decoded they take about five times as much. */
+/** No more bodies are requested while this many bytes wait for import. Decoded, they take about five times as much. */
 export const MAX_HELD_BODY_BYTES = 16 * 1024 * 1024
-/** Blocks handed to the importer and not answered yet: enough for it to keep its signature threads busy. */
+/** The most blocks in the importer at one time, which is enough to keep its signature threads busy. */
 export const MAX_IMPORTING = 64
-/** The importer gets more blocks only when it has room for so many: it verifies signatures faster in large batches. */
+/** The importer gets more blocks only when it has room for this many, because it verifies large batches faster. */
 export const MIN_IMPORT_ROOM = 20
-/** Hashes of invalid blocks remembered, so that no peer makes us fetch them again. */
+/** This many hashes of invalid blocks are remembered, so that no peer makes us fetch them again. */
 export const MAX_INVALID = 1_024
 /** How often the importer may return a block without a verdict before its branch is dropped. */
 export const MAX_IMPORT_ATTEMPTS = 5
 
-/** Recent header requests at one time: peers with different heads are asked in parallel. */
+/** The most recent header requests at one time. Peers with different heads are asked in parallel. */
 export const MAX_HEADER_REQUESTS = 3
-/** Body requests open at one peer: the second fills the pipe while the first is on its way. */
+/** The most open body requests at one peer. The second keeps the link busy while the first is on its way. */
 export const MAX_BODY_REQUESTS_PER_PEER = 2
 /** A request has as many bodies as the peer delivers in this time: few enough that a slow peer delays little. */
 export const REQUEST_TARGET_MS = 500
+/** The number of bodies in the first request to a peer, whose speed is not known yet. */
 export const FIRST_CHUNK = 16
 /** Smaller pieces than this cost more in round trips than they gain in parallelism. */
 export const MIN_CHUNK = 4
 
-/** A request without progress for this long is cancelled; the most that a stalled peer costs. */
+/** A request without progress for this long is cancelled. That is the most time that a stalled peer costs. */
 export const STALL_MS = 3_000
 /** A request older than this is cancelled even if data still arrives. */
 export const REQUEST_MAX_MS = 15_000
@@ -52,9 +58,11 @@ export const REQUEST_MAX_MS = 15_000
 export const HEDGE_MS = 1_000
 /** Near the head a fast peer gets less time than HEDGE_MS: four of its round trips, but at least this. */
 export const MIN_HEDGE_MS = 150
-/** After so long without data (or four round trips, if longer) the next needed block is requested from a second peer. */
+/**
+ * After this long without data (or four round trips, if longer), the next needed block is requested from a second peer.
+ */
 export const LATE_MS = 500
-/** Blocks requested from a second peer at a time. */
+/** The most blocks that are requested from a second peer at a time. */
 export const MAX_RESCUE = 8
 /** How long a block that gossip brought may take to be imported before its headers are requested. */
 export const GOSSIP_GRACE_MS = 500

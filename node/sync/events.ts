@@ -9,7 +9,7 @@ export type RequestId = number
 /** What the scheduler reads of the chain. Every result must be up to date. */
 export interface ChainView {
   has(hash: Hash): boolean
-  /** Cumulative work of a block the chain has. */
+  /** Returns the cumulative work of a block that the chain has. */
   work(hash: Hash): bigint | undefined
   head(): { readonly hash: Hash; readonly height: number; readonly work: bigint }
   justified(): Checkpoint
@@ -20,7 +20,7 @@ export interface ChainView {
 interface PeerStatusClaim {
   readonly head: { readonly hash: Hash; readonly height: number; readonly work: bigint }
   readonly justified: Checkpoint
-  /** It has no bodies up to this height; 0 when absent. */
+  /** The peer has no bodies up to this height. The default is 0. */
   readonly base?: number
 }
 
@@ -40,7 +40,9 @@ export type SyncEvent =
     }
   /** The whole answer to request-headers. */
   | { readonly kind: 'headers'; readonly request: RequestId; readonly headers: readonly HeaderLink[] }
-  /** Answer to check-headers: the first `valid` hold; `problem` says what is wrong with the next. */
+  /**
+   * The answer to check-headers. The first `valid` headers are valid, and `problem` says what is wrong with the next.
+   */
   | {
       readonly kind: 'checked'
       readonly request: RequestId

@@ -1,5 +1,6 @@
 // Handles the answers to header requests: checks that they link and are valid, and that the peer's claim about its head
 // holds.
+import { required } from '../../foundation/required.ts'
 import type { Millis } from '../chain/types.ts'
 import { FINALITY_RETRY_MS } from './bounds.ts'
 import type { SyncEffect, SyncEvent } from './events.ts'
@@ -22,19 +23,19 @@ export function headersArrived(
   if (headers.length > request.max) return blame(peer, 'sync-malformed-answer', now)
   if (headers.some(link => state.invalid.has(link.hash))) return blame(peer, 'sync-invalid-block', now)
   if (!request.locator.includes(first.parent) || !isLinked(headers)) return blame(peer, 'sync-unlinked-headers', now)
-  // The pending header it continues was dropped while the answer was on its way.
+  // The pending header that the answer continues was dropped while the answer was on its way.
   if (!isKnown(state, first.parent)) return []
   peer.emptyHeaders = 0
   const fresh = headers.findIndex(link => !isKnown(state, link.hash))
-  const full = headers.length === request.max
+  const isFull = headers.length === request.max
   const links = fresh === -1 ? [] : headers.slice(fresh)
-  const check: HeaderCheck = { peer: peer.id, target: request.target, links, full }
+  const check: HeaderCheck = { peer: peer.id, target: request.target, links, full: isFull }
   const lastKnown = headers[fresh === -1 ? headers.length - 1 : fresh - 1]
   if (lastKnown && state.tree.entries.has(lastKnown.hash)) peer.tip = lastKnown.hash
   const start = links[0]
   if (!start) {
     succeeded(peer)
-    return settleClaim(state, peer, headers.at(-1)!, full, now)
+    return settleClaim(state, peer, required(headers.at(-1), 'the last header'), isFull, now)
   }
   peer.checking = true
   state.checks.set(request.id, check)
@@ -73,13 +74,13 @@ export function headersChecked(state: SyncState, event: SyncEvent & { kind: 'che
   return blame(peer, 'sync-invalid-headers', now)
 }
 
-/** The peer has sent its whole chain, by which its claim about its head is checked. */
-function settleClaim(state: SyncState, peer: SyncPeer, last: HeaderLink, full: boolean, now: Millis): SyncEffect[] {
+/** Checks the peer's claim about its head, once the peer has sent its whole chain. */
+function settleClaim(state: SyncState, peer: SyncPeer, last: HeaderLink, isFull: boolean, now: Millis): SyncEffect[] {
   const work = workOf(state, last.hash)
   const claim = peer.head
   if (work === undefined || claim === null) return []
   const reached = claim.hash === last.hash
-  if (!reached && full) return []
+  if (!reached && isFull) return []
   peer.head = { hash: last.hash, height: last.height, work, fetchFrom: now }
   if (claim.work === null) return []
   if (reached && claim.work !== work) return [punish(peer.id, 'sync-false-status')]
@@ -93,7 +94,8 @@ function settleClaim(state: SyncState, peer: SyncPeer, last: HeaderLink, full: b
 }
 
 function emptyAnswer(peer: SyncPeer, request: OpenHeadersRequest, now: Millis): SyncEffect[] {
-  // It may just have left the chain it announced, or forwarded a block that lost. Its next status shows that.
+  // The peer may just have left the chain that it announced, or forwarded a block that lost. Its next status shows
+  // that.
   const claimed = peer.head?.hash === request.target && peer.head.work !== null
   if (peer.head?.hash === request.target) peer.head = null
   const effects: SyncEffect[] = [{ kind: 'request-status', peer: peer.id }]

@@ -16,24 +16,24 @@ export interface HeaderLink {
 type EntryState = 'wanted' | 'requested' | 'held' | 'queued' | 'importing'
 
 export interface HeaderEntry extends HeaderLink {
-  /** Cumulative work from genesis. */
+  /** The cumulative work from genesis. */
   readonly work: bigint
   readonly branch: number
   readonly headerFrom: PeerId
   state: EntryState
-  /** Open requests for the body. */
+  /** The number of open requests for the body. */
   requests: number
   block: Block | null
   bytes: number
   bodyFrom: PeerId | null
-  /** In import, but its source has sent a wrong body since. */
+  /** The block is in import, but its source has sent a wrong body since. */
   tainted: boolean
   attempts: number
 }
 
 interface Branch {
   readonly id: number
-  /** null: the branch starts on a block the chain knows. */
+  /** The parent branch, or null if this branch starts on a block that the chain knows. */
   readonly parent: number | null
   readonly forkHeight: number
   tip: HeaderEntry
@@ -110,10 +110,11 @@ export function childrenOf(tree: HeaderTree, hash: Hash): HeaderEntry[] {
   return (tree.children.get(hash) ?? []).flatMap(child => tree.entries.get(child) ?? [])
 }
 
-/** The entry and everything above it, parents first. */
+/** Returns the entry and all its descendants, parents first. */
 export function subtree(tree: HeaderTree, root: HeaderEntry): HeaderEntry[] {
   const found = [root]
-  for (let i = 0; i < found.length; i++) found.push(...childrenOf(tree, found[i]!.hash))
+  // The loop also visits the entries that it appends.
+  for (const { hash } of found) found.push(...childrenOf(tree, hash))
   return found
 }
 
@@ -137,7 +138,7 @@ export function levelsBelow(tree: HeaderTree, tip: HeaderEntry): Map<number, num
   return levels
 }
 
-/** Hashes from `tip` downwards, dense then exponentially sparse, for a locator that starts above the chain. */
+/** Returns hashes from `tip` downwards, with growing gaps, for a locator that starts above the chain. */
 export function treeLocator(tree: HeaderTree, tip: HeaderEntry, max: number): Hash[] {
   const hashes: Hash[] = []
   let entry: HeaderEntry | undefined = tip
@@ -152,9 +153,12 @@ export function treeLocator(tree: HeaderTree, tip: HeaderEntry, max: number): Ha
   return hashes
 }
 
-/** Tips of branches, the most work first. */
+/** Returns the tips of the branches, the most work first. */
 export function tips(tree: HeaderTree): HeaderEntry[] {
-  return [...tree.branches.values()]
-    .map(branch => branch.tip)
-    .sort((a, b) => (a.work === b.work ? (a.hash < b.hash ? -1 : 1) : a.work > b.work ? -1 : 1))
+  return [...tree.branches.values()].map(branch => branch.tip).sort(byMostWork)
+}
+
+function byMostWork(a: HeaderEntry, b: HeaderEntry): number {
+  if (a.work === b.work) return a.hash < b.hash ? -1 : 1
+  return a.work > b.work ? -1 : 1
 }

@@ -1,5 +1,7 @@
 // Gives held blocks to the importer, parents first, and handles its results.
+
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { required } from '../../foundation/required.ts'
 import type { Block, Hash, Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 import { MAX_IMPORT_ATTEMPTS, MAX_IMPORTING, MAX_INVALID, MIN_IMPORT_ROOM } from './bounds.ts'
@@ -41,12 +43,18 @@ export function drainQueue(state: SyncState): SyncEffect[] {
     if (!entry) break
     entry.state = 'importing'
     state.importing++
-    effects.push({ kind: 'import', hash: entry.hash, block: entry.block!, from: entry.bodyFrom! })
+    const { hash, block, bodyFrom } = entry
+    effects.push({
+      kind: 'import',
+      hash,
+      block: required(block, 'the body of', hash),
+      from: required(bodyFrom, 'the sender of', hash),
+    })
   }
   return effects
 }
 
-/** The chain has the block: from our import, gossip or production. */
+/** Notes that the chain has the block, from our import, gossip or production. */
 export function imported(state: SyncState, hash: Hash): void {
   const entry = state.tree.entries.get(hash)
   if (!entry) return
@@ -65,21 +73,20 @@ export function importFailed(
   state.importing--
   entry.state = 'held'
   if (event.reason === 'invalid') return condemn(state, entry)
-  // Waiting for a parent that is itself fetched again is no attempt.
+  // Waiting for a parent that is itself fetched again does not count as an attempt.
   if (!state.tree.entries.has(entry.parent)) entry.attempts++
   if (event.reason === 'stale' || entry.attempts >= MAX_IMPORT_ATTEMPTS) {
     dropSubtree(state, entry)
     return []
   }
-  if (event.reason === 'bad-body') return distrust(state, entry, now)
+  if (event.reason === 'bad-body') return distrust(state, event.from, now)
   if (entry.tainted) want(state, entry)
   else enqueue(state, entry)
   return []
 }
 
-/** A peer sent a wrong body: its other bodies that are not in import yet are fetched again from other peers. */
-function distrust(state: SyncState, entry: HeaderEntry, now: Millis): SyncEffect[] {
-  const source = entry.bodyFrom!
+/** Punishes a peer for a wrong body. Its other bodies that are not in import yet are fetched again from other peers. */
+function distrust(state: SyncState, source: PeerId, now: Millis): SyncEffect[] {
   const peer = state.peers.get(source)
   if (peer) backOff(peer, now, false)
   for (const other of state.tree.entries.values()) {
@@ -96,7 +103,7 @@ function distrust(state: SyncState, entry: HeaderEntry, now: Millis): SyncEffect
   return [punish(source, 'sync-wrong-body')]
 }
 
-/** A block breaks a rule: drops it with its descendants, and punishes all peers that claimed its chain. */
+/** Drops a block that breaks a rule, with its descendants, and punishes all peers that claimed its chain. */
 function condemn(state: SyncState, root: HeaderEntry): SyncEffect[] {
   const culprits = new Set<PeerId>([root.headerFrom])
   const hashes = new Set<Hash>()
@@ -134,7 +141,7 @@ function drop(state: SyncState, entry: HeaderEntry): void {
   removeEntry(state.tree, entry)
 }
 
-/** The body is to be fetched again. */
+/** Marks the body to be fetched again. */
 function want(state: SyncState, entry: HeaderEntry): void {
   releaseBody(state, entry)
   entry.state = entry.requests > 0 ? 'requested' : 'wanted'

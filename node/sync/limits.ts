@@ -6,15 +6,15 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Millis } from '../chain/types.ts'
 import type { Method, PeerId } from '../port/stack.ts'
 
-/** Peer exchange has its own, in node/peers/exchange.ts. */
+/** The methods that sync serves. Peer exchange has its own limit, in node/peers/exchange.ts. */
 export type ServedMethod = Exclude<Method, 'peers'>
 
 /** `bytes` is charged after an answer is sent; a peer in debt waits with all its requests. */
 export type Charge = ServedMethod | 'bytes'
 
 /**
- * Generous to a peer that synchronises at full speed, far below what would hurt the others. Items by method: requests,
- * headers, blocks, certificates, transactions, proofs, parts of a snapshot.
+ * The quotas are generous to a peer that syncs at full speed, and far below what would hurt the others. Depending on
+ * the method, they count requests, headers, blocks, certificates, transactions, proofs or parts of a snapshot.
  */
 export const defaultQuotas: Readonly<Record<Charge, Rate>> = {
   status: { perSecond: 20, burst: 40 },
@@ -22,14 +22,14 @@ export const defaultQuotas: Readonly<Record<Charge, Rate>> = {
   bodies: { perSecond: 4_096, burst: 8_192 },
   finality: { perSecond: 128, burst: 640 },
   pool: { perSecond: 1_024, burst: 4_096 },
-  /** One of a transaction reads and hashes a whole body. */
+  /** The proof of a transaction reads and hashes a whole body. */
   proofs: { perSecond: 16, burst: 64 },
   /** A part has up to 512 headers or 1,024 accounts. */
   snapshot: { perSecond: 64, burst: 256 },
   bytes: { perSecond: 64 * 1024 * 1024, burst: 256 * 1024 * 1024 },
 }
 
-/** Peers remembered per method: more than the connections a node may have. */
+/** The most peers that are remembered for each method. It exceeds the connections that a node may have. */
 export const MAX_LIMITED_PEERS = 2_048
 /** More refusals than this within REFUSAL_WINDOW_MS are an offence. */
 export const MAX_REFUSALS = 5
@@ -37,7 +37,7 @@ export const REFUSAL_WINDOW_MS = 10_000
 
 export type LimitVerdict =
   | { readonly kind: 'allowed' }
-  /** `punish`: it continued although it was refused before. */
+  /** `punish` says that the peer continued although it was refused before. */
   | { readonly kind: 'limited'; readonly retryAfterMs: number; readonly punish: boolean }
 
 export class RequestLimits {
@@ -57,7 +57,7 @@ export class RequestLimits {
     return new RequestLimits({ ...defaultQuotas, ...quotas })
   }
 
-  /** Entries in all tables, for assertions. */
+  /** The number of entries in all tables, for assertions. */
   get size(): number {
     return Object.values(this.#limiters).reduce((sum, { size }) => sum + size, this.#refusals.size)
   }

@@ -8,7 +8,7 @@ import { DecodeError, decode } from '../chain/ssz.ts'
 import type { Checkpoint, Hash } from '../chain/types.ts'
 import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_POOL_REQUEST } from './bounds.ts'
 
-/** Raised by every change of a message or rule that older nodes would misread. */
+/** Raise this with every change of a message or rule that older nodes would misread. */
 export const SYNC_PROTOCOL_VERSION = 1
 const MAX_NAME_BYTES = 63
 export const MAX_CAPABILITIES = 16
@@ -61,14 +61,14 @@ const MAX_STATUS_BYTES = 1_024
 /** Capability of a node that keeps headers and certificates only: it has no bodies, and no gossip brings it blocks. */
 export const LIGHT = 'light'
 
-/** Capability of a node that started from a snapshot: it has no bodies up to this height. */
+/** Returns the capability of a node that started from a snapshot, and has no bodies up to this height. */
 export const baseCapability = (height: number): string => `base-${height}`
 
-/** The height up to which a node has no bodies; 0 when it has all. */
+/** Returns the height up to which a node has no bodies, or 0 if it has all. */
 export const baseHeightOf = ({ capabilities }: Pick<Status, 'capabilities'>): number =>
   Math.max(0, ...capabilities.map(word => Number(/^base-(\d{1,15})$/.exec(word)?.[1] ?? 0)))
 
-/** Throws RangeError when a text is too long or the work negative: then our own status is wrong. */
+/** Encodes our status. @throws RangeError if a text is too long or the work is negative, which is our own defect. */
 export function encodeStatus(status: Status): Uint8Array {
   return statusType.serialize({
     ...status,
@@ -118,7 +118,7 @@ export function decodeHeadersRequest(bytes: Uint8Array): HeadersRequest {
 export const encodeBodiesRequest = (hashes: readonly Hash[]): Uint8Array =>
   bodiesRequestType.serialize(hashes.map(fromHex))
 
-/** Throws DecodeError; an empty request is one. */
+/** Decodes the requested hashes. @throws DecodeError, also for an empty request. */
 export function decodeBodiesRequest(bytes: Uint8Array): Hash[] {
   const hashes = decode('bodies request', bodiesRequestType, MAX_BODIES_PER_REQUEST * 32, bytes)
   if (hashes.length === 0) throw new DecodeError('malformed', 'bodies request: no hashes')
@@ -130,7 +130,7 @@ export const encodeFinalityRequest = (fromHeight: number): Uint8Array => finalit
 export const decodeFinalityRequest = (bytes: Uint8Array): number =>
   exact(decode('finality request', finalityRequestType, 8, bytes).fromHeight)
 
-/** Ids of the transactions wanted; none asks for the best of the pool. At most MAX_POOL_REQUEST. */
+/** Encodes a request for at most MAX_POOL_REQUEST transactions. An empty list asks for the best of the pool. */
 export const encodePoolRequest = (ids: readonly Hash[]): Uint8Array => poolRequestType.serialize(ids.map(fromHex))
 /** Throws DecodeError. */
 export const decodePoolRequest = (bytes: Uint8Array): Hash[] =>
@@ -139,20 +139,20 @@ export const decodePoolRequest = (bytes: Uint8Array): Hash[] =>
 const ABSENT = 0
 const PRESENT = 1
 
-/** One frame of a bodies answer, in the order of the request; undefined when this node does not have the block. */
+/** Encodes one frame of a bodies answer. `body` is undefined if this node does not have the block. */
 export function encodeBodyFrame(body: Uint8Array | undefined): Uint8Array {
   if (!body) return Uint8Array.of(ABSENT)
   return concatBytes(Uint8Array.of(PRESENT), body)
 }
 
-/** Throws DecodeError. The body itself is not decoded. */
+/** Returns the encoded body in a frame, or undefined if the peer lacks it. @throws DecodeError */
 export function decodeBodyFrame(frame: Uint8Array): Uint8Array | undefined {
   if (frame[0] === PRESENT) return frame.subarray(1)
   if (frame[0] === ABSENT && frame.length === 1) return undefined
   throw new DecodeError('malformed', 'body frame: neither a body nor its absence')
 }
 
-/** Throws DecodeError. */
+/** Returns the integer if a JavaScript number holds it exactly. @throws DecodeError */
 export function exact(value: number): number {
   if (!Number.isSafeInteger(value)) throw new DecodeError('malformed', 'integer above 2^53-1')
   return value
@@ -164,7 +164,7 @@ function text(value: string, maxBytes: number): Uint8Array {
   return bytes
 }
 
-/** Names end up in logs and on terminals: printable ASCII only. */
+/** Decodes a text that may have only printable ASCII, because names end up in logs and on terminals. */
 function printable(field: string, bytes: Uint8Array): string {
   if (bytes.some(byte => byte < 0x20 || byte > 0x7e))
     throw new DecodeError('malformed', `status: ${field} has characters that are not printable ASCII`)

@@ -1,7 +1,7 @@
 // The offences of peers in synchronisation. node/peers/score.ts has their weights.
 
 export type SyncOffence =
-  /** Silent on several requests in a row; light, because a dead network looks the same. */
+  /** The peer was silent on several requests in a row. This costs little, because a dead network looks the same. */
   | 'sync-no-answer'
   /** Claimed a chain and served nothing of it. */
   | 'sync-empty-answer'

@@ -7,7 +7,7 @@ import { FIRST_CHUNK, MAX_BODIES_PER_REQUEST, MIN_CHUNK, REQUEST_TARGET_MS, sync
 export interface AnnouncedHead {
   readonly hash: Hash
   readonly height: number
-  /** null when only the block itself was seen. */
+  /** The work is null if only the block itself was seen, and no status. */
   readonly work: bigint | null
   /** Its headers are not requested before this moment: the importer may be busy with that block. */
   readonly fetchFrom: Millis
@@ -17,18 +17,18 @@ export interface SyncPeer {
   readonly id: PeerId
   head: AnnouncedHead | null
   justified: Checkpoint | null
-  /** It has no bodies up to this height. */
+  /** The peer has no bodies up to this height. */
   base: number
   latencyMs: number | null
   /** The highest pending header known to be on its chain. */
   tip: Hash | null
-  /** It lacked a block below its announced height: only `tip` is trusted until it announces another head. */
+  /** The peer lacked a block below its announced height, so only `tip` is trusted until it announces another head. */
   disagrees: boolean
   headerRequest: number | null
-  /** Its headers are being checked. */
+  /** Whether headers from this peer are being checked. */
   checking: boolean
   bodyRequests: number
-  /** Bodies of one request to it. */
+  /** The number of bodies in one request to this peer. */
   chunk: number
   failures: number
   backoffUntil: Millis
@@ -66,7 +66,7 @@ export function createPeer(id: PeerId, latencyMs: number | null): SyncPeer {
   }
 }
 
-/** Exponential backoff, 250 ms to 15 s. */
+/** Pauses the requests to a peer, for a time that grows exponentially from 250 ms to 15 s. */
 export function backOff(peer: SyncPeer, now: Millis, silent: boolean): void {
   peer.backoffUntil = now + exponentialDelayMs(syncBackoff, ++peer.failures)
   peer.silent = silent
@@ -96,7 +96,7 @@ export function adaptChunk(peer: SyncPeer, bodies: number, elapsedMs: number, st
   peer.chunk = Math.max(MIN_CHUNK, Math.min(MAX_BODIES_PER_REQUEST, Math.round(next)))
 }
 
-/** Order of preference: reliable, then near, then quick; the id makes it total. */
+/** Orders peers by reliability, then by latency, then by speed. The id breaks ties. */
 export function preferPeer(a: SyncPeer, b: SyncPeer): number {
   return (
     a.failures - b.failures ||

@@ -19,8 +19,8 @@ import { preferPeer, type SyncPeer } from './peer-table.ts'
 import { isBetter, type OpenBodiesRequest, type SyncState, worstBytes } from './state.ts'
 
 /**
- * For every worthy branch, up to which height its blocks are wanted. It is worthy when a tip on or above it would become
- * the head.
+ * Returns for every worthy branch the height up to which its blocks are wanted. A branch is worthy if a tip on or above
+ * it would become the head.
  */
 export function worthyLevels(state: SyncState): Map<number, number> {
   const levels = new Map<number, number>()
@@ -39,13 +39,15 @@ export function worthyLevels(state: SyncState): Map<number, number> {
   return levels
 }
 
-/** Blocks the peer has: `sure` by headers it announced or served, `likely` by its height alone. */
+/**
+ * Tells which blocks the peer has: `sure` by the headers that it announced or served, and `likely` by its height alone.
+ */
 function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
   const tip = peer.tip === null ? undefined : state.tree.entries.get(peer.tip)
   const levels = tip ? levelsBelow(state.tree, tip) : new Map<number, number>()
   const head = peer.head
   const beyond = head !== null && !peer.disagrees && head.height > bestHeight && !state.view.has(head.hash)
-  // Until our head reaches its base, its bodies could not be imported and would take the room of those that can.
+  // Until our head reaches the peer's base, its bodies could not be imported, and would take the room of others.
   const keeps = (entry: HeaderEntry) => entry.height > peer.base && state.view.head().height >= peer.base
   return {
     sure: (entry: HeaderEntry) => keeps(entry) && entry.height <= (levels.get(entry.branch) ?? -1),
@@ -53,7 +55,7 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
   }
 }
 
-/** The round trip is left out, because it grows at a peer that is busy with our requests. */
+/** Orders peers by speed. It ignores the round trip, which grows at a peer that is busy with our requests. */
 const quickestFirst = (a: SyncPeer, b: SyncPeer): number => a.failures - b.failures || b.chunk - a.chunk
 
 export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
@@ -61,7 +63,8 @@ export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   const effects: SyncEffect[] = []
   const bestHeight = tips(state.tree)[0]?.height ?? 0
   const usable = [...state.peers.values()].filter(peer => peer.backoffUntil <= now)
-  // Further peers would then only take CPU time from the import. They are asked again when its queue runs low.
+  // If the import is slower than the download, further peers would only take CPU time from it. They are asked again
+  // when its queue runs low.
   const isImportSlower = state.queue.length >= MAX_IMPORTING
   const hasAll = ({ head, base, disagrees }: SyncPeer): boolean =>
     !disagrees && (head?.height ?? 0) >= bestHeight && base <= state.view.head().height
@@ -100,7 +103,10 @@ export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   return effects
 }
 
-/** Wanted entries of worthy branches, oldest first, no more than may be ahead; and how many bodies are ahead already. */
+/**
+ * Returns the wanted entries of worthy branches, oldest first and within the limit, and how many bodies are ahead
+ * already.
+ */
 function survey(state: SyncState): { wanted: Set<HeaderEntry>; ahead: number } {
   const levels = worthyLevels(state)
   const wanted = new Set<HeaderEntry>()
@@ -118,7 +124,10 @@ function anyBodies(state: SyncState): boolean {
   return false
 }
 
-/** Reserves room for one block: the next one, without which nothing can be imported. */
+/**
+ * Tells whether `count` more bodies fit. It leaves room for the next needed block, without which nothing can be
+ * imported.
+ */
 function fits(state: SyncState, count: number): boolean {
   if (state.heldBytes >= MAX_HELD_BODY_BYTES) return false
   const spare = MAX_BODY_BYTES_AHEAD - state.maxBlockBytes
@@ -156,7 +165,7 @@ function lateRequest(state: SyncState, now: Millis): OpenBodiesRequest | undefin
   return undefined
 }
 
-/** The oldest requested block whose parent is in the chain or on its way into it. */
+/** Returns the oldest requested block whose parent is in the chain or on its way into it. */
 function nextNeeded(state: SyncState): HeaderEntry | undefined {
   for (const entry of state.tree.entries.values()) {
     if (entry.state !== 'requested') continue

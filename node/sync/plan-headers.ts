@@ -5,8 +5,13 @@ import type { Millis } from '../chain/types.ts'
 import { HEDGE_MS, MAX_HEADER_REQUESTS, MAX_HEADERS_PER_ANSWER, MAX_PENDING_HEADERS, MIN_HEDGE_MS } from './bounds.ts'
 import type { SyncEffect } from './events.ts'
 import { type HeaderEntry, tips, treeLocator } from './header-tree.ts'
-import { preferPeer, type SyncPeer } from './peer-table.ts'
+import { type AnnouncedHead, preferPeer, type SyncPeer } from './peer-table.ts'
 import { isBetter, type SyncState } from './state.ts'
+
+/** A peer that has announced a head. */
+type AnnouncingPeer = SyncPeer & { head: AnnouncedHead }
+
+const hasHead = (peer: SyncPeer): peer is AnnouncingPeer => peer.head !== null
 
 /** True when the peer's announced head is one we lack and would follow. */
 export function promises(state: SyncState, peer: SyncPeer): boolean {
@@ -17,15 +22,16 @@ export function promises(state: SyncState, peer: SyncPeer): boolean {
 }
 
 /**
- * Asks the peers with the best claims first. While we are far behind, one peer at a time: all honest peers would answer the
- * same. When one answer reaches the head, several at once. A late request no longer keeps the others from being sent.
+ * Asks the peers with the best claims first. While we are far behind, it asks one peer at a time, because all honest
+ * peers would answer the same. When one answer can reach the head, it asks several. A late request does not hold up the
+ * others.
  */
 export function planHeaders(state: SyncState, now: Millis): SyncEffect[] {
   const effects: SyncEffect[] = []
   const best = tips(state.tree)[0]
   const covered = Math.max(state.view.head().height, best?.height ?? 0)
   for (const peer of candidates(state, now)) {
-    const head = peer.head!
+    const { head } = peer
     const start = startOf(state, peer, best)
     const far = head.height - covered > MAX_HEADERS_PER_ANSWER
     const open = openTargets(state, now, far ? HEDGE_MS : hedgeFor(peer))
@@ -38,13 +44,13 @@ export function planHeaders(state: SyncState, now: Millis): SyncEffect[] {
   return effects
 }
 
-function candidates(state: SyncState, now: Millis): SyncPeer[] {
-  const found: SyncPeer[] = []
+function candidates(state: SyncState, now: Millis): AnnouncingPeer[] {
+  const found: AnnouncingPeer[] = []
   for (const peer of state.peers.values()) {
     if (peer.tip !== null && !state.tree.entries.has(peer.tip)) peer.tip = null
     if (peer.head && state.tree.entries.has(peer.head.hash)) peer.tip = peer.head.hash
     else if (
-      peer.head &&
+      hasHead(peer) &&
       peer.head.fetchFrom <= now &&
       peer.backoffUntil <= now &&
       peer.headerRequest === null &&
@@ -56,15 +62,16 @@ function candidates(state: SyncState, now: Millis): SyncPeer[] {
   return found.sort((a, b) => a.failures - b.failures || compareClaims(a, b) || preferPeer(a, b))
 }
 
-/** The greater claim first. A claim without work (a block seen by gossip) ranks by height, after all claims with work. */
-function compareClaims(a: SyncPeer, b: SyncPeer): number {
-  const x = a.head!
-  const y = b.head!
-  if (x.work === null || y.work === null) return x.work === y.work ? y.height - x.height : x.work === null ? 1 : -1
-  return x.work === y.work ? 0 : x.work > y.work ? -1 : 1
+/** Orders the greater claim first. A claim without work (a block seen by gossip) ranks by height, after all others. */
+function compareClaims({ head: a }: AnnouncingPeer, { head: b }: AnnouncingPeer): number {
+  if (a.work === null && b.work === null) return b.height - a.height
+  if (a.work === null) return 1
+  if (b.work === null) return -1
+  if (a.work === b.work) return 0
+  return a.work > b.work ? -1 : 1
 }
 
-/** How long a short answer may take before a second peer is asked for it. */
+/** Returns how long a short answer may take before a second peer is asked for it. */
 function hedgeFor(peer: SyncPeer): Millis {
   return Math.min(HEDGE_MS, Math.max(MIN_HEDGE_MS, 4 * (peer.latencyMs ?? HEDGE_MS)))
 }
@@ -77,13 +84,15 @@ function openTargets(state: SyncState, now: Millis, youngMs: Millis): string[] {
   return targets
 }
 
-/** The pending header to continue from: the peer's own, else the best one its height lies above. */
-function startOf(state: SyncState, peer: SyncPeer, best: HeaderEntry | undefined): HeaderEntry | undefined {
-  const own = peer.tip === null ? undefined : state.tree.entries.get(peer.tip)
-  return own ?? (best && best.height < peer.head!.height ? best : undefined)
+/**
+ * Returns the pending header to continue from. It is the peer's own tip, or else our best one if the peer is higher.
+ */
+function startOf(state: SyncState, peer: AnnouncingPeer, best: HeaderEntry | undefined): HeaderEntry | undefined {
+  const peerTip = peer.tip === null ? undefined : state.tree.entries.get(peer.tip)
+  return peerTip ?? (best && best.height < peer.head.height ? best : undefined)
 }
 
-function openRequest(state: SyncState, peer: SyncPeer, start: HeaderEntry | undefined, now: Millis): SyncEffect {
+function openRequest(state: SyncState, peer: AnnouncingPeer, start: HeaderEntry | undefined, now: Millis): SyncEffect {
   const id = state.nextRequest++
   const max = MAX_HEADERS_PER_ANSWER
   const pending = start ? treeLocator(state.tree, start, MAX_LOCATOR / 2) : []
@@ -95,7 +104,7 @@ function openRequest(state: SyncState, peer: SyncPeer, start: HeaderEntry | unde
     peer: peer.id,
     startedAt: now,
     progressAt: now,
-    target: peer.head!.hash,
+    target: peer.head.hash,
     locator,
     max,
   })

@@ -48,7 +48,7 @@ const inclusionType = new ContainerType({
 })
 
 const MAX_REQUEST_BYTES = 65
-/** Offsets, siblings, one leaf. */
+/** The largest proof has its offsets, all siblings and one leaf. */
 export const MAX_PROOF_BYTES = 8 + 32 * MAX_PROOF_SIBLINGS + 48
 
 export function encodeProofRequest(request: ProofRequest): Uint8Array {

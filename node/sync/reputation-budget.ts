@@ -8,11 +8,11 @@ import { HALF_LIFE_MS, MAX_SCORED_PEERS, RETURN_ABOVE } from '../peers/score.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { ServedMethod } from './limits.ts'
 
-/** Bytes. */
+/** The rate, in bytes, that all peers without reputation share. */
 export const sharedRate = { perSecond: 2 * 1024 * 1024, burst: 2 * 1024 * 1024 }
 
 export interface ReputationSources {
-  /** -100..0. */
+  /** Returns a peer's score, from -100 to 0. */
   readonly scoreOf: (peer: PeerId) => number
   /** Returns the height of our head. */
   readonly height: () => number
@@ -41,8 +41,8 @@ export class ReputationBudget {
   }
 
   /**
-   * Whether it has done that on its present connection. Only this is an offence: an honest peer that loses its data connects
-   * again. It stays true, or the chain would outgrow what a slowed peer can fetch.
+   * Tells whether the peer was greedy on its present connection. Only that is an offence, because an honest peer that
+   * loses its data connects again. It stays true, or the chain would outgrow what a slowed peer can fetch.
    */
   isFlooding(peer: PeerId): boolean {
     return this.#bodies.get(peer)?.isFlooding ?? false
@@ -53,7 +53,7 @@ export class ReputationBudget {
     if (bodies) this.#bodies.set(peer, { ...bodies, onThisConnection: 0, isFlooding: false })
   }
 
-  /** Milliseconds until the peer is served again. A status never waits: the connection depends on it. */
+  /** Returns the wait until the peer is served again. A status never waits, because the connection depends on it. */
   waitMs(peer: PeerId, method: ServedMethod, now: Millis): number {
     return method !== 'status' && this.#shares(peer, now) ? this.#shared.waitMs('all', now, 0) : 0
   }
@@ -70,7 +70,10 @@ export class ReputationBudget {
     dropOldest(this.#bodies, MAX_SCORED_PEERS)
   }
 
-  /** It decays like a score, because an honest peer may lose its data and fetch the chain again. */
+  /**
+   * Returns how many bodies the peer has fetched. The count decays like a score, because an honest peer may lose its
+   * data and fetch the chain again.
+   */
   #fetched(peer: PeerId, now: Millis): number {
     const bodies = this.#bodies.get(peer)
     return bodies === undefined ? 0 : bodies.count * 0.5 ** ((now - bodies.at) / HALF_LIFE_MS)

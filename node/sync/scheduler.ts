@@ -30,8 +30,9 @@ export function stepSync(state: SyncState, event: SyncEvent, now: Millis): SyncE
   const effects = take(state, event, now)
   if (state.isHeld) return effects
   effects.push(...drainQueue(state))
-  // A body in the middle of an answer and a measured round trip free no peer: planning again would find nothing new.
-  // Neither does room made by an import while the importer has more than enough; the end of an answer and the tick plan.
+  // Planning is skipped where it would find nothing new. A body in the middle of an answer and a measured round trip
+  // free no peer. Neither does an import while the importer has more than enough blocks. The end of an answer and the
+  // next tick plan again.
   const busy = event.kind === 'imported' && state.queue.length >= MAX_IMPORTING
   if (!busy && event.kind !== 'body' && event.kind !== 'no-body' && event.kind !== 'latency') {
     if (state.scope !== 'finality') effects.push(...planHeaders(state, now), ...planBodies(state, now))
@@ -41,15 +42,19 @@ export function stepSync(state: SyncState, event: SyncEvent, now: Millis): SyncE
   return effects
 }
 
-/** Height that synchronisation is aiming for; the head's own height when there is nothing to fetch. */
+/** Returns the height that sync is aiming for, which is that of the head if there is nothing to fetch. */
 export function targetHeight(state: SyncState): number {
   let target = state.view.head().height
   for (const branch of state.tree.branches.values()) target = Math.max(target, branch.tip.height)
-  for (const peer of state.peers.values()) if (promises(state, peer)) target = Math.max(target, peer.head!.height)
+  for (const peer of state.peers.values())
+    if (peer.head && promises(state, peer)) target = Math.max(target, peer.head.height)
   return target
 }
 
-/** Height of the best chain whose headers were checked: our own, or one whose blocks are still to come. */
+/**
+ * Returns the height of the best chain whose headers were checked. It is our own, or one whose blocks are still to
+ * come.
+ */
 export function checkedHeight(state: SyncState): number {
   let height = state.view.head().height
   for (const { tip } of state.tree.branches.values())
@@ -154,7 +159,7 @@ function failed(
 }
 
 function timeOut(state: SyncState, now: Millis): SyncEffect[] {
-  // Requests at one peer share its line: progress on one is a sign of life for the others.
+  // Requests to one peer share its connection, so progress on one is a sign of life for the others.
   const progress = new Map<string, Millis>()
   for (const request of state.requests.values())
     progress.set(request.peer, Math.max(request.progressAt, progress.get(request.peer) ?? 0))

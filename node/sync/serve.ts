@@ -33,19 +33,19 @@ type Eventually<T> = T | Promise<T>
 /** What the server reads of the node. */
 export interface ServeReaders {
   status(): Status
-  /** Main-chain headers after the first locator entry on our main chain, oldest first, at most `max`. */
+  /** Returns at most `max` headers after the first locator entry that is on our main chain, oldest first. */
   headersAfter(locator: readonly Hash[], max: number): Eventually<readonly SignedHeader[]>
-  /** Encoded body of any block we hold; absent where no bodies are kept. */
+  /** Returns the encoded body of any stored block. A light node lacks this method. */
   body?(hash: Hash): Eventually<Uint8Array | undefined>
   /** Certificates of checkpoints above the height, lowest first. */
   certificates(fromHeight: number, max: number): Eventually<readonly Certificate[]>
-  /** A transaction of the pool. */
+  /** Returns a transaction of the pool. */
   transaction(id: Hash): SignedTransaction | undefined
-  /** The pool's best, at most `max`. */
+  /** Returns at most `max` of the pool's best transactions. */
   bestTransactions(max: number): Iterable<SignedTransaction>
-  /** The encoded proof, undefined when we cannot give it; absent where no states and bodies are kept. */
+  /** Returns the encoded proof, or undefined if we cannot give it. A light node lacks this method. */
   prove?(request: ProofRequest): Eventually<Uint8Array | undefined>
-  /** The same for a part of a snapshot. */
+  /** Returns an encoded part of a snapshot, or undefined if we do not have it. A light node lacks this method. */
   snapshot?(request: SnapshotRequest): Eventually<Uint8Array | undefined>
 }
 
@@ -59,7 +59,7 @@ export interface ServeContext {
   onStatus(peer: PeerId, status: Status): boolean
 }
 
-/** The answer's frames. Every method is bounded in items and bytes. Throws RequestRefused. */
+/** Yields the frames of the answer. Every method is limited in items and bytes. @throws RequestRefused */
 export async function* serve(
   context: ServeContext,
   method: ServedMethod,
@@ -197,7 +197,9 @@ function pay(context: ServeContext, from: PeerId, method: ServedMethod, cost: nu
   throw new RequestRefused('rate-limited', `${method}: try again in ${verdict.retryAfterMs} ms`)
 }
 
-/** Others may have spent the shared budget, so only a flooding peer is punished for asking on. */
+/**
+ * Limits a peer by the shared budget. Others may have spent it, so only a flooding peer is punished for asking again.
+ */
 function byReputation(
   { reputation, limits, now }: ServeContext,
   from: PeerId,

@@ -15,7 +15,7 @@ interface RequestBase {
 }
 export interface OpenHeadersRequest extends RequestBase {
   readonly kind: 'headers'
-  /** The announced head it is meant to reach. */
+  /** The announced head that the request is meant to reach. */
   readonly target: Hash
   readonly locator: readonly Hash[]
   readonly max: number
@@ -24,9 +24,9 @@ export interface OpenBodiesRequest extends RequestBase {
   readonly kind: 'bodies'
   readonly pending: Map<Hash, HeaderEntry>
   readonly asked: number
-  /** Bytes the answer may bring at worst. */
+  /** The bytes that the answer may still bring at worst. */
   reserved: number
-  /** We only assume that the peer has these. */
+  /** We only assume that the peer has these blocks. */
   readonly optimistic: boolean
   got: number
   gotBytes: number
@@ -72,7 +72,9 @@ export interface SyncState {
   isHeld: boolean
 }
 
-/** `maxBlockBytes` is the genesis' bound on a block: the size assumed for a body that has not arrived. */
+/**
+ * Creates the state. `maxBlockBytes` is the chain's limit for a block, and is assumed for a body that has not arrived.
+ */
 export function createState(view: ChainView, maxBlockBytes: number, scope: SyncScope = 'blocks'): SyncState {
   return {
     view,
@@ -115,12 +117,12 @@ export function closeRequest(state: SyncState, request: OpenRequest): void {
   request.pending.clear()
 }
 
-/** Most bytes that `count` more bodies of an answer may have after `gotBytes` of it have arrived. */
+/** Returns the most bytes that `count` more bodies of an answer may have, after `gotBytes` of it have arrived. */
 export function worstBytes(state: SyncState, count: number, gotBytes = 0): number {
   return Math.max(0, Math.min(count * state.maxBlockBytes, MAX_BODIES_ANSWER_BYTES + state.maxBlockBytes - gotBytes))
 }
 
-/** One request for the entry's body ended without it. */
+/** Notes that one request for the entry's body has ended without it. */
 export function releaseEntry(entry: HeaderEntry): void {
   entry.requests--
   if (entry.requests === 0 && entry.state === 'requested') entry.state = 'wanted'

@@ -1,5 +1,7 @@
 // The status handshake with each connected peer, its renewal, and the disconnection of peers of another network.
+
 import { sample } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import type { PeerId, PeerInfo } from '../port/stack.ts'
 import { LIGHT, type Status } from '../sync/messages.ts'
 import { judgeStatus, type StatusVerdict } from '../sync/status.ts'
@@ -42,7 +44,7 @@ export interface ContactParts {
   readonly onFailed: (peer: PeerId, error: unknown) => void
 }
 
-/** As many entries as the stack has connections. */
+/** Keeps the status of every connected peer, so the stack's limit on connections bounds it. */
 export class Contacts {
   readonly #parts: ContactParts
   readonly #contacts = new Map<PeerId, Contact>()
@@ -63,7 +65,10 @@ export class Contacts {
     return this.#contacts.get(peer)?.wrong ?? false
   }
 
-  /** The dialler speaks first; the other side learns from its request. */
+  /**
+   * Starts the handshake with a new peer. The dialler sends its status first, and the other side learns from that
+   * request.
+   */
   connected(peer: Pick<PeerInfo, 'id' | 'direction'>): void {
     const now = this.#parts.now()
     if (!this.#contacts.has(peer.id)) {
@@ -81,13 +86,13 @@ export class Contacts {
     if (peer.direction === 'outbound') void this.ask(peer.id)
   }
 
-  /** False when the peer was unknown. */
+  /** Forgets a peer. Returns false if it was unknown. */
   disconnected(peer: PeerId): boolean {
     this.#behind.delete(peer)
     return this.#contacts.delete(peer)
   }
 
-  /** Gossip brought a new block from the peer, so it need not be asked. */
+  /** Notes that gossip brought a new block from the peer, so it need not be asked for its status. */
   heard(peer: PeerId): void {
     const contact = this.#contacts.get(peer)
     this.#gossipAt = this.#parts.now()
@@ -151,7 +156,10 @@ export class Contacts {
     this.#notify([...this.#behind], PUSHED_TO)
   }
 
-  /** While gossip brings blocks and finality advances, peers are asked in turn: one that misses either asks by itself. */
+  /**
+   * Asks peers for a new status. While gossip brings blocks and finality advances, it asks only one at a time, because
+   * a peer that misses either asks by itself.
+   */
   #renew(now: number): void {
     const isCalm = now - this.#gossipAt <= STATUS_INTERVAL_MS
     if (isCalm && now - this.#renewedAt <= STATUS_INTERVAL_MS) return
@@ -190,7 +198,8 @@ export class Contacts {
     const now = this.#parts.now()
     const isDue = ({ asking, wrong, askedAt }: Contact): boolean =>
       !asking && !wrong && now - askedAt >= PUSH_INTERVAL_MS
-    for (const peer of peers.filter(peer => isDue(this.#contacts.get(peer)!)).slice(0, most)) void this.ask(peer)
+    const due = peers.filter(peer => isDue(required(this.#contacts.get(peer), 'the contact with', peer)))
+    for (const peer of due.slice(0, most)) void this.ask(peer)
   }
 }
 

@@ -4,7 +4,7 @@ import type { SyncEffect, SyncEvent } from '../sync/events.ts'
 
 type CheckEffect = Extract<SyncEffect, { kind: 'check-headers' }>
 
-/** The answer to check-headers. Never rejects because of what the headers hold. */
+/** Runs the effect check-headers and returns its event. It never rejects because of what the headers contain. */
 export async function checkHeaders(
   chain: Chain,
   verify: (jobs: readonly SignatureJob[]) => Promise<boolean>,

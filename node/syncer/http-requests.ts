@@ -16,10 +16,13 @@ const codes: Readonly<Record<RequestRefused['code'], HttpCode>> = {
   'rate-limited': 'busy',
   busy: 'busy',
 }
-/** Answers that are being read from the store; each may take some MiB. */
+/** The most answers that are being read from the store. Each may take some MiB. */
 const MAX_IN_PROGRESS = 8
 
-/** All clients together have the rate limits of one peer. The server's limit on headers bounds a request. */
+/**
+ * Returns the handler. All clients together have the rate limits of one peer. The HTTP server's limit on headers also
+ * limits the size of a request.
+ */
 export function syncRequests(readers: ServeReaders): RequestHandler {
   const context = { readers, limits: new RequestLimits(), now: steadyNow, punish: () => {}, onStatus: () => true }
   let inProgress = 0

@@ -11,6 +11,7 @@ import {
   proveAccount,
   proveTransaction,
   type SignedHeader,
+  selectedParent,
   toHex,
 } from '../chain/index.ts'
 import type { Pool } from '../chain/pool.ts'
@@ -36,7 +37,7 @@ export function serveReaders(chain: Chain, store: Store, pool: Pool): Omit<Serve
   }
 }
 
-/** Headers and certificates: all that a light node serves. */
+/** Serves headers and certificates, which is all that a light node has. */
 export function serveHeaders(chain: Chain, store: Store): Omit<ServeReaders, 'status'> {
   return {
     headersAfter: async (locator, max) => {
@@ -62,7 +63,7 @@ async function transactionProof(chain: Chain, store: Store, id: Hash): Promise<U
   const block = await store.blockOf(id)
   const [header, body] = block === undefined ? [] : await Promise.all([store.header(block), store.body(block)])
   if (block === undefined || !header || !body) return undefined
-  // It may have left the main chain since.
+  // The block may have left the main chain since.
   if ((await store.mainAt(decodeHeader(header).message.height)) !== block) return undefined
   const proof = proveTransaction(decodeBody(body), id, chain.domain)
   return proof && encodeInclusion({ block, proof })
@@ -85,7 +86,7 @@ async function storedHeadersAfter(
     const bytes = await store.header(hash)
     const header = bytes && decodeHeader(bytes)
     // A reorg between two reads would make a list that does not link, which is an offence.
-    if (header === undefined || toHex(header.message.parents[0]!) !== parent) break
+    if (header === undefined || toHex(selectedParent(header.message)) !== parent) break
     headers.push(header)
     parent = hash
   }

@@ -38,7 +38,7 @@ interface Witness {
 
 export class SigningGate {
   readonly #parts: SigningGateParts
-  /** As many entries as the stack has connections. */
+  /** Every connected peer has at most one entry. */
   readonly #witnesses = new Map<PeerId, Witness>()
   /** The time already waited for peers that have left. One that keeps reconnecting must not prolong the wait. */
   readonly #waitedMs = new RecentMap<PeerId, number>(MAX_SYNC_PEERS)

@@ -7,7 +7,7 @@ import type { Store } from '../store/store.ts'
 import { MAX_HEADERS_PER_ANSWER } from '../sync/bounds.ts'
 import { encodeStateChunk, type SnapshotRequest } from '../sync/snapshot/messages.ts'
 
-/** States that stay in memory for downloads while the chain moves on. They share all unchanged accounts. */
+/** This many states stay in memory for downloads while the chain moves on. They share all unchanged accounts. */
 const MAX_SERVED_STATES = 4
 
 export class SnapshotServer {
@@ -20,7 +20,7 @@ export class SnapshotServer {
     this.#store = store
   }
 
-  /** Undefined when this node does not have the part. */
+  /** Returns the encoded part, or undefined if this node does not have it. */
   async answer(request: SnapshotRequest): Promise<Uint8Array | undefined> {
     switch (request.kind) {
       case 'checkpoint':

@@ -93,7 +93,7 @@ export class SnapshotSyncer {
     if (assembly === this.#assembly) this.#feed(event)
   }
 
-  /** Rejects only when the store fails. */
+  /** Fetches and verifies one part, and returns the event for the scheduler. It rejects only if the store fails. */
   async #fetch(peer: PeerId, part: SnapshotPart, assembly: SnapshotAssembly): Promise<SnapshotEvent> {
     const { events, store } = this.#parts
     const answer = await this.#ask(peer, part).catch(requestFailureOf)

@@ -1,5 +1,6 @@
 // Runs synchronisation over a stack: handshakes, the scheduler's effects, and the requests of peers. node/sync decides; this
 // class connects it to the stack, the clock and the importer.
+import { required } from '../../foundation/required.ts'
 import type { Block, Chain, Hash, Reorg, SignatureJob } from '../chain/index.ts'
 import {
   type Method,
@@ -27,7 +28,7 @@ import { exchangeStatus, requestFailureOf, runRequest } from './requests.ts'
 const TICK_MS = 100
 /** How often the round trips that the stack measured are read. */
 const LATENCY_MS = 1_000
-/** Answers in progress, to all peers together and to one: a slow reader must not occupy all places. */
+/** The most answers in progress, to all peers together and to one. A slow reader must not occupy all places. */
 const MAX_SERVING = 256
 const MAX_SERVING_PER_PEER = 8
 /** Above this only a peer without an answer in progress gets a place, so the usual 125 inbound peers cannot fill them all. */
@@ -37,19 +38,19 @@ const MAX_EARLY_MS = 2_000
 /** A reorg is reported after this time even if blocks of its branch are missing, because a peer can withhold them. */
 const MAX_REPORT_DELAY_MS = 2_000
 
-/** A healthy network justifies a checkpoint before the chain is this many further. */
+/** A healthy network justifies a checkpoint before the chain has grown by this many more checkpoints. */
 const LATE_CHECKPOINTS = 3
 
 export interface SyncerEvents {
-  /** Handshake done, or a newer status of the same peer. */
+  /** The handshake is done, or the peer has sent a newer status. */
   onStatus(peer: PeerId, status: Status): void
-  /** Another chain or protocol; the connection is being closed. */
+  /** The peer has another chain or protocol, and the connection is being closed. */
   onWrongPeer(peer: PeerId, verdict: StatusVerdict & { kind: 'wrong' }): void
   onMisbehaviour(peer: PeerId, offence: SyncOffence): void
   onProgress(state: 'started' | 'finished', height: number, target: number): void
   /** A request of ours ended. */
   onRequest(method: Method, outcome: 'answered' | 'silence' | 'refused' | 'malformed'): void
-  /** A defect or a failing disk, not a peer's doing. */
+  /** Reports a defect or a failing disk, for which no peer is to blame. */
   onError(error: unknown): void
 }
 
@@ -66,7 +67,7 @@ export interface SyncerParts {
   readonly servesWithoutLimits?: boolean
   readonly reputation?: ReputationBudget | undefined
   readonly capabilities: readonly string[]
-  /** Height of the snapshot that the node started from; 0 when absent. */
+  /** Returns the height of the snapshot that the node started from. The default is 0. */
   readonly base?: () => number
   /** A clock that only runs forward. */
   readonly now: () => number
@@ -96,7 +97,8 @@ export class Syncer {
     this.#parts = parts
     this.#limits = parts.servesWithoutLimits ? RequestLimits.unlimited() : new RequestLimits()
     const light = parts.capabilities.includes(LIGHT)
-    const scope = light ? 'headers' : parts.stack.progress ? 'finality' : 'blocks'
+    const fullScope = parts.stack.progress ? 'finality' : 'blocks'
+    const scope = light ? 'headers' : fullScope
     this.#state = createState(viewOf(parts.chain), parts.chain.genesis.maxBlockBytes, scope)
     this.#contacts = new Contacts({
       now: parts.now,
@@ -109,7 +111,7 @@ export class Syncer {
       disconnect: (peer, reason) => void parts.stack.disconnect(peer, reason).catch(parts.events.onError),
       onStatus: (peer, status, first) => {
         parts.events.onStatus(peer, status)
-        // Headers without their bodies lead a full node nowhere: the scheduler does not know of light peers.
+        // A full node's scheduler is not told of light peers, because headers without bodies are of no use to it.
         if (first && (light || !isLight(status))) this.#feed({ kind: 'connected', peer, latencyMs: null })
         this.#feed({
           kind: 'status',
@@ -168,7 +170,7 @@ export class Syncer {
     return this.#state.isHeld || (height > 0 && height === this.#parts.base?.() && targetHeight(this.#state) > height)
   }
 
-  /** The newest status of a peer; null before the handshake. */
+  /** Returns the newest status of a peer, or null before the handshake. */
   statusOf(peer: PeerId): Status | null {
     return this.#contacts.statusOf(peer)
   }
@@ -182,10 +184,11 @@ export class Syncer {
     if (this.#contacts.disconnected(peer)) this.#feed({ kind: 'gone', peer })
   }
 
-  /** A block arrived from the peer by gossip and its parent is known, or `orphan`. */
+  /** Notes that the peer has gossiped a block. `orphan` says that its parent is unknown. */
   sawBlock(peer: PeerId, block: { readonly hash: Hash; readonly height: number }, orphan = false): void {
-    // Only a status shows what a peer has justified. It is needed where the stack fetches blocks itself, because gossip does not
-    // bring all votes there; and when finality stands still, because peers that missed votes have justified other checkpoints.
+    // A block usually saves asking the peer for its status. But only a status shows what a peer has justified, which is
+    // needed in two cases. If the stack fetches blocks itself, its gossip does not bring all votes. And if finality
+    // stands still, peers that missed votes have justified other checkpoints.
     if (!orphan && this.#state.scope !== 'finality' && !this.#isFinalityLate()) this.#contacts.heard(peer)
     this.#feed({ kind: 'saw', peer, hash: block.hash, height: block.height, orphan })
   }
@@ -195,7 +198,7 @@ export class Syncer {
     return head.height - justified.height > LATE_CHECKPOINTS * genesis.checkpointInterval
   }
 
-  /** A block is in the chain, from whatever source. */
+  /** Notes that a block is in the chain, from whatever source. */
   blockImported(hash: Hash): void {
     if (this.#state.tree.entries.has(hash)) this.#feed({ kind: 'imported', hash })
   }
@@ -205,14 +208,20 @@ export class Syncer {
     void this.#contacts.ask(peer)
   }
 
-  /** The head moved. After a reorg gossip brings our neighbours on the old branch nothing new, so we send our status. */
+  /**
+   * Follows a move of the head. After a reorg it sends our status, because gossip brings the peers on the old branch
+   * nothing new.
+   */
   headMoved(change: Reorg): void {
     if (change.reverted.length > 0) this.#reorg ??= { depth: 0, at: this.#parts.now() }
     if (this.#reorg) this.#reorg.depth += change.reverted.length
     this.#reportHead()
   }
 
-  /** A reorg is reported once its branch is imported whole. Otherwise peers would sync to the middle of it, and build on that. */
+  /**
+   * Reports a reorg once its whole branch is imported. Otherwise peers would sync to the middle of it, and build on
+   * that.
+   */
   #reportHead(): void {
     this.#contacts.lead()
     if (!this.#reorg) return
@@ -226,12 +235,12 @@ export class Syncer {
   async *onRequest(method: Exclude<Method, 'peers'>, bytes: Uint8Array, from: PeerId): AsyncGenerator<Uint8Array> {
     if (this.#serving >= MAX_SERVING) throw new RequestRefused('busy', 'too many requests in progress')
     if (this.#contacts.isWrong(from)) throw new RequestRefused('unknown', 'not of this network')
-    const own = this.#servingTo.get(from) ?? 0
-    if (own >= MAX_SERVING_PER_PEER) throw new RequestRefused('busy', 'too many requests of yours in progress')
-    if (own > 0 && this.#serving >= SHARED_SERVING && !this.#parts.servesWithoutLimits)
+    const ofPeer = this.#servingTo.get(from) ?? 0
+    if (ofPeer >= MAX_SERVING_PER_PEER) throw new RequestRefused('busy', 'too many requests of yours in progress')
+    if (ofPeer > 0 && this.#serving >= SHARED_SERVING && !this.#parts.servesWithoutLimits)
       throw new RequestRefused('busy', 'the remaining places are for other peers')
     this.#serving++
-    this.#servingTo.set(from, own + 1)
+    this.#servingTo.set(from, ofPeer + 1)
     try {
       const { readers, reputation, now, events } = this.#parts
       const context = {
@@ -245,13 +254,13 @@ export class Syncer {
       yield* serve(context, method, bytes, from)
     } finally {
       this.#serving--
-      const left = this.#servingTo.get(from)! - 1
+      const left = required(this.#servingTo.get(from), 'the answers in progress to', from) - 1
       if (left > 0) this.#servingTo.set(from, left)
       else this.#servingTo.delete(from)
     }
   }
 
-  /** What this node reports to its peers. */
+  /** Returns the status that this node reports to its peers. */
   ownStatus(): Status {
     const { chain, name, capabilities } = this.#parts
     const { hash, height, work } = chain.head
@@ -281,7 +290,7 @@ export class Syncer {
     this.#watchStack()
   }
 
-  /** A stack that fetches blocks itself reports no progress events, so its progress is polled. */
+  /** Polls the progress of a stack that fetches blocks itself, because it reports no progress events. */
   #watchStack(): void {
     const progress = this.#parts.stack.progress?.()
     if (progress === undefined || (progress.state === 'syncing') === this.#stackSyncs) return
@@ -289,7 +298,7 @@ export class Syncer {
     this.#run({ kind: 'progress', state: this.#stackSyncs ? 'started' : 'finished', target: progress.target })
   }
 
-  /** Effects may cause further events at once, which are queued. */
+  /** Passes an event to the scheduler. Its effects may immediately cause further events, which are queued. */
   #feed(event: SyncEvent): void {
     this.#events.push(event)
     if (this.#stepping || this.#stopped) return
@@ -341,7 +350,8 @@ export class Syncer {
     if (controller.signal.aborted) return
     this.#open.delete(effect.request)
     const method = effect.kind.slice('request-'.length) as Method
-    events.onRequest(method, end.kind === 'failed' ? end.reason : end.kind === 'bad-body' ? 'malformed' : 'answered')
+    if (end.kind === 'failed') events.onRequest(method, end.reason)
+    else events.onRequest(method, end.kind === 'bad-body' ? 'malformed' : 'answered')
     this.#feed(end)
   }
 
@@ -369,7 +379,7 @@ export class Syncer {
   }
 }
 
-/** The scheduler's event for an outcome of the importer. */
+/** Converts an outcome of the importer into an event for the scheduler. */
 function importEvent(hash: Hash, from: PeerId, outcome: Exclude<ImportOutcome, { kind: 'early' }>): SyncEvent {
   if (outcome.kind === 'orphan') return { kind: 'import-failed', hash, from, reason: 'retry' }
   if (outcome.kind !== 'invalid') return { kind: 'imported', hash }

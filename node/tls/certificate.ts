@@ -1,4 +1,5 @@
 // Self-signed certificates: the only authority of a peer-to-peer network is the key itself.
+import { required } from '../../foundation/required.ts'
 import 'reflect-metadata'
 import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto'
 import { BasicConstraintsExtension, X509CertificateGenerator } from '@peculiar/x509'
@@ -11,11 +12,11 @@ import { privateKeyOf } from '../../foundation/secrets/ed25519.ts'
 export type KeyAlgorithm = 'ed25519' | 'p256' | 'p521'
 
 export interface Credentials {
-  /** PEM. */
+  /** The private key in PEM format. */
   readonly key: string
-  /** PEM. */
+  /** The certificate in PEM format. */
   readonly certificate: string
-  /** SubjectPublicKeyInfo, DER: a node's identity in its network is a hash of it. */
+  /** The SubjectPublicKeyInfo in DER format. A node's identity in its network is a hash of it. */
   readonly publicKey: Uint8Array
 }
 
@@ -29,25 +30,30 @@ const algorithms = {
   p521: { name: 'ECDSA', namedCurve: 'P-521', hash: 'SHA-512' },
 } as const
 
-/** A certificate over a new key. */
+/** Creates a certificate for a new key. */
 export async function newCredentials(algorithm: KeyAlgorithm): Promise<Credentials> {
   const keys = await webcrypto.subtle.generateKey(algorithms[algorithm], true, ['sign', 'verify'])
   return selfSigned(algorithm, keys as webcrypto.CryptoKeyPair)
 }
 
-/** A certificate over the ed25519 key of a seed of 64 hex digits: the same identity at every start. */
+/** Creates a certificate for the ed25519 key of a seed (64 hex digits), so the identity is the same at every start. */
 export async function credentialsOfSeed(seed: string): Promise<Credentials> {
   const { ed25519 } = algorithms
   const der = privateKeyOf(seed).export({ format: 'der', type: 'pkcs8' })
   const privateKey = await webcrypto.subtle.importKey('pkcs8', der, ed25519, true, ['sign'])
   const { x, kty, crv } = await webcrypto.subtle.exportKey('jwk', privateKey)
-  const publicKey = await webcrypto.subtle.importKey('jwk', { x: x!, kty: kty!, crv: crv! }, ed25519, true, ['verify'])
+  const jwk = {
+    x: required(x, 'the x of a key'),
+    kty: required(kty, 'the type of a key'),
+    crv: required(crv, 'the curve of a key'),
+  }
+  const publicKey = await webcrypto.subtle.importKey('jwk', jwk, ed25519, true, ['verify'])
   return selfSigned('ed25519', { privateKey, publicKey })
 }
 
 async function selfSigned(algorithm: KeyAlgorithm, keys: webcrypto.CryptoKeyPair): Promise<Credentials> {
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    // A first bit that is zero: serial numbers are positive.
+    // The first bit is zero, because serial numbers must be positive.
     serialNumber: `01${randomBytes(15).toString('hex')}`,
     name: 'CN=trellis',
     notBefore: VALID_FROM,

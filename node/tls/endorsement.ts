@@ -1,4 +1,4 @@
-// A node's durable identity beside the key of its certificate: the identity's ed25519 key signs the certificate's.
+// Binds a node's certificate to its durable identity: the identity's ed25519 key signs the certificate's key.
 import { sign, verify } from 'node:crypto'
 import { peerIdFromString } from '@libp2p/peer-id'
 import { privateKeyOf, publicKeyOf } from '../../foundation/secrets/ed25519.ts'
@@ -6,7 +6,7 @@ import type { PeerId } from '../port/stack.ts'
 
 export const ENDORSEMENT_BYTES = 64
 
-/** The signed message; its prefix keeps the signature from being valid for anything else. */
+/** Builds the signed message. Its prefix keeps the signature from being valid for anything else. */
 const message = (genesisHash: string, certificateKey: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(`trellis certificate ${genesisHash} `), certificateKey])
 

@@ -74,7 +74,7 @@ function finished(socket: TLSSocket, event: 'secure' | 'secureConnect', signal: 
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const onClose = (): void => reject(new HandshakeError('the peer closed the connection during the handshake'))
   const onAbort = (): void => reject(new HandshakeError('the handshake did not finish in time'))
-  // Stays after the handshake: a later error closes the connection, which the event `close` reports.
+  // This listener stays after the handshake. A later error closes the connection, which the event `close` reports.
   socket.on('error', reject)
   socket.once(event, resolve)
   socket.once('close', onClose)

@@ -6,7 +6,7 @@ import type { Credentials, KeyAlgorithm } from './certificate.ts'
 interface Rule {
   readonly keyType: 'ed25519' | 'ec'
   readonly curve?: string
-  /** OpenSSL's name, of the handshake's signature and the certificate's own. */
+  /** OpenSSL's name for the signature algorithm of the handshake and of the certificate. */
   readonly signature: string
   /** Object identifier of the certificate's signature algorithm. */
   readonly signatureOid: string
@@ -32,7 +32,7 @@ export const CIPHER_SUITE = 'TLS_AES_256_GCM_SHA384'
 /** The group of the key exchange. */
 const GROUP = 'X25519'
 
-/** Options of both ends: TLS 1.3, one cipher suite, one group, one signature algorithm. */
+/** Returns the options of both ends: TLS 1.3 with one cipher suite, one group and one signature algorithm. */
 export function tlsOptions(algorithm: KeyAlgorithm, { key, certificate }: Credentials): SecureContextOptions {
   return {
     key,
@@ -45,7 +45,10 @@ export function tlsOptions(algorithm: KeyAlgorithm, { key, certificate }: Creden
   }
 }
 
-/** Why a peer's certificate is refused; undefined when it is accepted. TLS has proved that the peer has its key. */
+/**
+ * Returns why a peer's certificate is refused, or undefined if it is accepted. TLS has proved that the peer has its
+ * key.
+ */
 export function certificateFault(algorithm: KeyAlgorithm, certificate: X509Certificate): string | undefined {
   const { keyType, curve, signature, signatureOid } = rules[algorithm]
   const { publicKey } = certificate

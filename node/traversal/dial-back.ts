@@ -7,7 +7,7 @@ import { type PeerId, PUNCH_TIMEOUT_MS, RequestRefused, type Stack, type Travers
 import { MAX_RATED_PEERS } from '../stacks/limits.ts'
 import type { HoleOpener } from './hole-opener.ts'
 
-/** Requests of one peer: more than its dial policy makes. */
+/** The rate of one peer's requests, which is more than its dial policy makes. */
 const REQUEST_RATE = { perSecond: 16, burst: 64 }
 /** A relay gives up before its client, which can then ask another. */
 const FORWARD_TIMEOUT_MS = 3_000
@@ -21,9 +21,9 @@ type Request = z.infer<typeof requestSchema>
 
 export interface DialBackInit {
   readonly stack: Stack
-  /** Where this node listens. */
+  /** The port on which this node listens. */
   readonly port: number
-  /** Undefined for a reachable node. */
+  /** A node behind NAT opens holes with this. It is undefined for a reachable node. */
   readonly opener: HoleOpener | undefined
   readonly now: () => number
 }
@@ -53,7 +53,10 @@ export class DialBack implements Traversal {
     }
   }
 
-  /** Names the host that the client is connected from, so that a client cannot have other hosts dialled. */
+  /**
+   * Relays a request to the node behind NAT. It names the host that the client is connected from, so that a client
+   * cannot have other hosts dialled.
+   */
   async #forward(from: PeerId, to: PeerId, port: number): Promise<void> {
     const client = this.#init.stack.peers().find(({ id }) => id === from)
     if (client === undefined) throw new RequestRefused('unknown', 'a node relays only for its peers')

@@ -4,7 +4,10 @@ import { Wire, type WireOptions } from '../../runtime/wire/wire.ts'
 
 /** The hole is open from the start of the dial, whether or not that succeeds. */
 const DIAL_TIMEOUT_MS = 1_000
-/** Dials in DIAL_TIMEOUT_MS. Peers choose the addresses, so this bounds what they can make a node send to others. */
+/**
+ * The most dials within DIAL_TIMEOUT_MS. Peers choose the addresses, so this limits what they can make a node send to
+ * others.
+ */
 const MAX_DIALS = 64
 
 /** The options of the node's stack, whose `wrapTransport` applies the NAT. */
@@ -18,7 +21,7 @@ export class HoleOpener {
     this.#wire = new Wire({ listen: config.listen, wrapTransport })
   }
 
-  /** Starts the dial. False when there were too many. */
+  /** Starts the dial. Returns false if there were too many. */
   open(address: string): boolean {
     if (this.#dials >= MAX_DIALS) return false
     this.#dials++

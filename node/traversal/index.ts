@@ -9,20 +9,20 @@ import { Nat } from './nat.ts'
 export interface TraversingStack {
   readonly stack: Stack
   readonly traversal?: Traversal
-  /** Undefined for a reachable node. */
+  /** The NAT is undefined for a reachable node. */
   readonly nat?: Nat | undefined
 }
 
 /** Creates the stack, behind a NAT if the configuration says so, with the stack's own traversal or with dial-back. */
 export async function createTraversingStack(
-  given: AnyStackOptions,
+  baseOptions: AnyStackOptions,
   create: typeof createStack,
 ): Promise<TraversingStack> {
-  const { config, wrapTransport = factory => factory } = given
+  const { config, wrapTransport = factory => factory } = baseOptions
   const nat = config.nat === 'inside' ? new Nat(steadyNow) : undefined
   const options: AnyStackOptions = nat
-    ? { ...given, wrapTransport: factory => nat.wrap(wrapTransport(factory)) }
-    : given
+    ? { ...baseOptions, wrapTransport: factory => nat.wrap(wrapTransport(factory)) }
+    : baseOptions
   const stack = await create(options)
   const traversal =
     stack.traversal ??

@@ -13,9 +13,9 @@ import { remoteOf } from '../../runtime/links/transport.ts'
 export const HOLE_MS = 10_000
 /** How long an unsolicited connection waits for a hole, as its SYN would be repeated. The two dials of a punch are never exactly simultaneous. */
 const HOLD_MS = 2_000
-/** Unsolicited connections that wait at once; further ones are reset. */
+/** The most unsolicited connections that wait at one time. Further ones are reset. */
 const MAX_HELD = 256
-/** More hosts than a node can dial in HOLE_MS. */
+/** The limit exceeds the hosts that a node can dial in HOLE_MS. */
 const MAX_HOLES = 4_096
 
 interface WaitingDial {
@@ -30,7 +30,7 @@ export class Nat {
   readonly #held = new Set<WaitingDial>()
   readonly #counters = { admitted: 0, refused: 0 }
 
-  /** `now`: milliseconds of a monotonic clock. */
+  /** @param now A clock in milliseconds that only runs forward. */
   constructor(now: () => number) {
     this.#now = now
   }
@@ -54,7 +54,7 @@ export class Nat {
     }
   }
 
-  /** Pods are dialled by name, and connect from their IP address. */
+  /** Opens a hole for each IP address of the host, because pods are dialled by name and connect from their address. */
   async #dialled(host: string): Promise<void> {
     // The dial itself reports a name that does not resolve.
     const resolved = isIP(host) ? [{ address: host }] : await lookup(host, { all: true }).catch(() => [])

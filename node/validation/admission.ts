@@ -2,7 +2,7 @@
 
 export class Admission {
   readonly #maxCost: number
-  /** The caller bounds it. */
+  /** The work that has not started. The caller limits its amount. */
   readonly #waiting: (() => void)[] = []
   #cost = 0
   #waitingCost = 0
@@ -25,7 +25,8 @@ export class Admission {
         this.#cost += cost
         work()
           .then(resolve, reject)
-          // Not immediately: work that awaits nothing would run the whole queue in one turn.
+          // The release waits for the next turn, because work that awaits nothing would otherwise run the whole queue
+          // in one turn.
           .finally(() => setImmediate(() => this.#release(cost)))
       })
       this.#admit()
@@ -38,6 +39,10 @@ export class Admission {
   }
 
   #admit(): void {
-    while (this.#waiting.length > 0 && this.#cost < this.#maxCost) this.#waiting.shift()!()
+    while (this.#cost < this.#maxCost) {
+      const start = this.#waiting.shift()
+      if (!start) return
+      start()
+    }
   }
 }

@@ -2,7 +2,10 @@
 // own share.
 import { type Address, type Hash, type SignedVote, sameVote, toHex } from '../chain/index.ts'
 
-/** Votes kept of one validator. An honest one has one early vote, and a few while this node is catching up. */
+/**
+ * The most votes that are kept of one validator. An honest one has one early vote, and a few while this node is
+ * catching up.
+ */
 export const MAX_EARLY_PER_VALIDATOR = 8
 
 export class EarlyVotes {
@@ -10,20 +13,20 @@ export class EarlyVotes {
   readonly #counts = new Map<Address, number>()
 
   /**
-   * False when the vote is known or its validator has its share. Votes for targets up to `finalizedHeight` are dropped
-   * first.
+   * Tells whether the vote is new and its validator has room. If it has none, votes for targets up to `finalizedHeight`
+   * are dropped first.
    */
   admits(vote: SignedVote, finalizedHeight: number): boolean {
     const validator = toHex(vote.validator)
     if (this.#has(vote, validator)) return false
     if ((this.#counts.get(validator) ?? 0) < MAX_EARLY_PER_VALIDATOR) return true
-    for (const [target, votes] of this.#byTarget) {
-      if (votes[0]!.message.target.height <= finalizedHeight) this.take(target)
+    for (const [target, [first]] of this.#byTarget) {
+      if (first && first.message.target.height <= finalizedHeight) this.take(target)
     }
     return (this.#counts.get(validator) ?? 0) < MAX_EARLY_PER_VALIDATOR
   }
 
-  /** Keeps a vote whose signature was verified. False when `admits` is. */
+  /** Keeps a vote whose signature was verified. Returns false if `admits` refuses it. */
   keep(vote: SignedVote, finalizedHeight: number): boolean {
     if (!this.admits(vote, finalizedHeight)) return false
     const { hash } = vote.message.target

@@ -5,7 +5,7 @@ import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { bytesInBody } from '../chain/body.ts'
 import type { SignedTransaction } from '../chain/index.ts'
 
-/** Bytes. */
+/** The rate, in bytes, for all peers together. */
 const freeRate = { perSecond: 1_024, burst: 16_384 }
 
 export class FreeRelayLimit {

@@ -1,6 +1,6 @@
-// The three doors for what peers send: gossip (`onGossip`), a block that the stack fetched (`onFetchedBlock`) and one that
-// sync fetched (`importSyncedBlock`). A gossiped block is decoded and checked up to its header's signatures; the verdict
-// then lets the stack forward it.
+// Validates what peers send, which comes in three ways: by gossip (`onGossip`), as a block that the stack fetched
+// (`onFetchedBlock`), and as a block that sync fetched (`importSyncedBlock`). A gossiped block is decoded and checked
+// up to its header's signatures, and the verdict then lets the stack forward it.
 
 import type { Observer } from '../../runtime/observe/observer.ts'
 import { type Block, blockHash, type Hash, toHex } from '../chain/index.ts'
@@ -11,7 +11,10 @@ import type { Importer, ImportOutcome } from './importer.ts'
 import type { Mempool } from './mempool.ts'
 import type { VoteProcessor } from './vote-processor.ts'
 
-/** Transactions of synced blocks that are hashed in one turn of the event loop: about 20 ms. Sync hands over many blocks at a time. */
+/**
+ * This many transactions of synced blocks are hashed in one turn of the event loop, which takes about 20 ms. Sync hands
+ * over many blocks at a time.
+ */
 const MAX_HASHED_PER_TURN = 2_048
 
 export interface ValidatorParts {
@@ -20,7 +23,7 @@ export interface ValidatorParts {
   readonly votes: VoteProcessor
   readonly observer: Observer
   readonly now: () => number
-  /** What block timestamps are compared with. */
+  /** Returns the time that block timestamps are compared with. */
   readonly clock: () => number
   /** A clock that only runs forward. */
   readonly steadyNow: () => number
@@ -28,7 +31,7 @@ export interface ValidatorParts {
   /** The peer has this block, so its ancestors can be requested from it. */
   readonly sawBlock: (from: PeerId, block: { readonly hash: Hash; readonly height: number }) => void
   readonly offended: (peer: PeerId, offence: string) => void
-  /** Our own failure, not the peer's. */
+  /** Reports a failure of this node, for which no peer is to blame. */
   readonly failed: (work: string, error: unknown) => void
 }
 
@@ -75,8 +78,8 @@ export class GossipValidator {
   }
 
   /**
-   * A block that waited for its parent breaks a rule. The peer that sent it is blamed when it had to see that
-   * (`visible`).
+   * Handles a block that waited for its parent and breaks a rule. Its sender is blamed only if the error was `visible`
+   * to it.
    */
   onBadOrphan(outcome: Extract<ImportOutcome, { kind: 'invalid' }>, from: PeerId, visible: boolean): void {
     this.#parts.observer.rejected(outcome, from)
@@ -99,7 +102,10 @@ export class GossipValidator {
     if (isValidator(producer)) observer.clockOffset.saw(producer, offsetMs, steadyNow())
   }
 
-  /** A valid header with its own body is forwarded; its transactions are verified and executed in the meantime. */
+  /**
+   * Accepts a block that has a valid header and the matching body. Its transactions are verified and executed while it
+   * is forwarded.
+   */
   async #onGossipedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { importer, observer, now, sawBlock, failed } = this.#parts
     const receivedAt = now()

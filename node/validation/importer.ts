@@ -17,6 +17,7 @@ import {
   type InvalidCode,
   type Reorg,
   type SignedTransaction,
+  selectedParent,
   toHex,
   transactionId,
   transactionJob,
@@ -29,13 +30,16 @@ import type { MainBlock, Store } from '../store/store.ts'
 import { Admission } from './admission.ts'
 import type { Verifier } from './verifier.ts'
 
-/** Hashes of refused blocks remembered, so that a new signature over one does not make us execute it again. */
+/**
+ * This many hashes of refused blocks are remembered, so that a new signature over one does not make us execute it
+ * again.
+ */
 const MAX_REFUSED = 1_024
 /** Encoded bytes of the blocks that stay decoded until they are final. */
 const MAX_RECENT_BYTES = 4 * 1_048_576
 /** A competing block has mostly the transactions of the latest few, which the pool has dropped. */
 const RIVAL_BLOCKS = 3
-/** One step on so many transactions takes about ten milliseconds. Smaller blocks do not wait for a turn. */
+/** One step on this many transactions takes about ten milliseconds. Smaller blocks do not wait for a turn. */
 const LARGE_BLOCK_TRANSACTIONS = 512
 
 export type ImportOutcome =
@@ -56,7 +60,7 @@ export interface ImportEvents {
   onUnknownParent(orphan: Checkpoint, from: string): void
   /** A block that arrived before its parent breaks a rule; `visible` when the peer must have seen it. */
   onBadOrphan(outcome: Extract<ImportOutcome, { kind: 'invalid' }>, from: string, visible: boolean): void
-  /** A defect or a disk error in work that no caller waits for. */
+  /** Reports a defect or a disk error in work that no caller waits for. */
   onFailure(error: unknown): void
 }
 
@@ -64,22 +68,23 @@ export interface ImporterParts {
   readonly chain: Chain
   readonly store: Store
   readonly verifier: Verifier
-  /** Present with an execution client. */
+  /** This is set if the node has an execution client. */
   readonly payloads?: Pick<Payloads, 'check' | 'follow'> | undefined
   readonly events: ImportEvents
   readonly now: () => number
-  /** What header timestamps are compared with; `now` when absent. */
+  /** Returns the time that header timestamps are compared with. The default is `now`. */
   readonly clock?: () => number
   /** Returns a transaction of the pool, whose signature was verified. */
   readonly pooled: (id: Hash) => SignedTransaction | undefined
 }
 
 /**
- * Blocks of one producer on one parent that gossip accepts: the second proves an equivocation, further ones would only cost
- * all nodes time. If a chain grows on one of those, synchronisation fetches it.
+ * The most blocks of one producer on one parent that gossip accepts. The second proves an equivocation, and further
+ * ones would only cost all nodes time. If a chain grows on one of those, sync fetches it.
  */
 const MAX_SIBLINGS = 2
 
+const parentOf = (block: Block): Hash => toHex(selectedParent(block.header.message))
 const parentsOf = (block: Block): Hash[] => block.header.message.parents.map(toHex)
 
 export class Importer {
@@ -117,7 +122,7 @@ export class Importer {
     if (verdict.kind === 'unknown-parent') return { kind: 'orphan', parent: verdict.parent }
     if (verdict.kind !== 'ok') return verdict
     await this.giveWay(block)
-    // Before the hash is looked up: anyone can pair a good header with another body.
+    // The body is checked before the hash is looked up, because anyone can pair a good header with another body.
     const body = chain.checkBody(block)
     if (body.kind === 'invalid') return body
     if (this.#inFlight.has(hash) || this.#refused.has(hash)) return { kind: 'known' }
@@ -188,7 +193,8 @@ export class Importer {
    */
   async giveWay({ transactions }: Pick<Block, 'transactions'>): Promise<void> {
     if (transactions.length < LARGE_BLOCK_TRANSACTIONS) return
-    // After the callback of a socket, the first of these still comes before the sockets are read again.
+    // It takes two turns, because after the callback of a socket the first still comes before the sockets are read
+    // again.
     const turn = this.#turns.run(1, () => setImmediate().then(() => setImmediate()))
     this.#checking.add(turn)
     await turn
@@ -203,8 +209,8 @@ export class Importer {
   }
 
   /**
-   * Resolves when all blocks that have arrived are executed, and the orphans that waited for them; or after about `withinMs`,
-   * while ever more arrive.
+   * Resolves when all blocks that have arrived are executed, with the orphans that waited for them. If more blocks keep
+   * arriving, it resolves after about `withinMs`.
    */
   async settled(withinMs = Number.POSITIVE_INFINITY): Promise<void> {
     const deadline = steadyNow() + withinMs
@@ -213,7 +219,7 @@ export class Importer {
       tail = this.#tail
       await tail
       await Promise.allSettled([...this.#adopting, ...this.#checking])
-      // Then the callers of `check` have given their blocks to `import`.
+      // After this turn, the callers of `check` have given their blocks to `import`.
       await setImmediate()
     } while ((tail !== this.#tail || this.#adopting.size + this.#checking.size > 0) && steadyNow() < deadline)
   }
@@ -222,7 +228,7 @@ export class Importer {
     await this.giveWay(block)
     const { chain, verifier, pooled } = this.#parts
     const idOf = (signed: SignedTransaction): Hash => transactionId(signed, chain.domain)
-    const forkHeight = chain.commonAncestor(parentsOf(block)[0]!, chain.head.hash)?.height ?? chain.head.height
+    const forkHeight = chain.commonAncestor(parentOf(block), chain.head.hash)?.height ?? chain.head.height
     const rivals = chain.recent(Math.min(RIVAL_BLOCKS, chain.head.height - forkHeight))
     const ofRivals = new Map(rivals.flatMap(({ hash }) => this.#executed.get(hash) ?? []).map(it => [idOf(it), it]))
     const unverified = block.transactions.filter(signed => {
@@ -251,7 +257,7 @@ export class Importer {
     const refused = payloads && (await payloads.check(block))
     let result = refused ?? (await insert())
     if (result.kind === 'missing-state') {
-      await replayTo(chain, store, toHex(block.header.message.parents[0]!))
+      await replayTo(chain, store, parentOf(block))
       result = await insert()
     }
     switch (result.kind) {
@@ -275,7 +281,7 @@ export class Importer {
     return { kind: 'imported' }
   }
 
-  /** This is also called when a vote moved the head. Call it only from inside `exclusive` or an import. */
+  /** Follows a move of the head, by a block or a vote. Call it only from inside `exclusive` or an import. */
   async headMoved(change: Reorg): Promise<void> {
     const { chain, store, events, payloads } = this.#parts
     // A vote may lead to a branch whose states are no longer in memory.
@@ -297,9 +303,9 @@ export class Importer {
     events.onHead(change, reverted, applied)
   }
 
-  /** Other blocks of the same producer on the same parent. */
+  /** Counts the other blocks of the same producer on the same parent. */
   #siblings(block: Block): number {
-    const parent = parentsOf(block)[0]!
+    const parent = parentOf(block)
     const producer = toHex(block.header.message.producer)
     const { chain } = this.#parts
     let count = chain.children(parent).filter(hash => chain.get(hash)?.producer === producer).length

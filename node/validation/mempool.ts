@@ -20,35 +20,59 @@ import { Admission } from './admission.ts'
 import { FreeRelayLimit } from './free-relay.ts'
 import type { Verifier } from './verifier.ts'
 
-/** Transactions of one gossip message. */
+/** The most transactions in one gossip message. */
 const MAX_BATCH = 256
-/** Under load so many leave together, because a peer verifies them in one batch at half the cost for each. */
+/**
+ * Under load this many transactions leave together, because a peer verifies them in one batch at half the cost for
+ * each.
+ */
 const MAX_BURST = 4 * MAX_BATCH
 /** How long the first transaction of a batch waits for others. */
 const BATCH_DELAY_MS = 100
-/** In a steady flow, batches that are not full leave half a block interval apart, or this: peers pay per message, not per byte. */
+/**
+ * In a steady flow, batches that are not full leave half a block interval apart, or at most this far apart. The cost
+ * for peers depends on the number of messages, and not on their bytes.
+ */
 const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
-/** After a cut, old transactions wait so long for the missed blocks. Pulls wait longer, by chance, so that they do not overlap. */
+/**
+ * After a cut, old transactions wait this long for the missed blocks. Pulls wait longer at random, so that they do not
+ * overlap.
+ */
 const BLOCKS_FIRST_MS = 1_000
-/** Peers whose pull waits at one time. A further one is not asked, because the others have much the same transactions. */
+/**
+ * The most peers whose pull waits at one time. A further peer is not asked, because the others have much the same
+ * transactions.
+ */
 export const MAX_WAITING_PULLS = 1_024
-/** Transactions that wait to be published after a reorg: all that a pool holds. Beyond that the oldest are left out. */
+/**
+ * The most transactions that wait to be published after a reorg, which is all that a pool holds. Beyond that, the
+ * oldest are left out.
+ */
 export const MAX_RETURNED = defaultPoolBounds.maxCount
-/** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
+/** This many signatures of a message are verified before the others, so that a message of garbage costs little. */
 const VERIFY_FIRST = 16
 /**
- * Bytes of gossip that are decoded and verified at a time: two bursts of small transactions. So a turn of the event loop stays
- * short, and a block's signatures wait behind few others.
+ * The most bytes of gossip that are decoded and verified at a time, which is two bursts of small transactions. So a
+ * turn of the event loop stays short, and a block's signatures wait behind few others.
  */
 export const MAX_BYTES_IN_PROGRESS = 524_288
-/** Further messages are ignored. That leaves room for blocks and votes in a peer's 8 MiB of pending verdicts (stacks/pending.ts). */
+/**
+ * While this many bytes wait, further messages are ignored. That leaves room for blocks and votes in a peer's 8 MiB of
+ * pending verdicts (stacks/pending.ts).
+ */
 export const MAX_WAITING_GOSSIP_BYTES = 6 * 2 ** 20
-/** A transaction that was among the best for so many blocks, and is in none of them, has probably not reached the producers. */
+/**
+ * A transaction that was among the best for this many blocks, and is in none of them, has probably not reached the
+ * producers.
+ */
 const STALLED_AFTER_BLOCKS = 3
-/** Published again at one time: half of what the smallest send queue of a stack holds. */
+/** The most that is published again at one time, which is half of what the smallest send queue of a stack holds. */
 const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
-/** Transactions of clients that may wait for their verification: about half a second of work on a slow core. */
+/**
+ * The most transactions of clients that wait for their verification, which is about half a second of work on a slow
+ * core.
+ */
 export const MAX_UNVERIFIED = 4_096
 
 type TransactionSource = 'gossip' | 'http' | 'load'
@@ -63,7 +87,7 @@ export type SubmitResult =
 export interface MempoolParts {
   readonly pool: Pool
   readonly verifier: Verifier
-  /** Genesis hash as bytes. */
+  /** The genesis hash as bytes. */
   readonly domain: Uint8Array
   readonly blockIntervalMs: number
   readonly account: AccountReader
@@ -100,7 +124,7 @@ export class Mempool {
   /** Takes a transaction of our own load or of a client. */
   async submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const result = await this.#submit(transaction, source)
-    // The sender of the load counts its own.
+    // The sender of the load counts its transactions itself.
     if (source === 'http') this.#parts.offered(source, result.kind === 'refused' ? result.code : result.kind)
     return result
   }
@@ -108,7 +132,7 @@ export class Mempool {
   async #submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const id = transactionId(transaction, this.#parts.domain)
     if (this.#pool.has(id)) return { kind: 'known', id }
-    // This node has just signed its load itself.
+    // The load needs no verification, because this node has just signed it.
     const code =
       source === 'http' && (this.#pool.refusal(transaction, this.#parts.account) ?? (await this.#verify(transaction)))
     if (code) return { kind: 'refused', id, code }
@@ -129,7 +153,9 @@ export class Mempool {
     return isSigned ? undefined : 'bad-signature'
   }
 
-  /** A gossip message of transactions: accepted when the pool took at least one, rejected when one it wanted is forged. */
+  /**
+   * Validates a gossip message. It is accepted if the pool took a transaction, and rejected if a wanted one is forged.
+   */
   async onGossip(bytes: Uint8Array): Promise<ValidationResult> {
     if (this.#admission.waitingCost + bytes.length > MAX_WAITING_GOSSIP_BYTES) return 'ignore'
     return await this.#admission.run(bytes.length, () => this.#takeMessage(bytes))
@@ -169,8 +195,8 @@ export class Mempool {
   }
 
   async #take(transactions: readonly SignedTransaction[]): Promise<ValidationResult> {
-    // Transactions that the pool has or refuses are neither verified nor forwarded, and no offence: else a peer could flood
-    // the network from empty accounts, which cost nothing.
+    // Transactions that the pool has or refuses are neither verified nor forwarded. Otherwise a peer could flood the
+    // network from empty accounts, which cost nothing. Sending them is no offence.
     const wanted: SignedTransaction[] = []
     let admitsFree: boolean | undefined
     const isOverFreeLimit = ({ message }: SignedTransaction): boolean => {
@@ -263,7 +289,7 @@ export class Mempool {
   }
 }
 
-/** The transactions in messages within the limits; peers would punish a longer or larger one. */
+/** Splits the transactions into messages within the limits, because peers would punish a longer or larger one. */
 export function* splitIntoMessages(
   transactions: readonly SignedTransaction[],
 ): Generator<readonly SignedTransaction[]> {

@@ -1,7 +1,9 @@
 // A thread that verifies signatures. It runs only while it is needed, because it takes about 10 MiB.
+
 import { availableParallelism } from 'node:os'
 import { extname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { required } from '../../foundation/required.ts'
 import type { SignatureJob } from '../chain/types.ts'
 
 /** With more threads, execution on the main thread limits an import. */
@@ -11,7 +13,7 @@ const IDLE_MS = 5_000
 /** Keys, messages and signatures in one array. Posting the jobs themselves would copy the whole block that each is a view of. */
 export interface PackedJobs {
   readonly bytes: Uint8Array
-  /** Three for each job. */
+  /** Each job has three lengths: of its key, its message and its signature. */
   readonly lengths: readonly number[]
 }
 
@@ -25,7 +27,7 @@ export function unpackJobs({ bytes, lengths }: PackedJobs): SignatureJob[] {
   let end = 0
   const next = (): Uint8Array => {
     const start = end
-    end += lengths[index++]!
+    end += required(lengths[index++], 'the length of a packed part')
     return bytes.subarray(start, end)
   }
   return Array.from({ length: lengths.length / 3 }, () => ({ publicKey: next(), message: next(), signature: next() }))
@@ -68,6 +70,6 @@ export class SignatureThread {
   }
 }
 
-/** One for each core beside that of the main thread. */
+/** Creates one thread for each core other than that of the main thread, up to MAX_THREADS. */
 export const signatureThreads = (): SignatureThread[] =>
   Array.from({ length: Math.min(MAX_THREADS, availableParallelism() - 1) }, () => new SignatureThread())

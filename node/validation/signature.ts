@@ -6,9 +6,12 @@ import { loadNativeZebra } from './zebra/native.ts'
 
 const native = loadNativeZebra()
 
-/** From so many signatures on, a batch is as fast as libsodium even when all keys differ. */
+/** From this many signatures on, a batch is as fast as libsodium, even if all keys differ. */
 const MIN_BATCH_JOBS = { native: 3, webAssembly: 128 }
-/** Compiling WebAssembly costs as much as it would save on about so many signatures. One reorg after a partition has fewer. */
+/**
+ * Compiling WebAssembly costs as much as it would save on about this many signatures. One reorg after a partition has
+ * fewer.
+ */
 export const JOBS_BEFORE_BATCHES = 2_000
 
 let jobsOfLargeCalls = 0
@@ -25,5 +28,5 @@ export function areSigned(jobs: readonly SignatureJob[]): boolean {
 }
 
 const passesLibsodium = ({ publicKey, message, signature }: SignatureJob): boolean =>
-  // Its types ask for buffers, but it takes any array of bytes.
+  // The library's types ask for buffers, but it takes any array of bytes.
   sodium.crypto_sign_verify_detached(signature as Buffer, message as Buffer, publicKey as Buffer)

@@ -3,15 +3,18 @@ import type { SignatureJob } from '../chain/types.ts'
 import { areSigned } from './signature.ts'
 import { type SignatureThread, signatureThreads } from './signature-thread.ts'
 
-/** Signatures of one caller that stay together, and urgent ones in one turn of the event loop: about 3 ms. */
+/**
+ * A caller's signatures are split into slices of this size, which take about 3 ms. One turn of the event loop verifies
+ * about this many urgent signatures.
+ */
 const SLICE_JOBS = 50
-/** Other signatures in one turn of the event loop: at most about 15 ms. */
+/** One turn of the event loop verifies this many signatures that are not urgent, in at most about 15 ms. */
 const JOBS_PER_TURN = 250
-/** Signatures in one message to a thread. Larger batches are hardly faster. */
+/** The number of signatures in one message to a thread. Larger batches are hardly faster. */
 const JOBS_PER_MESSAGE = 1_000
-/** Messages that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
+/** A thread gets this many messages ahead, so that it stays busy during a long turn of the event loop. */
 const MESSAGES_PER_THREAD = 4
-/** The main thread verifies fewer waiting signatures sooner than a thread starts. */
+/** With fewer waiting signatures than this, the main thread is done before a thread has started. */
 const MIN_JOBS_FOR_THREADS = 1_536
 /** Requests up to this size come first: they are headers and votes, which other nodes wait for. */
 const URGENT_JOBS = 4
@@ -29,7 +32,7 @@ interface Slice {
   readonly jobs: readonly SignatureJob[]
 }
 
-/** The limits of the importer and of the mempool bound its queues. */
+/** Verifies signatures by priority. The limits of the importer and of the mempool bound its queues. */
 export class Verifier {
   readonly #threads: readonly SignatureThread[]
   readonly #urgent: Slice[] = []
@@ -49,7 +52,8 @@ export class Verifier {
     if (jobs.length === 0) return Promise.resolve(true)
     return new Promise(resolve => {
       const request = { resolve, open: jobs.length, isForged: false }
-      const queue = forPool ? this.#forPool : jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
+      const bySize = jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
+      const queue = forPool ? this.#forPool : bySize
       for (let at = 0; at < jobs.length; at += SLICE_JOBS)
         queue.push({ request, jobs: jobs.slice(at, at + SLICE_JOBS) })
       if (this.#waitingJobs === 0) setImmediate(() => this.#work())
@@ -59,7 +63,8 @@ export class Verifier {
 
   #work(): void {
     for (const thread of this.#threads) this.#feed(thread)
-    // Some of both, so that a flood of small requests does not stop the import of blocks.
+    // Each turn takes both urgent and other signatures, so that a flood of small requests does not stop the import of
+    // blocks.
     for (const slice of this.#take(this.#urgent, SLICE_JOBS)) settle(slice, areSigned(slice.jobs))
     void verifyTogether(this.#take(this.#bulk[0] ? this.#bulk : this.#forPool, JOBS_PER_TURN), areSigned)
     if (this.#waitingJobs > 0) setImmediate(() => this.#work())
@@ -69,7 +74,7 @@ export class Verifier {
     if (thread.pending === 0 && this.#waitingJobs < (thread.isRunning ? SLICE_JOBS : MIN_JOBS_FOR_THREADS)) return
     while (thread.pending < MESSAGES_PER_THREAD && this.#bulk.length > 0)
       void verifyTogether(this.#take(this.#bulk, JOBS_PER_MESSAGE), jobs => thread.verify(jobs))
-    // One message at a time, because a block could not overtake it there.
+    // A thread gets only one message for the pool at a time, because a block could not overtake it there.
     if (thread.pending === 0)
       void verifyTogether(this.#take(this.#forPool, JOBS_PER_MESSAGE), jobs => thread.verify(jobs))
   }
@@ -77,8 +82,9 @@ export class Verifier {
   /** Removes slices until they have `enough` signatures, and leaves out those of requests that have failed. */
   #take(queue: Slice[], enough: number): Slice[] {
     const slices: Slice[] = []
-    for (let taken = 0; taken < enough && queue.length > 0; ) {
-      const slice = queue.shift()!
+    for (let taken = 0; taken < enough; ) {
+      const slice = queue.shift()
+      if (!slice) break
       this.#waitingJobs -= slice.jobs.length
       if (slice.request.isForged) continue
       slices.push(slice)
@@ -88,7 +94,10 @@ export class Verifier {
   }
 }
 
-/** A batch does not say which signature is forged. Then its slices are verified one by one, so that no other caller fails. */
+/**
+ * Verifies slices as one batch. A batch does not say which signature is forged, so after a failure its slices are
+ * verified one by one, and no other caller fails.
+ */
 async function verifyTogether(
   slices: readonly Slice[],
   verify: (jobs: readonly SignatureJob[]) => boolean | Promise<boolean>,

@@ -112,7 +112,8 @@ export class VoteProcessor {
     if (result.equivocation) this.#events.onEquivocation(result.equivocation)
     if (result.justified || result.finalized) await saveCertificates(this.#chain, this.#store)
     if (result.head) await this.#importer.headMoved(result.head)
-    // Not earlier: until the main chain is indexed, the store may have another block at a final height.
+    // This must not happen earlier. Until the main chain is indexed, the store may have another block at a final
+    // height.
     if (result.finalized) this.#stored = undefined
     if (result.justified) this.#events.onJustified(result.justified)
     if (result.finalized) this.#events.onFinalized(result.finalized)

@@ -1,4 +1,4 @@
-// In the place of the globals AbortController and AbortSignal. Node's keep weak references and finalizers, which the garbage
+// Replaces the globals AbortController and AbortSignal. Node's keep weak references and finalizers, which the garbage
 // collector pays for, and libp2p makes several signals for each stream.
 import { type EventHandler, notify, PlainEvent } from './events.ts'
 
@@ -10,7 +10,7 @@ export class PlainAbortSignal {
   aborted = false
   reason: unknown
   #listeners: Set<EventHandler> | undefined
-  /** Signals that `any` made of this one and that have not aborted. They are kept as long as it is. */
+  /** The signals that `any` made from this one and that have not aborted. They are kept as long as this signal is. */
   #dependents: Set<PlainAbortSignal> | undefined
   #sources: readonly PlainAbortSignal[] | undefined
 

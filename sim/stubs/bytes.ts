@@ -1,10 +1,10 @@
-// In the place of uint8arrays/alloc and uint8arrays/concat, which make a Buffer and then a view of it for each array.
+// Replaces uint8arrays/alloc and uint8arrays/concat, which make a Buffer and then a view of it for each array.
 const POOL_BYTES = 4_096
 
 let pool = new ArrayBuffer(POOL_BYTES)
 let used = 0
 
-/** Zeros. Small arrays share a buffer. */
+/** Returns an array of zeros. Small arrays share a buffer. */
 export function alloc(size = 0): Uint8Array {
   if (size > POOL_BYTES / 4) return new Uint8Array(size)
   if (used + size > POOL_BYTES) {
@@ -12,7 +12,7 @@ export function alloc(size = 0): Uint8Array {
     used = 0
   }
   const bytes = new Uint8Array(pool, used, size)
-  // Aligned, for views of wider numbers.
+  // The next array is aligned, so that it can have views of wider numbers.
   used = (used + size + 7) & ~7
   return bytes
 }

@@ -1,4 +1,4 @@
-// In the place of node/tls/certificate.ts: keys that identify a node, without certificates, which only TLS needs.
+// Replaces node/tls/certificate.ts. It makes keys that identify a node, but no certificates, which only TLS needs.
 import { createPublicKey, randomBytes } from 'node:crypto'
 import { privateKeyOf } from '../../foundation/secrets/ed25519.ts'
 import type { Credentials } from '../../node/tls/certificate.ts'

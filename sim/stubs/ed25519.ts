@@ -1,4 +1,4 @@
-// In the place of the signatures of @libp2p/crypto: each address record is signed and verified once for all nodes.
+// Replaces the signatures of @libp2p/crypto: each address record is signed and verified once for all nodes.
 import * as real from '../../node_modules/@libp2p/crypto/dist/src/keys/ed25519/index.js'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 

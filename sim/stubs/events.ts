@@ -1,5 +1,7 @@
-// In the place of main-event, and of the globals for events: what libp2p uses of them. Node's cost several times as much time and
-// memory, and libp2p has a target for each stream and an event for each read.
+// Replaces main-event and the global classes for events, as far as libp2p uses them. Node's classes cost several times
+// as much time and memory, and libp2p has a target for each stream and an event for each read.
+import { required } from '../../foundation/required.ts'
+
 export type EventHandler = ((event: PlainEvent) => void) | { handleEvent(event: PlainEvent): void }
 
 interface Registration {
@@ -21,7 +23,7 @@ export class PlainEvent {
 }
 
 export class TypedEventEmitter {
-  /** Replaced at each change, so that a dispatch does not reach listeners that are added during it. */
+  /** The list is replaced at each change, so that a dispatch does not reach listeners that are added during it. */
   #registrations: readonly Registration[] = []
 
   listenerCount(type: string): number {
@@ -48,7 +50,7 @@ export class TypedEventEmitter {
   removeEventListener(type: string, listener: EventHandler): void {
     const index = this.#indexOf(type, listener)
     if (index < 0) return
-    this.#registrations[index]!.isRemoved = true
+    required(this.#registrations[index], 'listener', index).isRemoved = true
     this.#registrations = this.#registrations.toSpliced(index, 1)
   }
 
@@ -80,7 +82,7 @@ export function notify(listener: EventHandler, event: PlainEvent): void {
     if (typeof listener === 'function') listener(event)
     else listener.handleEvent(event)
   } catch (error) {
-    // As in Node: the caller does not see it, and it ends the process.
+    // As in Node, the caller does not see the error, and it ends the process.
     void Promise.reject(error)
   }
 }

@@ -1,4 +1,4 @@
-// In the place of node:fs/promises: the files of sim/disk.ts, of which nodes use only names and small texts.
+// Replaces node:fs/promises with the files of sim/disk.ts. Nodes use only their names and small texts.
 import { dirname, sep } from 'node:path'
 import { files, type SimulatedFile, TextFile } from '../disk.ts'
 import { diskCall } from '../simulated-host.ts'

@@ -1,4 +1,4 @@
-// In the place of node/tls/handshake.ts: both ends send their public keys, and nothing is encrypted.
+// Replaces node/tls/handshake.ts: both ends send their public keys, and nothing is encrypted.
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
 import { readExactly } from '../../foundation/net/read-exactly.ts'
@@ -6,7 +6,7 @@ import type { Credentials } from '../../node/tls/certificate.ts'
 import type { SecureConnection } from '../../node/tls/handshake.ts'
 
 export const HANDSHAKE_TIMEOUT_MS = 10_000
-/** About as much as a certificate and its proof. */
+/** The first message is about as long as a certificate and its proof. */
 const HELLO_BYTES = 1_024
 const LENGTH_BYTES = 2
 

@@ -1,4 +1,4 @@
-// In the place of foundation/net/http-listener.ts: the same HTTP servers, reached through connections in memory.
+// Replaces foundation/net/http-listener.ts: the same HTTP servers, reached through connections in memory.
 import { createServer, type RequestListener } from 'node:http'
 import { Duplex } from 'node:stream'
 import type { ListenOptions, RunningServer } from '../../foundation/net/http-listener.ts'
@@ -51,7 +51,7 @@ class SocketStream extends Duplex {
     this.#socket.close('reset')
     done(error)
   }
-  // As HTTP expects of sockets.
+  // Node's HTTP code expects these methods of a socket.
   setTimeout(): this {
     return this
   }

@@ -1,5 +1,7 @@
-// In the place of classic-level: what node/store uses of it, on the simulated disk.
+// Replaces classic-level with a database on the simulated disk. It has only what node/store uses.
+
 import { dirname, join } from 'node:path'
+import { required } from '../../foundation/required.ts'
 import { files, TextFile } from '../disk.ts'
 import { type LevelOperation, LogFile, TableFile } from '../level-files.ts'
 import { diskCall } from '../simulated-host.ts'
@@ -11,7 +13,10 @@ interface Range {
   readonly limit?: number
 }
 
-/** A longer log becomes a part of the table. Less than in a real node, because it keeps overwritten values in memory. */
+/**
+ * A longer log becomes a part of the table. The limit is lower than in a real node, because the log keeps overwritten
+ * values in memory.
+ */
 const MAX_LOG_BYTES = 256 * 1_024
 const MANIFEST = 'MANIFEST-000001'
 const LEVEL_FILE = /\/(CURRENT|MANIFEST-\d+|\d+\.(log|ldb))$/
@@ -27,7 +32,7 @@ function apply(values: Map<string, Uint8Array>, operation: LevelOperation): void
 export class ClassicLevel {
   readonly location: string
   #values = new Map<string, Uint8Array>()
-  /** Keys in order, by their first letter; absent after a change. */
+  /** The sorted keys, cached by their first letter. A change of those keys removes the entry. */
   readonly #sorted = new Map<string, string[]>()
   /** The number in the names of its table and its log. */
   #number = 0
@@ -45,8 +50,9 @@ export class ClassicLevel {
     const [current, manifest] = ['CURRENT', MANIFEST].map(name => files.get(join(this.location, name)) as TextFile)
     if (current) {
       if (current.text !== `${MANIFEST}\n`) throw corruption('CURRENT names no manifest')
-      if (!/^\d+\n$/.test(manifest!.text)) throw corruption('the manifest cannot be read')
-      this.#number = Number(manifest!.text)
+      const { text } = required(manifest, 'the manifest of', this.location)
+      if (!/^\d+\n$/.test(text)) throw corruption('the manifest cannot be read')
+      this.#number = Number(text)
       const table = files.get(this.#path('ldb')) as TableFile
       if (table.isCutShort) throw corruption('not an sstable')
       this.#values = new Map(table.values)
@@ -61,9 +67,9 @@ export class ClassicLevel {
     return this.#values.get(key)
   }
 
-  /** Calls must not overlap. */
-  async batch(given: readonly LevelOperation[], { sync = false } = {}): Promise<void> {
-    const operations = given.map(each => (each.type === 'put' ? { ...each, value: each.value.slice() } : each))
+  /** Writes a batch. Calls must not overlap. */
+  async batch(requested: readonly LevelOperation[], { sync = false } = {}): Promise<void> {
+    const operations = requested.map(each => (each.type === 'put' ? { ...each, value: each.value.slice() } : each))
     if (this.#log.size > MAX_LOG_BYTES) await this.#writeTable()
     let isWhole = false
     try {
@@ -77,12 +83,12 @@ export class ClassicLevel {
       this.#log.sync()
     }
     for (const operation of operations) {
-      if (operation.type === 'del' || !this.#values.has(operation.key)) this.#sorted.delete(operation.key[0]!)
+      if (operation.type === 'del' || !this.#values.has(operation.key)) this.#sorted.delete(operation.key.charAt(0))
       apply(this.#values, operation)
     }
   }
 
-  /** `batch` begins a new log by itself, and leaves no gap. */
+  /** Does nothing, because `batch` begins a new log by itself and leaves no gap. */
   async compactRange(): Promise<void> {}
 
   /** Answers the query `leveldb.sstables`. */
@@ -118,7 +124,7 @@ export class ClassicLevel {
   }
 
   values(range: Range): { all(): Promise<Uint8Array[]> } {
-    const values = this.#keysIn(range).map(key => this.#values.get(key)!)
+    const values = this.#keysIn(range).map(key => required(this.#values.get(key), 'the value of', key))
     return { all: async () => values }
   }
 
@@ -127,7 +133,7 @@ export class ClassicLevel {
   }
 
   #keysIn({ gte, lt, reverse = false, limit = Number.POSITIVE_INFINITY }: Range): string[] {
-    const first = gte[0]!
+    const first = gte.charAt(0)
     const all = this.#sorted.get(first) ?? [...this.#values.keys()].filter(key => key[0] === first).sort()
     this.#sorted.set(first, all)
     const keys = all.filter(key => key >= gte && key < lt)

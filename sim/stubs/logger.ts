@@ -1,4 +1,4 @@
-// In the place of @libp2p/logger, which formats every line even when nobody reads it.
+// Replaces @libp2p/logger, which formats every line even when nobody reads it.
 const silent = Object.assign(() => {}, { enabled: false, trace: () => {}, error: () => {}, newScope: () => silent })
 const logs = { forComponent: () => silent }
 

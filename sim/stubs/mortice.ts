@@ -1,4 +1,4 @@
-// In the place of mortice, whose locks are shared by all users of one name in a process: nodes would wait for each other.
+// Replaces mortice, whose locks are shared by all users of one name in a process: nodes would wait for each other.
 type Release = () => void
 interface Waiting {
   readonly isWriter: boolean

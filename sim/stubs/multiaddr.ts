@@ -1,4 +1,4 @@
-// In the place of @multiformats/multiaddr: each address is parsed once.
+// Replaces @multiformats/multiaddr: each address is parsed once.
 import { type Multiaddr, type MultiaddrInput, multiaddr as parse } from '@multiformats/multiaddr'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 

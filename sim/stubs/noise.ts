@@ -1,8 +1,10 @@
-// In the place of Noise: the same three messages of about the same sizes, without encryption.
+// Replaces Noise: the same three messages of about the same sizes, without encryption.
+
 import { publicKeyFromProtobuf, publicKeyToProtobuf } from '@libp2p/crypto/keys'
 import { type ConnectionEncrypter, type PrivateKey, serviceCapabilities } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import { lpStream } from '@libp2p/utils'
+import { required } from '../../foundation/required.ts'
 
 interface Components {
   readonly privateKey: PrivateKey
@@ -10,10 +12,10 @@ interface Components {
 }
 
 const FIRST_BYTES = 32
-/** Keys and a signature. */
+/** A hello is about as long as the keys and the signature of the real one. */
 const HELLO_BYTES = 200
 
-/** The upgrader of the components is set later. */
+/** Creates the encrypter. It reads the upgrader of the components only later, because that is not set yet. */
 export const encryption = (components: Components): ConnectionEncrypter => {
   const identity = publicKeyToProtobuf(components.privateKey.publicKey)
   const hello = new Uint8Array(HELLO_BYTES)
@@ -21,7 +23,8 @@ export const encryption = (components: Components): ConnectionEncrypter => {
   hello.set(identity, 1)
   const peerOf = (message: { subarray(): Uint8Array }) => {
     const bytes = message.subarray()
-    return peerIdFromPublicKey(publicKeyFromProtobuf(bytes.slice(1, 1 + bytes[0]!)))
+    const length = required(bytes[0], 'the length of a public key')
+    return peerIdFromPublicKey(publicKeyFromProtobuf(bytes.slice(1, 1 + length)))
   }
   const muxerOf = (options: { skipStreamMuxerNegotiation?: boolean } | undefined) =>
     options?.skipStreamMuxerNegotiation === true

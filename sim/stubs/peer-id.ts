@@ -1,4 +1,4 @@
-// In the place of @libp2p/peer-id: each id is decoded, and encoded as text, once.
+// Replaces @libp2p/peer-id: each id is decoded, and encoded as text, once.
 import type { PublicKey } from '@libp2p/interface'
 import * as real from '@libp2p/peer-id'
 import { keyOfBytes, sharingResults } from './shared-results.ts'

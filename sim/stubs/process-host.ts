@@ -1,4 +1,4 @@
-// In the place of runtime/host/process-host.ts: a machine that can make every fault.
+// Replaces runtime/host/process-host.ts with a simulated machine, which supports every fault.
 
 import type { FaultHost } from '../../runtime/host/host.ts'
 import { hostCounters, setHostFaults } from '../simulated-host.ts'

@@ -1,4 +1,4 @@
-// In the place of runtime/http/public.ts: the same server, whose status the witness reads too.
+// Replaces runtime/http/public.ts: the same server, whose status the witness reads too.
 import type { RunningServer } from '../../foundation/net/http-listener.ts'
 import { type PublicOptions, startPublicServer as start } from '../../runtime/http/public.ts'
 import { showToWitness } from '../witness.ts'

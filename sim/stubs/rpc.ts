@@ -1,8 +1,10 @@
-// In the place of node/stacks/kademlia/rpc/channel.ts and server.ts: the same calls in frames of their own, because Node's HTTP/2 does
+// Replaces node/stacks/kademlia/rpc/channel.ts and server.ts: the same calls in frames of their own, because Node's HTTP/2 does
 // not follow virtual time. Calls of one connection share it without flow control.
+
 import { once } from 'node:events'
 import { type Duplex, Readable } from 'node:stream'
 import { type MethodDefinition, type ServiceDefinition, status } from '@grpc/grpc-js'
+import { required } from '../../foundation/required.ts'
 import { CallFailed, failureOf } from '../../node/stacks/kademlia/rpc/call-failed.ts'
 import { CallRefused, refusalOf } from '../../node/stacks/kademlia/rpc/call-refused.ts'
 import type { CallOptions } from '../../node/stacks/kademlia/rpc/channel.ts'
@@ -19,11 +21,11 @@ interface Frame {
   readonly bytes: Buffer
 }
 
-/** Kind, call and length; as long as the header of a frame of HTTP/2. */
+/** A header has the kind, the call and the length. It is as long as the header of an HTTP/2 frame. */
 const HEADER_BYTES = 9
 const nothing: Buffer = Buffer.alloc(0)
 
-/** Resolves when the connection takes more. */
+/** Sends a frame, and resolves when the connection takes more. */
 async function send(socket: Duplex, kind: Kind, call: number, bytes = nothing): Promise<void> {
   if (socket.destroyed || socket.writableEnded) return
   const header = Buffer.alloc(HEADER_BYTES)
@@ -41,7 +43,7 @@ function receive(socket: Duplex, onFrame: (frame: Frame) => void): void {
       const end = HEADER_BYTES + buffered.readUInt32BE(5)
       if (buffered.length < end) return
       const frame = {
-        kind: kinds[buffered[0]!]!,
+        kind: required(kinds[buffered.readUInt8(0)], 'the kind of a frame'),
         call: buffered.readUInt32BE(1),
         bytes: buffered.subarray(HEADER_BYTES, end),
       }
@@ -164,7 +166,7 @@ export class Channel {
     }
   }
 
-  /** False when the call has ended already. */
+  /** Ends a call. Returns false if it has already ended. */
   #end(call: number, failure: CallFailed | undefined): boolean {
     const answer = this.#answers.get(call)
     if (answer === undefined) return false
@@ -177,7 +179,7 @@ export class Channel {
 
 function failureIn(end: Buffer): CallFailed | undefined {
   if (end.length === 0) return new CallFailed('closed', 'the call ended without a status')
-  return end[0] === status.OK ? undefined : failureOf(end[0]!, end.subarray(1).toString())
+  return end[0] === status.OK ? undefined : failureOf(end.readUInt8(0), end.subarray(1).toString())
 }
 
 type Handler<Caller> = (request: never, caller: Caller) => AsyncIterable<unknown>
@@ -237,10 +239,13 @@ export class RpcServer<Caller> {
     return answer
   }
 
-  /** `respond` resolves to false when the caller reads no more. Resolves to the frame that ends the call. */
+  /**
+   * Answers a call, and resolves to the frame that ends it. `respond` resolves to false when the caller reads no more.
+   */
   async #answer(call: Buffer, caller: Caller, respond: (message: Buffer) => Promise<boolean>): Promise<Buffer> {
-    const path = call.subarray(1, 1 + call[0]!).toString()
-    const request = call.subarray(1 + call[0]!)
+    const pathEnd = 1 + call.readUInt8(0)
+    const path = call.subarray(1, pathEnd).toString()
+    const request = call.subarray(pathEnd)
     const name = path.slice(path.lastIndexOf('/') + 1)
     try {
       const found = this.#methods.get(path)

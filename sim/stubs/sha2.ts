@@ -1,4 +1,4 @@
-// In the place of multiformats/hashes/sha2: the DHT hashes the ids of the same peers for every request.
+// Replaces multiformats/hashes/sha2: the DHT hashes the ids of the same peers for every request.
 import { sha256 as real } from 'multiformats/hashes/sha2'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 

@@ -4,10 +4,10 @@ import { runMap } from '../run-map.ts'
 /** The most results of each function. Beyond that all are forgotten, which costs only time. */
 const MAX_RESULTS = 65_536
 
-/** Equal for arguments with the same bytes. */
+/** Returns a key that is equal for arguments with the same bytes. */
 export const keyOfBytes = (...parts: readonly Uint8Array[]): string => Buffer.concat(parts).toString('latin1')
 
-/** `compute` with a memory. Its results must never be changed. */
+/** Returns `compute` with a cache. Callers must never change its results. */
 export function sharingResults<Args extends unknown[], Result>(
   keyOf: (...args: Args) => string,
   compute: (...args: Args) => Result,

@@ -1,4 +1,4 @@
-// In the place of node/validation/signature.ts and its threads. Nodes verify the same signatures, so results are shared.
+// Replaces node/validation/signature.ts and its threads. Nodes verify the same signatures, so results are shared.
 import type { SignatureJob } from '../../node/chain/types.ts'
 import { areSigned as verify } from '../../node/validation/signature.ts'
 import { costMs } from '../costs.ts'

@@ -1,4 +1,4 @@
-// In the place of the codec and the keys of @libp2p/peer-store. Its datastore is a map in memory, which can keep objects as well
+// Replaces the codec and the keys of @libp2p/peer-store. Its datastore is a map in memory, which can keep objects as well
 // as bytes, and libp2p reads and writes it for every connection and every answer of the DHT.
 import type { Peer as StoredPeer } from '../../node_modules/@libp2p/peer-store/dist/src/pb/peer.js'
 import * as keys from '../../node_modules/@libp2p/peer-store/dist/src/utils/peer-id-to-datastore-key.js'
@@ -8,7 +8,7 @@ export const { NAMESPACE_COMMON } = keys
 export const peerIdToDatastoreKey = sharingResults(id => id.toString(), keys.peerIdToDatastoreKey)
 
 const sharedCopy = sharingResults(keyOfBytes, (bytes: Uint8Array) => new Uint8Array(bytes))
-/** A view would keep its whole buffer alive. */
+/** Copies bytes that are a view, which would keep its whole buffer alive. */
 const detached = (bytes: Uint8Array) => (bytes.byteOffset === 0 ? bytes : sharedCopy(bytes))
 
 /** The store changes the metadata of a peer that it has read, and replaces all other fields. */

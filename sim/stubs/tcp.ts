@@ -1,4 +1,4 @@
-// In the place of @libp2p/tcp: connections in memory. What is written at one moment arrives together, a moment later.
+// Replaces @libp2p/tcp: connections in memory. What is written at one moment arrives together, a moment later.
 import { type Connection, type Listener, type Transport, TypedEventEmitter, transportSymbol } from '@libp2p/interface'
 import { AbstractMultiaddrConnection } from '@libp2p/utils'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
@@ -13,7 +13,7 @@ import { concat } from './bytes.ts'
 /** Accepted connections come from these ports in turn. */
 const FIRST_PORT = 30_000
 const PORTS = 30_000
-/** Unread bytes of a connection from which its sender must wait, as for full socket buffers. */
+/** With more unread bytes than this, the sender must wait, as it would for full socket buffers. */
 const MAX_UNREAD_BYTES = 1_048_576
 
 type Log = ConstructorParameters<typeof AbstractMultiaddrConnection>[0]['log']
@@ -30,7 +30,7 @@ class MemoryConnection extends AbstractMultiaddrConnection {
   #written: Uint8Array[] = []
   #isNew = true
   #isPaused = false
-  /** Not read yet, while it is paused. */
+  /** The bytes that have arrived while the connection is paused. */
   #received: Uint8Array[] = []
   #unreadBytes = 0
   /** The other end closed the connection, after the unread bytes. */
@@ -74,13 +74,14 @@ class MemoryConnection extends AbstractMultiaddrConnection {
     const parts = this.#written
     if (parts.length === 0) return
     this.#written = []
-    const bytes = parts.length === 1 ? parts[0]! : concat(parts)
+    const only = parts.length === 1 ? parts[0] : undefined
+    const bytes = only ?? concat(parts)
     spend(messageCostMs(bytes.byteLength))
     this.#socket.write(bytes)
   }
 
   #take(bytes: Uint8Array): void {
-    // Not before the first bytes: a dial that is refused or cut off has no handshakes.
+    // The handshakes are charged with the first bytes, because a dial that is refused or cut off has none.
     spend(messageCostMs(bytes.byteLength) + (this.#isNew ? costMs.connection : 0))
     this.#isNew = false
     if (!this.#isPaused) {
@@ -159,7 +160,7 @@ class MemoryListener extends TypedEventEmitter<never> {
     this.#open.add(connection)
     connection.addEventListener('close', () => this.#open.delete(connection))
     const { upgrader } = this.#options
-    upgrader!
+    upgrader
       .upgradeInbound(connection, { signal: this.#stopped.signal })
       .catch((error: Error) => connection.abort(error))
   }
@@ -185,15 +186,15 @@ async function dial(address: Multiaddr, options: DialOptions, log: Log): Promise
   const connected = Promise.withResolvers<void>()
   socket.onSegment = ({ kind }) =>
     kind === 'accepted' ? connected.resolve() : connected.reject(new Error(`connect ECONNREFUSED ${host}:${port}`))
-  let own: MemoryConnection | undefined
+  let connection: MemoryConnection | undefined
   const onAbort = (): void => connected.reject(options.signal.reason)
   options.signal.addEventListener('abort', onAbort, { once: true })
   try {
     await connected.promise
-    own = new MemoryConnection(socket, address, 'outbound', log)
-    return await options.upgrader.upgradeOutbound(own, options)
+    connection = new MemoryConnection(socket, address, 'outbound', log)
+    return await options.upgrader.upgradeOutbound(connection, options)
   } catch (error) {
-    own?.abort(error as Error)
+    connection?.abort(error as Error)
     socket.close('reset')
     throw error
   } finally {

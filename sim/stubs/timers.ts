@@ -1,4 +1,4 @@
-// In the place of node:timers/promises, which does not use the global timers.
+// Replaces node:timers/promises, which does not use the global timers.
 type Options = { readonly signal?: AbortSignal }
 
 /** @throws AbortError when the signal aborts */

@@ -1,4 +1,4 @@
-// In the place of node/stacks/kademlia/zstd.ts: the same, without the threads of Node's asynchronous functions.
+// Replaces node/stacks/kademlia/zstd.ts with synchronous calls, because Node's asynchronous functions use threads.
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 
 export const compress = async (bytes: Uint8Array): Promise<Buffer> =>

@@ -1,7 +1,9 @@
 // Merkle proofs of accounts for clients that know only a state root. They prove that an account exists, or that it does
 // not: its place in the tree is empty, or another account is alone in that subtree.
+
 import { digest64 } from '@chainsafe/as-sha256'
 import { BranchNode, type Node } from '@chainsafe/persistent-merkle-tree'
+import { required } from '../../../foundation/required.ts'
 import { equalBytes } from '../hex.ts'
 import { type Account, AccountNode, bitAt, emptyAccount, leafRoot, pathOf, type State } from './accounts.ts'
 
@@ -15,7 +17,7 @@ export interface AccountProof {
   readonly leaf?: { readonly address: Uint8Array; readonly account: Account }
 }
 
-/** Proof of the account at an address, or of its absence. */
+/** Proves the account at an address, or its absence. */
 export function proveAccount(state: State, address: Uint8Array): AccountProof {
   const path = pathOf(address)
   const siblings: Uint8Array[] = []
@@ -30,7 +32,9 @@ export function proveAccount(state: State, address: Uint8Array): AccountProof {
     : { siblings }
 }
 
-/** The proved account, which is the empty account when it is absent; undefined when the proof is invalid. */
+/**
+ * Returns the proved account, which is the empty account if it is absent. Returns undefined if the proof is invalid.
+ */
 export function verifyAccountProof(root: Uint8Array, address: Uint8Array, proof: AccountProof): Account | undefined {
   const { siblings, leaf } = proof
   if (siblings.length > MAX_PROOF_SIBLINGS || siblings.some(sibling => sibling.length !== 32)) return undefined
@@ -47,7 +51,7 @@ export function verifyAccountProof(root: Uint8Array, address: Uint8Array, proof:
   const pair = new Uint8Array(64)
   for (let depth = siblings.length - 1; depth >= 0; depth--) {
     const right = bitAt(path, depth)
-    pair.set(siblings[depth]!, right ? 0 : 32)
+    pair.set(required(siblings[depth], 'sibling', depth), right ? 0 : 32)
     pair.set(hash, right ? 32 : 0)
     hash = digest64(pair)
   }

@@ -1,11 +1,14 @@
-// The state: a persistent Merkle map from address to account. Nodes are immutable and shared between states, roots are
-// computed on demand, so a reorg picks another root and undoes nothing. Shape: a compact sparse binary tree over
-// sha256(address). An empty subtree is zero, a subtree with one account is that account's leaf, so depth follows log2 of
-// the accounts and one set of accounts has one root. A leaf hashes 49 bytes and a branch 64, so neither can be taken for
-// the other; hashing the address keeps an attacker from deepening it with chosen addresses.
+// The state, which is a persistent Merkle map from address to account. Its nodes are immutable and shared between
+// states, and roots are computed on demand, so a reorg only picks another root.
+// It is a compact sparse binary tree over sha256(address). An empty subtree is zero, and a subtree with one account is
+// that account's leaf. So the depth follows log2 of the number of accounts, and one set of accounts has one root. A
+// leaf hashes 49 bytes and a branch 64, so neither can be taken for the other. Hashing the address keeps an attacker
+// from deepening the tree with chosen addresses.
+
 import { byteArrayIntoHashObject, digest } from '@chainsafe/as-sha256'
 import { BranchNode, HashComputationLevel, LeafNode, type Node, zeroNode } from '@chainsafe/persistent-merkle-tree'
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256'
+import { required } from '../../../foundation/required.ts'
 import { equalBytes } from '../hex.ts'
 
 export interface Account {
@@ -22,7 +25,7 @@ export const emptyAccount: Account = { balance: 0, nonce: 0 }
 export const ACCOUNT_BYTES = 48
 const LEAF_KIND = 1
 
-/** The encoding that is both hashed into the leaf and written into snapshots; `view` is that of `into`'s own bytes. */
+/** Writes the encoding that is both hashed into the leaf and stored in snapshots. `view` must be a view of `into`. */
 export function encodeAccount(
   address: Uint8Array,
   account: Account,
@@ -37,7 +40,7 @@ export function encodeAccount(
   view.setUint32(offset + 44, Math.floor(account.nonce / 0x1_0000_0000), true)
 }
 
-// Filled and hashed at once, so one buffer serves all.
+// One buffer serves all leaves, because it is hashed immediately.
 const leafBytes = new Uint8Array(1 + ACCOUNT_BYTES)
 const leafView = new DataView(leafBytes.buffer)
 leafBytes[0] = LEAF_KIND
@@ -75,16 +78,17 @@ export type State = Node
 export const emptyState: State = zeroNode(0)
 
 export const pathOf = (address: Uint8Array): Uint8Array => digest(address)
-export const bitAt = (path: Uint8Array, depth: number): number => (path[depth >> 3]! >> (7 - (depth & 7))) & 1
+export const bitAt = (path: Uint8Array, depth: number): number =>
+  (required(path[depth >> 3], 'the bit at depth', depth) >> (7 - (depth & 7))) & 1
 
-/** The account at an address; unknown ones have no balance and nonce 0. `path` is pathOf(address), when at hand. */
+/** Returns the account at an address, or the empty account. Pass `path` if you already have `pathOf(address)`. */
 export function getAccount(state: State, address: Uint8Array, path: Uint8Array = pathOf(address)): Account {
   let node = state
   for (let depth = 0; node instanceof BranchNode; depth++) node = bitAt(path, depth) ? node.right : node.left
   return node instanceof AccountNode && equalBytes(node.path, path) ? node.account : emptyAccount
 }
 
-/** The state with one account changed; an account without balance and nonce is absent. */
+/** Returns the state with one account changed. An account with no balance and nonce 0 is removed. */
 export function setAccount(
   state: State,
   address: Uint8Array,
@@ -95,7 +99,7 @@ export function setAccount(
   return put(state, new AccountNode(address, path, account), 0)
 }
 
-/** The subtree, `depth` levels below the root, that has these accounts. */
+/** Builds the subtree that has these accounts and lies `depth` levels below the root. */
 export const subtreeOf = (accounts: readonly AccountEntry[], depth: number): State =>
   accounts.reduce(
     (node, { address, account }) => put(node, new AccountNode(address, pathOf(address), account), depth),
@@ -134,7 +138,7 @@ function remove(node: Node, path: Uint8Array, depth: number): Node {
   return bit ? new BranchNode(beside, below) : new BranchNode(below, beside)
 }
 
-/** 32 bytes. Hashes what changed level by level, four nodes at a time: half the cost of one after the other. */
+/** Returns the 32-byte root. It hashes what changed level by level, four nodes at a time, which halves the cost. */
 export function stateRoot(state: State): Uint8Array {
   const levels: HashComputationLevel[] = []
   collect(state, 0, levels)
@@ -161,7 +165,7 @@ function collect(node: Node, depth: number, levels: HashComputationLevel[]): voi
   collect(node.right, depth + 1, levels)
 }
 
-/** Every account, in path order. */
+/** Yields every account, in the order of the paths. */
 export function* accountsOf(state: State): Generator<AccountNode> {
   const stack: Node[] = [state]
   for (let node = stack.pop(); node; node = stack.pop()) {

@@ -1,5 +1,5 @@
-// Applies a block's transactions to a state. All or nothing: the state given is never changed, and an invalid
-// transaction yields its code instead of a state.
+// Applies a block's transactions to a state, all or nothing. The input state never changes, and an invalid transaction
+// yields its error code instead of a state.
 
 import { toHex } from '../hex.ts'
 import type { InvalidCode, SignedTransaction } from '../types.ts'
@@ -11,7 +11,10 @@ export type Execution =
   | { readonly kind: 'executed'; readonly state: State; readonly absorbed: readonly SignedTransaction[] }
   | { readonly kind: 'invalid'; readonly code: InvalidCode; readonly message: string }
 
-/** Accounts touched since a state, written into the tree once: a node between many changes is hashed once. */
+/**
+ * Collects the changes to a state and writes them into the tree together, so an account that changes often is written
+ * once.
+ */
 export class Overlay {
   readonly #base: State
   readonly #entries = new Map<string, Entry>()
@@ -68,8 +71,8 @@ export interface MergedBlock {
 }
 
 /**
- * Applies the transactions of merged blocks in order and returns those that still applied. A transaction does not when it,
- * or another of the same sender and nonce, was executed before. Fees go to the producer of the merged block.
+ * Applies the transactions of merged blocks in order, and returns those that applied. A transaction is skipped if it,
+ * or another with the same sender and nonce, was executed before. Fees go to the producer of the merged block.
  */
 export function absorb(overlay: Overlay, merged: readonly MergedBlock[]): SignedTransaction[] {
   return merged.flatMap(({ producer, transactions }) =>
@@ -77,7 +80,7 @@ export function absorb(overlay: Overlay, merged: readonly MergedBlock[]): Signed
   )
 }
 
-/** The state after the merged blocks and the block's own transactions, in order. */
+/** Executes the merged blocks and then the block's own transactions, and returns the new state. */
 export function execute(
   state: State,
   transactions: readonly SignedTransaction[],

@@ -1,13 +1,15 @@
 // A state as bytes, for the store: its accounts in path order, 48 bytes each. The reader compares the root.
 // A snapshot is the state of the finalized block with the headers that lead to it.
+
 import { ByteListType, ByteVectorType, ContainerType, UintBigintType } from '@chainsafe/ssz'
+import { required } from '../../../foundation/required.ts'
 import { equalBytes, toHex } from '../hex.ts'
 import { DecodeError, headersType } from '../ssz.ts'
 import { recordOf } from '../tree.ts'
 import type { BlockRecord } from '../types.ts'
 import { ACCOUNT_BYTES, accountsOf, emptyState, encodeAccount, type State, setAccount, stateRoot } from './accounts.ts'
 
-/** Accounts in a snapshot at most: 4 Mi accounts are 192 MiB, far beyond what a testnet's node holds in memory. */
+/** The most accounts in a snapshot. They take 192 MiB, far beyond what a testnet's node holds in memory. */
 const MAX_SNAPSHOT_ACCOUNTS = 4_194_304
 
 export function encodeState(state: State): Uint8Array {
@@ -36,18 +38,21 @@ export function decodeState(bytes: Uint8Array): State {
   return state
 }
 
-/** Headers in a snapshot: enough for peers that are a little behind. */
+/** The number of headers in a snapshot, which is enough to serve peers that are a little behind. */
 export const SNAPSHOT_HEADERS = 256
 
 const snapshotType = new ContainerType({
   genesis: new ByteVectorType(32),
-  /** Cumulative work of the first header. */
+  /** The cumulative work of the first header. */
   work: new UintBigintType(32),
   headers: headersType,
   state: new ByteListType(MAX_SNAPSHOT_ACCOUNTS * ACCOUNT_BYTES),
 })
 
-/** `records` oldest first, each the parent of the next; `state` is the one after the last, undefined for headers alone. */
+/**
+ * Encodes a snapshot. Each of `records` is the parent of the next. `state` follows the last, and is undefined in a
+ * light node.
+ */
 export function encodeSnapshot(
   genesis: Uint8Array,
   records: readonly BlockRecord[],
@@ -55,10 +60,14 @@ export function encodeSnapshot(
 ): Uint8Array {
   // ssz's value types are mutable, ours are not.
   const headers = records.map(({ header }) => header) as ReturnType<typeof headersType.deserialize>
-  return snapshotType.serialize({ genesis, work: records[0]!.work, headers, state: encodeState(state ?? emptyState) })
+  const { work } = required(records[0], 'the first block record')
+  return snapshotType.serialize({ genesis, work, headers, state: encodeState(state ?? emptyState) })
 }
 
-/** The records and the state of a snapshot, if it has one. Throws DecodeError when it is broken or of another testnet. */
+/**
+ * Decodes the records of a snapshot, and its state if it has one. @throws DecodeError if it is broken or of another
+ * testnet.
+ */
 export function decodeSnapshot(
   bytes: Uint8Array,
   genesis: Uint8Array,

@@ -5,7 +5,7 @@ import { BranchNode } from '@chainsafe/persistent-merkle-tree'
 import { equalBytes } from '../hex.ts'
 import { type AccountEntry, accountsOf, type State, stateRoot, subtreeOf } from './accounts.ts'
 
-/** 48 KiB: the most that a false chunk makes a node download and hash in vain. */
+/** A chunk has at most 48 KiB of accounts, which limits what a false chunk makes a node download and hash in vain. */
 export const MAX_CHUNK_ACCOUNTS = 1_024
 
 /** The way from the state root to a subtree: `0` for each left half, `1` for each right one. */
@@ -20,7 +20,7 @@ export type StateChunk =
   | { readonly kind: 'accounts'; readonly accounts: readonly AccountEntry[] }
   | { readonly kind: 'halves'; readonly left: Uint8Array; readonly right: Uint8Array }
 
-/** Undefined when the state has no such subtree. */
+/** Returns the chunk that describes a subtree, or undefined if the state has no such subtree. */
 export function stateChunkAt(state: State, path: SubtreePath): StateChunk | undefined {
   let node = state
   for (const side of path) {

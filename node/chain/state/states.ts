@@ -6,9 +6,9 @@ import type { BlockTree } from '../tree.ts'
 import type { Hash } from '../types.ts'
 import type { State } from './accounts.ts'
 
-/** Sparse states kept between finality and the recent ones; the spacing doubles beyond. */
+/** The most sparse states between finality and the recent states. Beyond it, their spacing doubles. */
 const MAX_SPARSE_STATES = 64
-/** A sweep costs a walk over all states, so it comes only every so many. */
+/** A sweep walks over all states, so it runs only after this many new states. */
 const SWEEP_EVERY = 32
 
 export class StateCache {

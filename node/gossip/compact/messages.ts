@@ -29,14 +29,17 @@ import type { MessageId } from '../flood.ts'
 import { MAX_KEYED_HASH_BYTES } from '../keyed-hash.ts'
 
 export const MIN_SHORT_ID_BYTES = 3
-/** More would not fit into the first window of a connection, and so save no round trip. BIP 152 advises the same. */
+/**
+ * The limit for transactions that are sent whole with a compact block. More would not fit into the first window of a
+ * connection, and so would save no round trip. BIP 152 advises the same.
+ */
 export const MAX_PREFILLED_BYTES = 10_240
 
 export interface CompactBlock {
   readonly kind: 'block'
   readonly id: MessageId
   readonly header: SignedHeader
-  /** Bytes of a short id. */
+  /** The length of a short id in bytes. */
   readonly width: number
   /** The short ids of all transactions, the prefilled ones too, in the order of the block. */
   readonly shortIds: Uint8Array

@@ -1,7 +1,9 @@
 // Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the routing of
 // a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 5 has the differences.
+
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/testnet/stacks.ts'
 import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
+import { required } from '../../../foundation/required.ts'
 import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'
 import { decodeBlock, encodeBlockForImport, tryDecode } from '../../chain/ssz.ts'
 import type { PeerId } from '../../port/stack.ts'
@@ -13,17 +15,20 @@ import { matchShortIds, type PartialBody } from './short-ids.ts'
 /** Each further peer that offers an incomplete block is asked this much later, so a silent peer cannot hold a block back. */
 const ASK_NEXT_AFTER_MS = 250
 const MAX_ASK_DELAY_MS = 1_000
-/** Incomplete blocks; the oldest makes room. Sync fetches a block that stays incomplete. */
+/** These limit the incomplete blocks. The oldest is dropped first, and sync fetches a block that stays incomplete. */
 const MAX_OFFERS_PER_PEER = 16
 const MAX_OFFERS = 256
-/** Blocks whose transactions are searched too: the pool has dropped them, and a competing block has mostly the same. */
+/**
+ * The transactions of this many previous blocks are searched too. The pool has dropped them, but a competing block has
+ * mostly the same.
+ */
 const PREVIOUS_BLOCKS = 3
 /**
  * Work that a peer's compact blocks may cause, in transactions hashed: two full pools a second. Beyond it, the peer has to send
  * all transactions.
  */
 const searchRate = { perSecond: 100_000, burst: 400_000 }
-/** Encoding or decoding so many bytes of a block counts as one transaction hashed. */
+/** Encoding or decoding this many bytes of a block counts as one transaction hashed. */
 const BYTES_PER_SEARCH = 128
 const MAX_SEARCHING_PEERS = 4_096
 
@@ -32,7 +37,7 @@ export interface CompactRelayInit {
   /** The id of an encoded block in the stack's gossip: 20 bytes of a cryptographic hash. */
   readonly idOf: (block: Uint8Array) => MessageId
   readonly pooled: () => readonly SignedTransaction[]
-  /** True when gossip has had the block; it then counts a duplicate of the peer. */
+  /** Tells whether gossip has already seen the block. If so, gossip counts a duplicate from this peer. */
   readonly repeats: (id: MessageId, from: PeerId) => boolean
   /** Hands a restored block to gossip, as if the peer had sent it whole. */
   readonly deliver: (id: MessageId, block: Uint8Array, from: PeerId) => void
@@ -56,9 +61,9 @@ export class CompactRelay {
   readonly #searches = new RateLimiter<PeerId>(searchRate, MAX_SEARCHING_PEERS)
   /** What is known about an encoded block, while gossip keeps it. */
   readonly #known = new WeakMap<Uint8Array, RelayedBlock>()
-  /** The latest at the end. */
+  /** The incomplete blocks, the latest last. */
   #offers: Offer[] = []
-  /** The latest first. */
+  /** The previous blocks, the latest first. */
   #previous: Uint8Array[] = []
 
   constructor(init: CompactRelayInit) {
@@ -66,7 +71,7 @@ export class CompactRelay {
     this.#sender = new CompactSender(() => init.pooled().length)
   }
 
-  /** The message to send to the peer in the place of the block; undefined when the block is to be sent whole. */
+  /** Returns the message to send to the peer instead of the block, or undefined if the block should be sent whole. */
   compact(block: Uint8Array, to: PeerId): Uint8Array | undefined {
     this.#remember(block)
     if (block.length < MIN_COMPACT_BLOCK_BYTES) return undefined
@@ -85,7 +90,7 @@ export class CompactRelay {
     }
   }
 
-  /** The peer's connection has ended, so its answers will not come. */
+  /** Drops the offers of a peer whose connection has ended, because its answers will not come. */
   lost(peer: PeerId): void {
     this.#offers = this.#offers.filter(({ from }) => from !== peer)
   }
@@ -110,8 +115,8 @@ export class CompactRelay {
     const offer = { from, compact, body: this.#search(compact, from), isAsked: false }
     if (this.#restore(offer, compact.prefilled)) return
     const delayMs = Math.min(this.#offersOf(compact.id).length * ASK_NEXT_AFTER_MS, MAX_ASK_DELAY_MS)
-    const own = this.#offers.filter(other => other.from === from)
-    if (own.length >= MAX_OFFERS_PER_PEER) this.#drop(own[0]!)
+    const ofPeer = this.#offers.filter(other => other.from === from)
+    if (ofPeer.length >= MAX_OFFERS_PER_PEER) this.#drop(required(ofPeer[0], 'the oldest offer'))
     this.#offers = [...this.#offers, offer].slice(-MAX_OFFERS)
     if (delayMs === 0) this.#ask(offer)
     else this.#init.after(delayMs, () => this.#ask(offer))
@@ -155,8 +160,9 @@ export class CompactRelay {
   }
 
   /**
-   * Delivers the block if it is complete and has its id. With another id, a short id may have matched the wrong transaction, and
-   * all count as missing. `received`: the transactions that came from the peer.
+   * Delivers the block if it is complete and has the announced id, and returns whether it did. If the id differs, a
+   * short id may have matched the wrong transaction, so all count as missing. `received` are the transactions that came
+   * from the peer.
    */
   #restore(offer: Offer, received: readonly SignedTransaction[]): boolean {
     const { from, compact, body } = offer
@@ -181,7 +187,7 @@ export class CompactRelay {
     return true
   }
 
-  /** The received transactions that gossip has not brought by now: the next peers probably lack them too. */
+  /** Returns the received transactions that gossip has still not brought. The next peers probably lack them too. */
   #stillLacking({ from, compact, body }: Offer, received: readonly SignedTransaction[]): SignedTransaction[] {
     if (received.length === 0 || !this.#maySearch(from)) return []
     const pooled = this.#match(compact, this.#init.pooled(), from)

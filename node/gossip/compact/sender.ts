@@ -7,10 +7,13 @@ import type { MessageId } from '../flood.ts'
 import { type CompactBlock, encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
 import { shortIdsOf } from './short-ids.ts'
 
-/** Blocks kept for requests, which come a round trip after the block was sent. */
+/** These limit the blocks that are kept for requests, which come a round trip after the block was sent. */
 const MAX_KEPT_BLOCKS = 32
 const MAX_KEPT_BYTES = 16 * 1_048_576
-/** The missing transactions, and after a collision all of them. More would let a few bytes cause any amount of upload. */
+/**
+ * A peer may ask for the missing transactions, and after a collision for all of them. With more answers, a few bytes
+ * could cause any amount of upload.
+ */
 const ANSWERS_PER_PEER = 2
 
 interface SentBlock {
@@ -34,7 +37,7 @@ export const bodyLengthOf = (transactions: readonly SignedTransaction[]): number
 
 export class CompactSender {
   readonly #poolCount: () => number
-  /** The latest at the end. */
+  /** The blocks that were sent, the latest last. */
   readonly #sent = new Map<MessageId, SentBlock>()
   #keptBytes = 0
 
@@ -42,7 +45,7 @@ export class CompactSender {
     this.#poolCount = poolCount
   }
 
-  /** The encoded compact block; undefined when the whole block is better. */
+  /** Returns the encoded compact block, or undefined if the whole block is better. */
   offer(bytes: Uint8Array, known: RelayedBlock, to: PeerId): Uint8Array | undefined {
     const { compact, answersLeft } =
       this.#sent.get(known.id) ?? this.#keep(known.id, bytes, this.#compactOf(bytes, known))
@@ -50,7 +53,7 @@ export class CompactSender {
     return compact
   }
 
-  /** The encoded answer; undefined when the block is no longer kept or the peer has no answers left. */
+  /** Returns the encoded answer, or undefined if the block is no longer kept or the peer has no answers left. */
   answer(id: MessageId, wanted: readonly boolean[], to: PeerId): Uint8Array | undefined {
     const sent = this.#sent.get(id)
     const left = sent?.answersLeft.get(to)
@@ -68,7 +71,7 @@ export class CompactSender {
     const { header, transactions } = block
     // A producer's own transactions carry the payload of its execution client, and are in no pool.
     if (transactions.every(({ message }) => equalBytes(message.sender, header.message.producer))) return undefined
-    // A part of them would not save the round trip.
+    // Prefilling only some of the lacked transactions would not save the round trip.
     const prefilled = bodyLengthOf(lacked) <= MAX_PREFILLED_BYTES ? lacked : []
     const { width, shortIds } = shortIdsOf(block, id, this.#poolCount(), matched)
     return encodeRelayMessage({ kind: 'block', id, header, prefilled, width, shortIds })

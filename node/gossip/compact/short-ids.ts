@@ -12,7 +12,9 @@ export type PartialBody = readonly (SignedTransaction | undefined)[]
 
 const keyOf = (id: MessageId): Uint8Array => fromHex(id).subarray(0, HASH_KEY_BYTES)
 
-/** The shortest ids that differ from each other, and rarely match others in a pool of `poolCount` transactions. */
+/**
+ * Returns the shortest ids that differ from each other, and rarely match others in a pool of `poolCount` transactions.
+ */
 export function shortIdsOf(
   { transactions }: Block,
   id: MessageId,

@@ -12,7 +12,7 @@ const CALM_ADDRESS_INTERVAL_MS = 30_000
 const JITTER = 0.25
 /** A node whose address has not arrived for this long is no longer expected. */
 const EXPECTED_MS = 3 * CALM_ADDRESS_INTERVAL_MS
-/** More than the connections a node may have. */
+/** The limit exceeds the connections that a node may have. */
 const MAX_EXPECTED = 4_096
 
 export interface AddressGossipInit {
@@ -36,7 +36,7 @@ export class AddressGossip {
     this.#init = init
   }
 
-  /** A new peer connected: announces our address soon. */
+  /** Announces our address soon, because a new peer has connected. */
   joined(): void {
     this.#nextAt = Math.min(this.#nextAt, this.#announcedAt + EAGER_INTERVAL_MS)
   }
@@ -49,7 +49,7 @@ export class AddressGossip {
     announce()
   }
 
-  /** An address arrived by gossip. */
+  /** Validates an address record that arrived by gossip, and reports it to the node. */
   async onAddress(record: Uint8Array, from: PeerId): Promise<ValidationResult> {
     const { self, events, now } = this.#init
     const address = await openRecord(record)

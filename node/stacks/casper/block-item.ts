@@ -21,7 +21,7 @@ import { encodeBlockForImport } from '../../chain/ssz.ts'
 const ID_BYTES = 32
 const type = new ContainerType({
   header: new ByteListType(MAX_HEADER_BYTES),
-  /** Concatenated. */
+  /** The ids of the transactions, concatenated. */
   ids: new ByteListType(ID_BYTES * MAX_TRANSACTIONS_PER_BLOCK),
 })
 
@@ -31,13 +31,13 @@ export interface BlockItem {
   readonly transactions: readonly Hash[]
 }
 
-/** `genesis`: the chain's domain, which ids depend on. */
+/** Encodes a block as an item. `genesis` is the genesis hash, on which the ids depend. */
 export function encodeBlockItem({ header, transactions }: Block, genesis: Uint8Array): Uint8Array {
   const ids = transactions.map(transaction => fromHex(transactionId(transaction, genesis)))
   return type.serialize({ header: encodeHeader(header), ids: Buffer.concat(ids) })
 }
 
-/** Throws when the bytes are no valid item. */
+/** Decodes an item, and throws if the bytes are not valid. */
 export function decodeBlockItem(content: Uint8Array): BlockItem {
   const { header, ids } = type.deserialize(content)
   if (ids.length % ID_BYTES !== 0) throw new Error('ids of transactions have 32 bytes')
@@ -77,8 +77,8 @@ export class BlockAssembly {
   }
 
   /**
-   * The encoded block, or undefined when the body does not match the header. Ids do not cover signatures, so the pool may
-   * have a transaction with another signature than the block.
+   * Returns the encoded block, or undefined if the body does not match the header. Ids do not cover signatures, so the
+   * pool may have a transaction with another signature than the block.
    */
   finish(): Uint8Array | undefined {
     const { header } = this.#item

@@ -24,9 +24,9 @@ export class Channel {
   readonly #arrived: Message[] = []
   #handler: Handler | undefined
   #flushing = false
-  /** Bytes arrived since the last call of `takeReceived`. */
+  /** Whether bytes have arrived since the last call of `takeReceived`. */
   #received = true
-  /** Bytes were written since the last call of `takeMoving`. */
+  /** Whether bytes were written since the last call of `takeMoving`. */
   #written = true
 
   constructor(socket: Duplex, options: ChannelOptions) {
@@ -40,7 +40,7 @@ export class Channel {
     socket.pause()
   }
 
-  /** Aborted with an Error when the channel has closed. */
+  /** This signal aborts with an Error when the channel closes. */
   get closed(): AbortSignal {
     return this.#closed.signal
   }
@@ -80,7 +80,7 @@ export class Channel {
     if (this.#handler !== undefined) this.#socket.resume()
   }
 
-  /** False when the lane is full or the channel closed: the message is lost. */
+  /** Queues a message. Returns false, and drops the message, if the lane is full or the channel is closed. */
   send(lane: Lane, message: Message): boolean {
     if (this.closed.aborted) return false
     // Checked before encoding, so that a message without room costs nothing.

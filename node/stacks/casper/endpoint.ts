@@ -1,5 +1,6 @@
 // Listens and dials: opens raw connections, secures them with TLS and identifies the peer by the handshake.
 
+import { required } from '../../../foundation/required.ts'
 import { announcedAddress } from '../../../runtime/wire/addresses.ts'
 import { type RawConnection, Wire } from '../../../runtime/wire/wire.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'
@@ -29,7 +30,7 @@ export class Endpoint {
   readonly #handshakes: Handshakes
   readonly #wire: Wire
   /** The Handshake that this node sends on every connection, once it listens. */
-  #own: MessageOf<'Handshake'> | undefined
+  #ownHandshake: MessageOf<'Handshake'> | undefined
   #address: string | undefined
 
   private constructor(options: EndpointOptions, credentials: Credentials) {
@@ -45,7 +46,7 @@ export class Endpoint {
     return new Endpoint(options, await newCredentials('p521'))
   }
 
-  /** Undefined before `listen`. */
+  /** The address that this node announces. It is undefined before `listen`. */
   get address(): string | undefined {
     return this.#address
   }
@@ -57,7 +58,7 @@ export class Endpoint {
       this.#introduce(raw, 'server', AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS)).then(onIntroduced, () => undefined)
     })
     this.#address = announcedAddress(stack.config, port)
-    this.#own = introduce(stack, this.#credentials, { peer: self, address: this.#address })
+    this.#ownHandshake = introduce(stack, this.#credentials, { peer: self, address: this.#address })
   }
 
   /** Tries the peer's addresses in turn. Rejects with what went wrong at the last. */
@@ -89,7 +90,7 @@ export class Endpoint {
     signal.addEventListener('abort', onAbort, { once: true })
     if (signal.aborted) onAbort()
     try {
-      const introduction = await greet(channel, this.#own!, publicKey)
+      const introduction = await greet(channel, required(this.#ownHandshake, 'the handshake of this node'), publicKey)
       raw.identify(introduction.peer)
       return { ...introduction, channel, host: raw.host }
     } catch (error) {

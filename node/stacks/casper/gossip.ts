@@ -24,15 +24,15 @@ import { Transactions, type TransactionsInit } from './transactions.ts'
 
 export interface GossipInit {
   readonly infection: InfectionOptions
-  /** The wait until a block is offered to all remaining peers. Without it, it never is. */
+  /** Returns the wait until a block is offered to all remaining peers. If it is undefined, there is no such sweep. */
   readonly sweepDelayMs: (() => number) | undefined
-  /** Hash of the genesis: ids of transactions depend on it. */
+  /** The genesis hash, on which the ids of transactions depend. */
   readonly genesis: Uint8Array
-  /** Largest object of each topic. */
+  /** The size of the largest object of each topic. */
   readonly maxBytes: Readonly<Record<Topic, number>>
   readonly events: StackEvents
   readonly stackView: StackView
-  /** False when the peer is disconnected or its queue is full. */
+  /** Queues a message. Returns false if the peer is disconnected or its queue is full. */
   readonly send: (peer: PeerId, lane: Lane, message: Message) => boolean
   readonly askTransactions: TransactionsInit['ask']
   readonly onAddress: (record: Uint8Array, from: PeerId) => Promise<ValidationResult>
@@ -160,7 +160,7 @@ export class Gossip {
     void work().finally(() => this.#pending.release(from, content.length))
   }
 
-  /** The content, if its hash is the one in the item's name. */
+  /** Returns the content if its hash is the one in the item's name, and otherwise reports the peer. */
   #checked(from: PeerId, hash: Hash, content: Uint8Array): Uint8Array | undefined {
     if (hashOf(content) === hash) return content
     this.#init.events.onMisbehaviour(from, 'false-item')

@@ -23,7 +23,7 @@ export interface Introduction {
   readonly address: string
 }
 
-/** The Handshake that this node sends on every connection. */
+/** Builds the Handshake that this node sends on every connection. */
 export function introduce(
   { config, genesisHash }: Pick<StackOptions<'casper'>, 'config' | 'genesisHash'>,
   credentials: Credentials,

@@ -1,11 +1,12 @@
 // Keep-alive of all peers: finds dead links and peers that stopped reading.
+import { required } from '../../../foundation/required.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { DEAD_AFTER_TICKS, smoothedLatency, TickWatch } from '../keep-alive.ts'
 import type { SymmetricPeer } from './peers.ts'
 
 /** Ticks after which a peer that reads nothing is dropped, even if it sends messages. */
 const STUCK_AFTER_TICKS = 20
-/** Pings a peer may send between two ticks. */
+/** The most pings that a peer may send between two ticks. */
 const MAX_PINGS_PER_TICK = 32
 
 interface Pulse {
@@ -18,11 +19,11 @@ interface Pulse {
 
 export class Heartbeat {
   readonly #now: () => number
-  /** One for every connected peer. */
+  /** Every connected peer has one entry. */
   readonly #pulses = new Map<PeerId, Pulse>()
   readonly #ticks = new TickWatch()
 
-  /** `now`: a monotonic clock. */
+  /** @param now A clock that only runs forward. */
   constructor(now: () => number) {
     this.#now = now
   }
@@ -40,7 +41,7 @@ export class Heartbeat {
   tick(peers: readonly SymmetricPeer[]): SymmetricPeer[] {
     const late = this.#ticks.isLate(this.#now())
     return peers.filter(peer => {
-      const pulse = this.#pulses.get(peer.id)!
+      const pulse = this.#pulseOf(peer)
       pulse.pings = 0
       pulse.silentTicks = peer.incoming.takeReceived() || late ? 0 : pulse.silentTicks + 1
       pulse.stuckTicks = peer.outgoing.takeMoving() || late ? 0 : pulse.stuckTicks + 1
@@ -52,19 +53,23 @@ export class Heartbeat {
 
   /** Answers a ping; false when the peer sends too many. */
   onPing(peer: SymmetricPeer, nonce: number): boolean {
-    if (++this.#pulses.get(peer.id)!.pings > MAX_PINGS_PER_TICK) return false
+    if (++this.#pulseOf(peer).pings > MAX_PINGS_PER_TICK) return false
     peer.outgoing.send('consensus', { kind: 'Pong', nonce })
     return true
   }
 
   onPong(peer: SymmetricPeer, nonce: number): void {
-    const pulse = this.#pulses.get(peer.id)!
+    const pulse = this.#pulseOf(peer)
     if (nonce !== pulse.nonce) return
     peer.latencyMs = smoothedLatency(peer.latencyMs, this.#now() - pulse.sentAt)
   }
 
+  #pulseOf({ id }: SymmetricPeer): Pulse {
+    return required(this.#pulses.get(id), 'the heartbeat of', id)
+  }
+
   #ping(peer: SymmetricPeer): void {
-    const pulse = this.#pulses.get(peer.id)!
+    const pulse = this.#pulseOf(peer)
     pulse.nonce++
     pulse.sentAt = this.#now()
     peer.outgoing.send('consensus', { kind: 'Ping', nonce: pulse.nonce })

@@ -3,6 +3,7 @@
 
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { required } from '../../../foundation/required.ts'
 import { fromHex } from '../../chain/index.ts'
 import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import type { InfectionOptions } from '../../gossip/infection.ts'
@@ -46,7 +47,7 @@ const infection: Omit<InfectionOptions, 'infectionTarget' | 'saturation'> = {
   finishedEntryMs: 60_000,
 }
 
-/** The stack does not listen before `start`. */
+/** Creates the stack, which does not listen before `start`. */
 export async function createCasperStack(options: CasperStackOptions): Promise<Stack> {
   const { config } = options
   const key = networkKeyOf(config.keys.network)
@@ -130,7 +131,7 @@ class CasperStack implements Stack {
       stackView,
       send: (peer, lane, message) => this.#peers.get(peer)?.outgoing.send(lane, message) ?? false,
       askTransactions: (peer, block, places) => this.#conversation(peer).askTransactions(block, places),
-      onAddress: (record, from) => this.#addressGossip!.onAddress(record, from),
+      onAddress: (record, from) => this.#started.addressGossip.onAddress(record, from),
       now: this.#now,
       rng,
     })
@@ -159,7 +160,8 @@ class CasperStack implements Stack {
   /** Votes are broadcast if that reaches every known node, and gossiped otherwise. */
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     checkSize(topic, bytes, this.#options.config.genesis.maxBlockBytes)
-    if (topic !== 'vote' || !this.#addressGossip!.isComplete) return this.#gossip!.publish(topic, bytes)
+    const { gossip, addressGossip } = this.#started
+    if (topic !== 'vote' || !addressGossip.isComplete) return gossip.publish(topic, bytes)
     const message = { kind: 'Broadcast', item: itemKinds.indexOf(topic), content: bytes } as const
     return this.#peers.symmetric().filter(({ outgoing }) => outgoing.send('consensus', message)).length
   }
@@ -177,7 +179,7 @@ class CasperStack implements Stack {
     return this.#peers.symmetric().map(({ id }) => id)
   }
 
-  /** None: this stack gossips addresses, so peers do not request them. */
+  /** Returns no records, because this stack gossips addresses and peers do not request them. */
   records(): [] {
     return []
   }
@@ -190,8 +192,17 @@ class CasperStack implements Stack {
     this.#gossip?.resume()
   }
 
-  /** The node drops peers with a low score; gossip treats all others alike. */
+  /** Does nothing. The node drops peers with a low score, and gossip treats all others alike. */
   scored(): void {}
+
+  /** The parts that `start` creates. */
+  get #started() {
+    return {
+      events: required(this.#events, 'the listener of the started stack'),
+      gossip: required(this.#gossip, 'the gossip of the started stack'),
+      addressGossip: required(this.#addressGossip, 'the address gossip of the started stack'),
+    }
+  }
 
   #conversation(peer: PeerId): Conversation {
     const conversation = this.#conversations.get(peer)
@@ -200,19 +211,19 @@ class CasperStack implements Stack {
   }
 
   #joined(peer: SymmetricPeer): void {
-    const events = this.#events!
+    const { events, gossip, addressGossip } = this.#started
     const conversation = new Conversation({
       peer,
       limits: methodLimits(this.#options.config.genesis.maxBlockBytes),
       events,
-      gossip: this.#gossip!,
+      gossip,
       heartbeat: this.#heartbeat,
     })
     this.#conversations.set(peer.id, conversation)
     this.#heartbeat.begin(peer)
     events.onConnected(infoOf(peer))
-    this.#gossip!.joined(peer.id)
-    this.#addressGossip!.joined()
+    gossip.joined(peer.id)
+    addressGossip.joined()
     this.#reportMesh()
     peer.incoming.listen(message => conversation.onMessage(message))
   }
@@ -220,23 +231,23 @@ class CasperStack implements Stack {
   #lost(peer: SymmetricPeer, reason: string): void {
     this.#conversations.delete(peer.id)
     this.#heartbeat.end(peer.id)
-    this.#gossip!.gone(peer.id)
-    this.#events!.onDisconnected(infoOf(peer), reason)
+    this.#started.gossip.gone(peer.id)
+    this.#started.events.onDisconnected(infoOf(peer), reason)
     this.#reportMesh()
   }
 
   #reportMesh(): void {
-    for (const topic of topics) this.#events!.onMesh(topic, this.mesh(topic))
+    for (const topic of topics) this.#started.events.onMesh(topic, this.mesh(topic))
   }
 
   #tick(): void {
     for (const peer of this.#heartbeat.tick(this.#peers.symmetric())) this.#peers.drop(peer.id, 'dead link')
     this.#peers.tick()
-    this.#gossip!.tick()
-    if (this.#options.config.network.discovery.exchange) this.#addressGossip!.tick()
+    this.#started.gossip.tick()
+    if (this.#options.config.network.discovery.exchange) this.#started.addressGossip.tick()
   }
 
   async #announce(): Promise<void> {
-    this.#gossip!.publish('address', await sealRecord(this.#key, this.addresses()))
+    this.#started.gossip.publish('address', await sealRecord(this.#key, this.addresses()))
   }
 }

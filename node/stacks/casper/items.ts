@@ -12,7 +12,7 @@ export const itemKinds: readonly ItemKind[] = ['block', 'transaction', 'vote', '
 
 /** An item's name on the wire. */
 export interface ItemName {
-  /** Index in `itemKinds`. */
+  /** The index of the item's kind in `itemKinds`. */
   readonly item: number
   readonly hash: Uint8Array
 }
@@ -26,7 +26,7 @@ export function itemNameOf(id: ItemId): ItemName {
 
 export const kindAndHashOf = (id: ItemId): [ItemKind, hash: string] => id.split('/') as [ItemKind, string]
 
-/** The hash in an item's name; that of a block is the hash of its header instead. */
+/** Returns the hash in an item's name. A block is named by the hash of its header instead. */
 export const hashOf = (content: Uint8Array): string => createHash('sha256').update(content).digest('hex')
 
 interface StoredItem {
@@ -50,7 +50,10 @@ export class Contents {
     this.#remove(id)
     this.#items.set(id, { content, block, until: now + this.#keepMs })
     this.#bytes += content.length + (block?.length ?? 0)
-    while (this.#bytes > MAX_CONTENT_BYTES) this.#remove(this.#items.keys().next().value!)
+    for (const oldest of this.#items.keys()) {
+      if (this.#bytes <= MAX_CONTENT_BYTES) break
+      this.#remove(oldest)
+    }
   }
 
   get(id: ItemId): StoredItem | undefined {

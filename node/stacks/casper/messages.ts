@@ -52,7 +52,7 @@ const types = {
   Request: new ContainerType({ request: uint32, method: uint8, content: bytes }),
   /** A part of the answer to Request or GetTransactions; the last one says how it ended. */
   Answer: new ContainerType({ request: uint32, method: uint8, part: uint8, content: bytes }),
-  /** The client has read so many bytes of the answer, and the server may send as many more. */
+  /** The client has read this many bytes of the answer, and the server may send as many more. */
   Credit: new ContainerType({ request: uint32, bytes: uint32 }),
   Cancel: new ContainerType({ request: uint32 }),
 } as const
@@ -66,12 +66,12 @@ export const MAX_HANDSHAKE_BYTES = 1 + types.Handshake.maxSize
 
 const kinds = Object.keys(types) as MessageKind[]
 
-/** The bytes are no valid message. */
+/** The bytes are not a valid message. */
 export class MessageError extends Error {
   override readonly name = 'MessageError'
 }
 
-/** Bytes of the encoded message. */
+/** Returns the size of the encoded message in bytes. */
 export function encodedLength(message: Message): number {
   const type: ContainerType<never> = types[message.kind] as never
   return 1 + type.value_serializedSize(message as never)

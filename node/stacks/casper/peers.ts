@@ -3,6 +3,7 @@
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { isShared } from '../../../foundation/net/address-host.ts'
+import { required } from '../../../foundation/required.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import { backoffMs } from '../../peers/backoff.ts'
 import { gone, isSymmetryOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'
@@ -18,7 +19,7 @@ import { PieceError } from './pieces.ts'
 export const SYMMETRY_DEADLINE_MS = 10_000
 /** A dial back that takes longer is retried. */
 const DIAL_BACK_TIMEOUT_MS = 5_000
-/** Peers whose addresses are stored: more than a node may have. */
+/** The most peers whose addresses are stored. It exceeds the connections that a node may have. */
 const MAX_KNOWN = 4_096
 
 export interface Peer {
@@ -29,9 +30,9 @@ export interface Peer {
   readonly host: string
   /** `outbound` when this node called `connect` for the peer. */
   readonly direction: PeerInfo['direction']
-  /** The peer's connection to us: we only receive. */
+  /** The peer's connection to us, on which we only receive. */
   incoming?: Channel
-  /** Our connection to the peer: we only send. */
+  /** Our connection to the peer, on which we only send. */
   outgoing?: Channel
   symmetry: Symmetry
   latencyMs: number | null
@@ -92,14 +93,14 @@ export class Peers {
     if (this.get(address.id) !== undefined) return
     this.learn(address)
     const timeout = AbortSignal.timeout(timeoutMs)
-    const given = signal === undefined ? timeout : AbortSignal.any([timeout, signal])
+    const anySignal = signal === undefined ? timeout : AbortSignal.any([timeout, signal])
     this.#wanted.add(address.id)
     try {
-      await this.#open(address, given)
+      await this.#open(address, anySignal)
       const peer = this.#entries.get(address.id)
       if (peer === undefined) throw new Error('the connection closed at once')
       // The peer keeps its own deadline, even when this call stops waiting.
-      await unlessAborted(peer.met.promise, given)
+      await unlessAborted(peer.met.promise, anySignal)
     } catch (error) {
       if (timeout.aborted) throw new RequestFailed('timeout', `not connected both ways in ${timeoutMs} ms`)
       throw new RequestFailed('closed', (error as Error).message)
@@ -108,7 +109,7 @@ export class Peers {
     }
   }
 
-  /** A node has dialled us. */
+  /** Takes or refuses the connection of a node that has dialled us. */
   accept(introduced: IdentifiedConnection): void {
     const refusal = this.#refusal(introduced)
     if (refusal === undefined) this.#opened('incoming', introduced)
@@ -125,7 +126,7 @@ export class Peers {
     if (isSymmetric(peer)) this.#init.onLost(peer, reason)
   }
 
-  /** Called about once a second: drops peers that have not connected back, and retries our own dials back. */
+  /** Drops peers that have not connected back, and retries our own dials back. Call it about once a second. */
   tick(): void {
     const now = this.#init.now()
     for (const peer of [...this.#entries.values()]) {
@@ -167,7 +168,7 @@ export class Peers {
     if (this.#dialling.has(id) || now - peer.dialledBackAt < backoffMs(peer.dialsBack, 1, false)) return
     const source = `${hostComponent(host)}/tcp/${address.split('/')[4]}`
     const places = [...new Set([source, ...(this.#known.get(id) ?? [])])]
-    const place = places[peer.dialsBack++ % places.length]!
+    const place = required(places[peer.dialsBack++ % places.length], 'the address of', id)
     peer.dialledBackAt = now
     // A later tick retries.
     this.#open({ id, addresses: [place] }, AbortSignal.timeout(DIAL_BACK_TIMEOUT_MS)).catch(() => undefined)
@@ -211,13 +212,13 @@ export class Peers {
       dialledBackAt: 0,
       met: Promise.withResolvers(),
     }
-    // No caller may be waiting for it.
+    // There may be no caller that waits for this promise.
     peer.met.promise.catch(() => undefined)
     this.#entries.set(id, peer)
     return peer
   }
 
-  /** Why the peer may not connect; undefined when it may. */
+  /** Returns why the peer may not connect, or undefined if it may. */
   #refusal({ peer, host }: IdentifiedConnection): string | undefined {
     const { self, deny, limits } = this.#init
     if (this.#stopped.signal.aborted) return 'stopped'

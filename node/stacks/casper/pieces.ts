@@ -1,6 +1,7 @@
 // Splits messages into pieces, so that a vote does not have to wait for the block before it. A piece consists of its lane and
 // whether it is the message's last (1 byte), its length (2 bytes, big endian) and the payload. All but the last are full, so
 // that a peer cannot split one message into many small pieces.
+import { required } from '../../../foundation/required.ts'
 import { DecodeError } from '../../chain/index.ts'
 import { type Lane, type Load, lanes } from '../../gossip/outbox.ts'
 
@@ -13,13 +14,13 @@ export class PieceError extends DecodeError {
   override readonly name = 'PieceError'
 }
 
-/** The number of pieces of a message with so many bytes, and their total length. */
+/** Returns the number of pieces of a message with this many bytes, and their total length. */
 export function loadOf(length: number): Load {
   const items = Math.max(1, Math.ceil(length / PIECE_BYTES))
   return { items, bytes: length + items * HEADER_BYTES }
 }
 
-/** The pieces of a message, each ready to be written. */
+/** Splits a message into pieces that are ready to be written. */
 export function splitIntoPieces(lane: Lane, message: Uint8Array): Uint8Array[] {
   const pieces: Uint8Array[] = []
   for (let from = 0; from === 0 || from < message.length; from += PIECE_BYTES) {
@@ -33,6 +34,9 @@ export function splitIntoPieces(lane: Lane, message: Uint8Array): Uint8Array[] {
   }
   return pieces
 }
+
+/** Reads a byte of a piece's header, once the whole header has arrived. */
+const headerByte = (bytes: Uint8Array, at: number): number => required(bytes[at], 'header byte', at)
 
 interface Assembly {
   readonly pieces: Uint8Array[]
@@ -52,21 +56,25 @@ export class Joiner {
   /** Limit for every lane until the first message is complete, because the peer is still unknown. */
   #maxFirstBytes: number
 
-  /** `maxBytes`: the largest message of each lane. `maxFirstBytes`: the largest first message. */
+  /**
+   * @param maxBytes The size of the largest message in each lane.
+   * @param maxFirstBytes The size of the largest first message.
+   */
   constructor(maxBytes: Readonly<Record<Lane, number>>, maxFirstBytes = Number.POSITIVE_INFINITY) {
     this.#maxBytes = maxBytes
     this.#maxFirstBytes = maxFirstBytes
   }
 
-  /** The messages that these bytes complete. Throws PieceError as soon as a header breaks the rules. */
+  /** Returns the messages that these bytes complete. @throws PieceError as soon as a header breaks the rules. */
   push(bytes: Uint8Array): Uint8Array[] {
     const messages: Uint8Array[] = []
     const all = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes])
     let at = 0
     while (all.length - at >= HEADER_BYTES) {
-      const length = (all[at + 1]! << 8) | all[at + 2]!
-      const lane = lanes[all[at]! & ~LAST]
-      const last = (all[at]! & LAST) !== 0
+      const flags = headerByte(all, at)
+      const length = (headerByte(all, at + 1) << 8) | headerByte(all, at + 2)
+      const lane = lanes[flags & ~LAST]
+      const last = (flags & LAST) !== 0
       const assembly = this.#admit(lane, length, last)
       const end = at + HEADER_BYTES + length
       if (all.length < end) break
@@ -74,7 +82,8 @@ export class Joiner {
       assembly.bytes += length
       at = end
       if (!last) continue
-      messages.push(assembly.pieces.length === 1 ? assembly.pieces[0]! : Buffer.concat(assembly.pieces))
+      const only = assembly.pieces.length === 1 ? assembly.pieces[0] : undefined
+      messages.push(only ?? Buffer.concat(assembly.pieces))
       assembly.pieces.length = 0
       assembly.bytes = 0
       this.#maxFirstBytes = Number.POSITIVE_INFINITY

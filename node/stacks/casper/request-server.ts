@@ -54,7 +54,7 @@ export class RequestServer {
     }
   }
 
-  /** The peer has read so many bytes more. */
+  /** Notes that the peer has read this many more bytes. */
   credit(request: number, bytes: number): void {
     const open = this.#open.get(request)
     if (open === undefined) return

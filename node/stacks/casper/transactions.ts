@@ -9,13 +9,13 @@ import { MAX_SOURCES, transactionsRate } from './limits.ts'
 import type { MessageOf } from './messages.ts'
 
 export interface TransactionsInit {
-  /** Hash of the genesis: ids of transactions depend on it. */
+  /** The genesis hash, on which the ids of transactions depend. */
   readonly genesis: Uint8Array
   readonly stackView: StackView
   readonly events: Pick<StackEvents, 'onMisbehaviour'>
   /** Requests transactions of a block by their indices. Throws RequestFailed. */
   readonly ask: (peer: PeerId, block: Hash, places: readonly number[]) => AsyncIterable<Uint8Array>
-  /** The encoded block, if it is being gossiped: it may not be stored yet. */
+  /** Returns the encoded block if it is being gossiped. Such a block may not be stored yet. */
   readonly recent: (block: Hash) => Uint8Array | undefined
   readonly now: () => number
 }
@@ -29,8 +29,8 @@ export class Transactions {
   }
 
   /**
-   * The whole encoded block of a block item. Transactions that the pool lacks are fetched from the sender, and then from
-   * other holders. Undefined when some stay missing or the item is false.
+   * Builds the whole encoded block from a block item. Transactions that the pool lacks are fetched from the sender, and
+   * then from other holders. Returns undefined if some stay missing or the item is false.
    */
   async complete(
     hash: Hash,
@@ -50,9 +50,9 @@ export class Transactions {
       // the sender alone, a mismatch is the sender's fault.
       assembly.clear()
       if (!(await this.#fill(assembly, hash, from, []))) return undefined
-      const own = assembly.finish()
-      if (own === undefined) throw new Error('the body does not match the header')
-      return own
+      const ofSender = assembly.finish()
+      if (ofSender === undefined) throw new Error('the body does not match the header')
+      return ofSender
     } catch {
       events.onMisbehaviour(from, 'false-item')
       return undefined
@@ -86,13 +86,15 @@ export class Transactions {
     return assembly.missing.length === 0
   }
 
-  /** False when the source sends another transaction than the item names. */
+  /** Fetches transactions from one source. Returns false if it sends another transaction than the item names. */
   async #fillFrom(source: PeerId, assembly: BlockAssembly, block: Hash, places: readonly number[]): Promise<boolean> {
     const { ask, events } = this.#init
     try {
       let next = 0
-      for await (const transaction of ask(source, block, places))
-        if (!assembly.fill(places[next++]!, transaction)) return false
+      for await (const transaction of ask(source, block, places)) {
+        const place = places[next++]
+        if (place === undefined || !assembly.fill(place, transaction)) return false
+      }
     } catch (error) {
       if (!(error instanceof RequestFailed)) throw error
       // The peer offered the block, so it must have the transactions. A timeout may be the network's fault.

@@ -42,7 +42,7 @@ export class BlockAnnouncer {
     this.#informed.get(id)?.add(peer)
   }
 
-  /** The router has sent a block of so many bytes to `holders`, or received it from them. */
+  /** Notes that the router has sent a block of this size to `holders`, or received it from them. */
   relayed(id: string, bytes: number, holders: readonly PeerId[]): void {
     if (this.#informed.has(id)) return
     this.#informed.set(id, new Set(holders))
@@ -63,7 +63,7 @@ export class BlockAnnouncer {
     }
   }
 
-  /** Notes that the peer hears of the block now; false when it need not. */
+  /** Notes that the peer hears of the block now. Returns false if it already knows of it. */
   #inform(peer: PeerId, id: Uint8Array): boolean {
     const informed = this.#informed.get(id.toHex())
     if (informed?.has(peer)) return false

@@ -85,7 +85,7 @@ export class ConnectionTable {
     this.#closed(peer, entry, undefined)
   }
 
-  /** Returns the average of the round trips before this one; null if there were none. */
+  /** Adds a measured round trip. Returns the average of the earlier ones, or null if there were none. */
   addLatency(peer: PeerId, measuredMs: number): number | null {
     const entry = this.#entries.get(peer)
     const previousMs = entry?.latencyMs ?? null
@@ -130,7 +130,7 @@ function info(id: PeerId, entry: Entry): PeerInfo {
   }
 }
 
-/** Why a connection ended that this node did not close. */
+/** Describes why a connection ended that this node did not close. */
 function foreignReason(error: Error | undefined): string {
   return error === undefined || error.name === 'StreamResetError' ? 'closed by the peer' : error.message
 }

@@ -12,7 +12,7 @@ import { LOOKUP_PATHS } from './limits.ts'
 const TICK_MS = 500
 const WALK_TIMEOUT_MS = 5_000
 const EXCHANGE_TIMEOUT_MS = 5_000
-/** Answers of one lookup. It queries only connected peers, so it finds no more than their tables contain. */
+/** The most answers of one lookup. It queries only connected peers, so it finds no more than their tables contain. */
 const MAX_WALK_ANSWERS = 32
 const KEY_BYTES = 32
 
@@ -55,7 +55,7 @@ export class Discovery {
     this.#abort.abort()
   }
 
-  /** A new peer may know others: searches soon if the node wants more peers. */
+  /** Searches soon if the node wants more peers, because a new peer may know others. */
   connected(peer: PeerId): void {
     if (this.#init.connections.size > this.#init.wanted) return
     const soon = this.#init.now() + TICK_MS
@@ -63,9 +63,10 @@ export class Discovery {
   }
 
   #tick(): void {
-    if (this.#init.connections.size === 0) return
-    if (this.#init.dht !== null) this.#run('dht', signal => this.#walk(this.#init.dht!, signal))
-    if (this.#init.exchange !== null) this.#run('exchange', signal => this.#exchange(signal))
+    const { connections, dht, exchange } = this.#init
+    if (connections.size === 0) return
+    if (dht !== null) this.#run('dht', signal => this.#walk(dht, signal))
+    if (exchange !== null) this.#run('exchange', signal => this.#exchange(exchange, signal))
   }
 
   #run(search: Search, work: (signal: AbortSignal) => Promise<void>): void {
@@ -96,11 +97,11 @@ export class Discovery {
     }
   }
 
-  async #exchange(signal: AbortSignal): Promise<void> {
+  async #exchange(request: NonNullable<DiscoveryInit['exchange']>, signal: AbortSignal): Promise<void> {
     const { connections, rng, events } = this.#init
     const ids = connections.ids()
     const peer = ids[Math.floor(rng() * ids.length)]
     if (peer === undefined) return
-    await receiveRecords(this.#init.exchange!(peer, signal), peer, this.#init.self, events)
+    await receiveRecords(request(peer, signal), peer, this.#init.self, events)
   }
 }

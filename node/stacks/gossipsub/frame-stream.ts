@@ -30,7 +30,7 @@ export class FrameStream {
     stream.addEventListener('close', event => this.#end(event.error ?? new StreamEnded('the stream closed')))
   }
 
-  /** The next frame. Rejects with FrameError, StreamEnded, the stream's error or the signal's reason. */
+  /** Reads the next frame. Rejects with FrameError, StreamEnded, the stream's error or the signal's reason. */
   async read(signal: AbortSignal): Promise<Frame> {
     for (;;) {
       signal.throwIfAborted()

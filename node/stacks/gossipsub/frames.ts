@@ -1,6 +1,8 @@
 // Frames of the request protocols: kind (1 byte), length (4 bytes, big endian), payload.
 // An answer ends with an explicit `end` frame, so that a broken connection cannot look like a short answer.
+
 import { concatBytes } from '@noble/hashes/utils.js'
+import { required } from '../../../foundation/required.ts'
 import { RequestRefused } from '../../port/stack.ts'
 
 export type FrameKind = 'data' | 'error' | 'end'
@@ -25,7 +27,7 @@ export class FrameError extends Error {
 const kinds: readonly FrameKind[] = ['data', 'error', 'end']
 const empty = new Uint8Array(0)
 
-/** Header of a frame. It is separate from the payload, so that the payload is not copied. */
+/** Builds the header of a frame. It is separate from the payload, so that the payload is not copied. */
 export function frameHeader(kind: FrameKind, length: number): Uint8Array {
   const header = new Uint8Array(HEADER_BYTES)
   header[0] = kinds.indexOf(kind)
@@ -56,13 +58,13 @@ export class FrameParser {
     this.#bytes += chunk.byteLength
   }
 
-  /** A whole frame is buffered. Throws FrameError on a bad header. */
+  /** Whether a whole frame is buffered. @throws FrameError on a bad header. */
   get ready(): boolean {
     const header = this.#readHeader()
     return header !== null && this.#bytes >= header.length
   }
 
-  /** The next whole frame, or null. Throws FrameError on a bad header. */
+  /** Returns the next whole frame, or null. @throws FrameError on a bad header. */
   next(): Frame | null {
     const header = this.#readHeader()
     if (header === null || this.#bytes < header.length) return null
@@ -80,19 +82,21 @@ export class FrameParser {
     if (this.#header !== null) return this.#header
     if (this.#bytes < HEADER_BYTES) return null
     const bytes = this.#take(HEADER_BYTES)
-    const kind = kinds[bytes[0]!]
+    const view = new DataView(bytes.buffer, bytes.byteOffset)
+    const kind = kinds[view.getUint8(0)]
     if (kind === undefined) throw this.#fail('malformed', `unknown frame kind ${bytes[0]}`)
-    const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(1)
-    const limit = kind === 'data' ? this.#maxDataBytes : kind === 'error' ? MAX_ERROR_BYTES : 0
+    const length = view.getUint32(1)
+    const limit = { data: this.#maxDataBytes, error: MAX_ERROR_BYTES, end: 0 }[kind]
     if (length > limit) throw this.#fail('oversized', `${kind} frame of ${length} bytes, at most ${limit} allowed`)
     this.#header = { kind, length }
     return this.#header
   }
 
+  /** Removes and returns `length` bytes. The caller has checked that so many are buffered. */
   #take(length: number): Uint8Array {
     if (length === 0) return empty
     this.#bytes -= length
-    const first = this.#chunks[0]!
+    const first = required(this.#chunks[0], 'the first buffered chunk')
     if (first.byteLength > length) {
       this.#chunks[0] = first.subarray(length)
       return first.subarray(0, length)
@@ -101,7 +105,7 @@ export class FrameParser {
     let filled = 0
     let used = 0
     while (filled < length) {
-      const chunk = this.#chunks[used]!
+      const chunk = required(this.#chunks[used], 'buffered chunk', used)
       const part = chunk.subarray(0, length - filled)
       out.set(part, filled)
       filled += part.byteLength
@@ -115,7 +119,7 @@ export class FrameParser {
 
 const codes: readonly RequestRefused['code'][] = ['rate-limited', 'malformed', 'unknown', 'busy']
 
-/** Payload of the error frame that answers a refused request. */
+/** Encodes the payload of the error frame that answers a refused request. */
 export function encodeRefusal(refusal: RequestRefused): Uint8Array {
   const text = new TextEncoder().encode(refusal.message).subarray(0, MAX_ERROR_BYTES - 1)
   return concatBytes(Uint8Array.of(codes.indexOf(refusal.code)), text)

@@ -41,11 +41,16 @@ export type { GossipsubStackOptions } from './options.ts'
 const REVIEW_INTERVAL_MS = 2_000
 /** Identify and both gossip streams take a few round trips. A connection without them after this is closed. */
 const STREAMS_READY_MS = 15_000
-/** Stored scores of peers for gossipsub: only those below zero, also of disconnected peers. */
+/**
+ * The most peer scores that are stored for gossipsub. Only scores below zero are stored, also those of disconnected
+ * peers.
+ */
 const MAX_SCORES = 4_096
 const EXCHANGE_TIMEOUT_MS = 5_000
 
-/** The stack does not listen before `start`. Throws when the configuration's key is not an ed25519 seed. */
+/**
+ * Creates the stack, which does not listen before `start`. Throws if the configuration's key is not an ed25519 seed.
+ */
 export async function createGossipsubStack(options: GossipsubStackOptions): Promise<Stack> {
   const privateKey = networkKeyOf(options.config.keys.network)
   const now = options.now ?? Date.now
@@ -280,7 +285,7 @@ class GossipsubStack implements Stack {
   }
 }
 
-/** The address with the id that the peer must prove. */
+/** Returns the address with the id that the peer must prove. */
 function withPeer(address: string, peer: PeerId) {
   const bare = withoutNatMark(address).replace(/\/p2p\/[^/]+$/, '')
   return multiaddr(`${bare}/p2p/${peerIdFromString(peer)}`)

@@ -4,16 +4,19 @@ import { BLOCK_OVERHEAD_BYTES, compactRate, controlRate, messageRates } from '..
 const KIB = 1_024
 const MIB = 1_048_576
 
-/** One gossip RPC may contain a block and control messages. */
+/** Returns the size limit of a gossip RPC, which may contain a block and control messages. */
 export const rpcLimit = (maxBlockBytes: number): number => maxBlockBytes + BLOCK_OVERHEAD_BYTES + 256 * KIB
 
 /** Rates of one peer's messages, including duplicates. */
 export const peerRates = {
   ...messageRates,
   compact: compactRate,
-  /** Subscriptions, GRAFT and PRUNE: three of each for a new connection. */
+  /** This counts subscriptions, GRAFT and PRUNE. A new connection needs three of each. */
   interest: { perSecond: 50, burst: 512 },
-  /** RPCs, their other control messages and the KiB of these: IDONTWANT for each large message, IHAVE once a heartbeat. */
+  /**
+   * This counts RPCs, their other control messages, and the KiB of those messages. A peer sends an IDONTWANT for each
+   * large message, and an IHAVE at each heartbeat.
+   */
   gossip: { perSecond: 10_000, burst: 10_000 },
   /** Streams that the peer opens, and lookups in the DHT. */
   question: { perSecond: 100, burst: 200 },
@@ -21,7 +24,7 @@ export const peerRates = {
   control: controlRate,
 } as const
 
-/** Entries in one RPC. Other implementations fill theirs up to the same limits. */
+/** The most entries in one RPC. Other implementations fill their RPCs up to the same limits. */
 export const rpcEntryLimits = {
   maxSubscriptions: peerRates.interest.burst,
   maxMessages: 5_000,
@@ -40,10 +43,10 @@ export const CLOSE_GRACE_MS = 5_000
 export const QUEUE_BYTES = 32 * KIB
 /** Unread bytes of one stream above which the peer receives no further window. */
 export const READ_HIGH_WATER_BYTES = 256 * KIB
-/** Must stay below 4 MiB, at which libp2p resets an unread stream. */
+/** The largest window of a stream. It must stay below 4 MiB, at which libp2p resets an unread stream. */
 export const MAX_STREAM_WINDOW_BYTES = 2 * MIB
 
-/** Disconnected peers in libp2p's peer store. */
+/** The most disconnected peers in libp2p's peer store. */
 export const MAX_STORED_PEERS = 2_048
 /** Disjoint paths of a lookup in the DHT, so that no single peer decides its result. Source: S/Kademlia. */
 export const LOOKUP_PATHS = 3

@@ -8,13 +8,13 @@ import type { PeerId } from '../../port/stack.ts'
 import { DEAD_AFTER_TICKS, PING_INTERVAL_MS, TickWatch } from '../keep-alive.ts'
 import type { ConnectionTable } from './connections.ts'
 
-/** Messages that a peer may send on the stream between two ticks. */
+/** The most messages that a peer may send on the stream between two ticks. */
 const MAX_BEATS_PER_TICK = 32
 const OPEN_TIMEOUT_MS = 10_000
 
 /** A link is busy with this many reads in a tick; our ping causes one. */
 const BUSY_READS = 2
-/** Pings that are left out in a row on a busy link whose round trip is steady. */
+/** The most pings that are left out in a row on a busy link whose round trip is steady. */
 const MAX_SKIPPED_PINGS = 3
 /** A round trip is steady if it differs from the average by no more than this. */
 const STEADY_WITHIN_MS = 10
@@ -51,7 +51,7 @@ export interface LivenessInit {
 
 export class Liveness {
   readonly #init: LivenessInit
-  /** One per open connection. */
+  /** Every open connection has one entry. */
   readonly #pulses = new Map<string, Pulse>()
   #timer: NodeJS.Timeout | null = null
   readonly #ticks = new TickWatch()
@@ -160,7 +160,8 @@ export class Liveness {
           stream.abort(new Error('too many pings'))
           return
         }
-        this.#onBeat(pulse, bytes[at]!, new DataView(bytes.buffer, bytes.byteOffset + at).getUint32(1))
+        const beat = new DataView(bytes.buffer, bytes.byteOffset + at)
+        this.#onBeat(pulse, beat.getUint8(0), beat.getUint32(1))
       }
       rest = bytes.slice(at)
     })
@@ -185,7 +186,10 @@ export class Liveness {
   }
 }
 
-/** Pings to leave out on a busy link: none while its round trip changes, so that the average follows it quickly. */
+/**
+ * Returns how many pings to leave out on a busy link. It is 0 while the round trip changes, so that the average follows
+ * quickly.
+ */
 export const skippablePings = (averageMs: number | null, measuredMs: number): number =>
   averageMs !== null && Math.abs(measuredMs - averageMs) <= STEADY_WITHIN_MS ? MAX_SKIPPED_PINGS : 0
 

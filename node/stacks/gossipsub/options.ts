@@ -6,7 +6,7 @@ import type { StackOptions } from '../options.ts'
 
 export type GossipsubStackOptions = StackOptions<'gossipsub'>
 
-/** Hex digits of the genesis hash in protocol names: 64 bits keep testnets apart and names short. */
+/** Protocol names contain this many hex digits of the genesis hash. 64 bits keep testnets apart and names short. */
 const CHAIN_DIGITS = 16
 
 export interface ProtocolNames {
@@ -18,7 +18,7 @@ export interface ProtocolNames {
   readonly topic: (topic: Topic) => string
 }
 
-/** Protocol and topic names of the chain with this genesis hash. */
+/** Returns the protocol and topic names of the chain with this genesis hash. */
 export function protocolNames(genesisHash: string): ProtocolNames {
   const prefix = `/trellis/${genesisHash.slice(0, CHAIN_DIGITS)}`
   return {
@@ -30,7 +30,7 @@ export function protocolNames(genesisHash: string): ProtocolNames {
   }
 }
 
-/** Addresses to listen on: TCP always, WebSocket when configured. */
+/** Returns the addresses to listen on, which are TCP and, if it is configured, WebSocket. */
 export function listenAddresses(listen: NodeConfig['listen']): string[] {
   const host = hostComponent(listen.host)
   const addresses = [`${host}/tcp/${listen.p2p}`]
@@ -38,7 +38,10 @@ export function listenAddresses(listen: NodeConfig['listen']): string[] {
   return addresses
 }
 
-/** Addresses to announce when peers reach this node at another host. Empty: announce the listen addresses. */
+/**
+ * Returns the addresses to announce if peers reach this node at another host. An empty list makes libp2p announce the
+ * listen addresses.
+ */
 export function announceAddresses(listen: NodeConfig['listen'], announce: string | undefined): string[] {
   if (announce === undefined || announce === listen.host) return []
   return listenAddresses({ ...listen, host: announce })

@@ -9,7 +9,7 @@ import type { peerRates } from './limits.ts'
 import type { FrameOffence } from './requests.ts'
 
 const KIB = 1_024
-/** Topic, lengths and tags around the data of a message. */
+/** Room for the topic, lengths and tags around the data of a message. */
 const MESSAGE_OVERHEAD_BYTES = 128
 
 /** Errors of it-length-prefixed for invalid lengths. Other errors mean that the stream has ended. */
@@ -30,7 +30,7 @@ export interface ReaderInit {
   readonly onBroken: (peer: PeerId, offence: FrameOffence) => void
 }
 
-/** Replaces the library's reader. To be called before the first stream. */
+/** Replaces the library's reader. Call it before the first stream opens. */
 export function readGossip(init: ReaderInit): void {
   init.router.pipePeerReadStream = (peer, source) => read(init, peer, source)
 }
@@ -56,7 +56,7 @@ async function read(
   }
 }
 
-/** The RPC, or the offence if it is invalid. */
+/** Decodes an RPC, or returns the offence if it is invalid. */
 function decoded(router: GossipSubRouter, bytes: Uint8Array): RPC | FrameOffence {
   try {
     return router.decodeRpc(bytes)
@@ -65,7 +65,7 @@ function decoded(router: GossipSubRouter, bytes: Uint8Array): RPC | FrameOffence
   }
 }
 
-/** The RPC without the entries that exceed the sender's rates. */
+/** Returns the RPC without the entries that exceed the sender's rates. */
 function admitted(rpc: RPC, bytes: number, topicOf: ReaderInit['topicOf'], take: Take): RPC {
   const { subscriptions, messages, control } = rpc
   const { graft = [], prune = [], ihave = [], iwant = [], idontwant = [] } = control ?? {}

@@ -22,16 +22,16 @@ const MESSAGE_ID_BYTES = 20
 /** Time until a pruned peer may graft again. The specification's minute is longer than many fault experiments. */
 const PRUNE_BACKOFF_MS = 15_000
 const GRAFT_FLOOD_THRESHOLD_MS = 5_000
-/** Heartbeats between attempts to replace peers of a mesh with low scores. */
+/** The number of heartbeats between two attempts to replace mesh peers that have low scores. */
 const OPPORTUNISTIC_GRAFT_TICKS = 30
 /** How long ids are stored to recognize duplicates. The importer recognizes older ones. */
 const SEEN_TTL_MS = 60_000
 /** For a smaller message, an IDONTWANT to each mesh peer costs more than the copies that it prevents. */
 const IDONTWANT_MIN_BYTES = 8_192
-/** Disconnected mesh peers that are grafted again when they reconnect. */
+/** The most disconnected mesh peers that are remembered, to graft them again when they reconnect. */
 const MAX_LOST_MESH_PEERS = 1_024
 
-/** The libp2p service, configured for one chain. */
+/** Returns the gossipsub service for libp2p, configured for one chain. */
 export function gossipsubService(
   config: GossipsubStackOptions['config'],
   names: ProtocolNames,
@@ -61,7 +61,7 @@ export function gossipsubService(
     pruneBackoff: PRUNE_BACKOFF_MS,
     graftFloodThreshold: GRAFT_FLOOD_THRESHOLD_MS,
     opportunisticGraftTicks: OPPORTUNISTIC_GRAFT_TICKS,
-    // It multiplies the upload, so by default `publish` does it for small blocks only.
+    // Flood publishing multiplies the upload, so by default `publish` floods only small blocks.
     floodPublish,
     fallbackToFloodsub: false,
     doPX: false,
@@ -186,8 +186,8 @@ export class GossipRouter {
   }
 
   /**
-   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns them. Source: "flood
-   * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
+   * Sends one of our own blocks to the peers outside the mesh too, which saves them a hop, and returns those peers.
+   * Source: "flood publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
    */
   #flood(data: Uint8Array, served: readonly PeerId[]): PeerId[] {
     const topic = this.#nameOf('block')
@@ -217,7 +217,7 @@ export class GossipRouter {
     this.#streams.reopen(connection)
   }
 
-  /** The peer's connection has ended. */
+  /** Forgets a peer whose connection has ended, but remembers its meshes for when it returns. */
   lost(peer: PeerId): void {
     const meshes = [...this.#topicOf.keys()].filter(name => this.#router.getMeshPeers(name).includes(peer))
     this.#streams.ended(peer)

@@ -9,7 +9,7 @@ import { type Topic, topics } from '../../port/stack.ts'
 const DECAY_INTERVAL_MS = 1_000
 /** A counter this small counts as zero. */
 const DECAY_TO_ZERO = 0.01
-/** The same half-life as that of the node's own score. */
+/** Invalid messages are forgotten with the same half-life as in the node's own score. */
 const INVALID_HALF_LIFE_MS = 600_000
 const MAX_TOPIC_SCORE = 10
 const TIME_IN_MESH_MAX = 2.5
@@ -18,7 +18,7 @@ const FIRST_DELIVERIES_MAX = 7.5
 const TIME_IN_MESH_CAP = 60
 
 const topicWeights: Readonly<Record<Topic, number>> = { block: 0.5, transaction: 0.25, vote: 0.25 }
-/** Cost of one invalid message; n of them cost n² times as much. Honest peers may send invalid transactions. */
+/** The cost of one invalid message. n of them cost n² times as much. Honest peers may send invalid transactions. */
 const invalidCost: Readonly<Record<Topic, number>> = { block: 10, transaction: 0.1, vote: 0.4 }
 
 export const scoreThresholds = {
@@ -42,7 +42,10 @@ export interface ScoreInit {
   readonly appScore: (peer: string) => number
 }
 
-/** Parameters of gossipsub's score for one chain: rates follow from the block interval and the validators. */
+/**
+ * Returns the parameters of gossipsub's score for one chain. The rates follow from the block interval and the
+ * validators.
+ */
 export function scoreParams(init: ScoreInit) {
   const blocksPerMs = 1 / init.blockIntervalMs
   const perMs: Record<Topic, number> = {

@@ -8,7 +8,7 @@ import type { GossipStream, GossipSubRouter } from './library.ts'
 
 export interface GossipStreamsInit {
   readonly router: GossipSubRouter
-  /** The current state; libp2p's events may arrive late. */
+  /** Tells whether the peer is connected right now, because libp2p's events may arrive late. */
   readonly isConnected: (peer: PeerId) => boolean
   /** Bytes of message data that peers accept in one RPC. */
   readonly maxDataBytes: number
@@ -30,13 +30,14 @@ export class GossipStreams {
     router.onPeerDisconnected = peer => {
       if (!isConnected(peer.toString())) forget(peer)
     }
-    // Resolves at once: the library opens one stream after another, so a slow peer would delay the streams to all others.
+    // This resolves immediately. The library opens one stream after another, so a slow peer would delay the streams to
+    // all others.
     router.createOutboundStream = async (peer, connection) => void this.#open(peer, connection)
     const send = router.sendRpc.bind(router)
     router.sendRpc = (peer, rpc) => partsOf(rpc, maxDataBytes).every(part => send(peer, part))
   }
 
-  /** The peer's connection has ended: the library forgets the peer, and handles its next connection as new. */
+  /** Makes the library forget a peer whose connection has ended, so that it handles the next connection as new. */
   ended(peer: PeerId): void {
     const known = this.#router.peers.get(peer)
     if (known !== undefined) this.#router.onPeerDisconnected(known)
@@ -105,7 +106,7 @@ class LongGossipStream implements GossipStream {
   }
 }
 
-/** An unsigned varint: seven bits a byte, the lowest first. */
+/** Encodes a length as an unsigned varint, with seven bits in a byte and the lowest bits first. */
 function lengthPrefix(length: number): Uint8Array {
   const bytes: number[] = []
   let rest = length

@@ -11,7 +11,7 @@ import type { PeerLink, PeerLinks } from './peer-links.ts'
 import type { RangeSync } from './range-sync.ts'
 import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 
-/** Announced blocks that are fetched at once. */
+/** The most announced blocks that are fetched at one time. */
 const MAX_PASSES = 16
 
 export interface AnnouncementsInit {
@@ -31,7 +31,7 @@ export class Announcements {
   readonly #init: AnnouncementsInit
   /** Announced blocks, and the peers that have them. */
   readonly #offers = new Offers()
-  /** Blocks to relay once the node accepts them; no more than there are offers. */
+  /** The blocks to relay once the node accepts them. The number of offers limits this set. */
   readonly #toRelay = new Set<Hash>()
   /** Blocks without known parents that wait for the end of range sync, and a peer that has them. */
   readonly #postponed = new Map<Hash, PeerId>()
@@ -43,7 +43,7 @@ export class Announcements {
     this.#init = init
   }
 
-  /** The peer has these blocks, which we lack. */
+  /** Notes that the peer has these blocks, which we lack, and fetches them. */
   add(peer: PeerId, hashes: readonly Hash[]): void {
     const { downloader } = this.#init
     for (const hash of hashes) {
@@ -59,7 +59,7 @@ export class Announcements {
     this.#run()
   }
 
-  /** Range sync or the download of a snapshot has ended: continues with the blocks that waited for it. */
+  /** Continues with the blocks that waited for the end of range sync, or of the download of a snapshot. */
   resume(): void {
     for (const [hash, peer] of this.#postponed) this.#due.push({ hash, peer })
     this.#postponed.clear()
@@ -92,8 +92,8 @@ export class Announcements {
   }
 
   /**
-   * An announced block nearly always builds on blocks we have: then it is fetched at once, checked as any gossip, and
-   * relayed while it is executed. False when the peer did not deliver it.
+   * Fetches an announced block, and returns false if the peer did not deliver it. The block nearly always builds on
+   * blocks that we have. It is then checked like any gossip, and relayed while it is executed.
    */
   async #fetch(link: PeerLink, hash: Hash): Promise<boolean> {
     const { fetch, stackView, events, relay, downloader, signal } = this.#init

@@ -1,4 +1,5 @@
-// Fetches one block from one peer. Blocks near the head are fetched without their deploys, most of which are in our pool.
+// Fetches one block from one peer. Blocks near the head are fetched without their deploys (this stack's word for
+// transactions), most of which are in our pool.
 import {
   blockHash,
   bodyRoot,
@@ -22,9 +23,9 @@ import { blockWithoutDeploys, gossipService, type NodeMessage } from './protocol
 import { CallFailed } from './rpc/call-failed.ts'
 import type { CallOptions } from './rpc/channel.ts'
 
-/** Enough for a whole block over a slow link. */
+/** The timeout is enough for a whole block over a slow link. */
 const FETCH_MS = 20_000
-/** Missing deploys of a block that are fetched separately; a block that lacks more is fetched whole. */
+/** Up to this many missing deploys of a block are fetched separately. A block that lacks more is fetched whole. */
 const MAX_MISSING = 32
 
 const chunking = { chunkSize: MAX_CHUNK_BYTES, acceptedCompressionAlgorithms: [ZSTD] }
@@ -47,9 +48,14 @@ export class BlockFetch {
     this.#maxBytes = init.maxBlockBytes + BLOCK_OVERHEAD_BYTES
   }
 
-  /** The encoded block, whose header has this hash. `near`: most of its deploys should be in our pool. Throws CallFailed. */
-  async block(link: PeerLink, hash: Hash, near: boolean, signal: AbortSignal): Promise<Uint8Array> {
-    return (near ? await this.#withPool(link, hash, signal) : undefined) ?? (await this.#whole(link, hash, signal))
+  /**
+   * Fetches the encoded block with this hash. `isNearHead` says that most of its deploys should be in our pool.
+   * @throws CallFailed
+   */
+  async block(link: PeerLink, hash: Hash, isNearHead: boolean, signal: AbortSignal): Promise<Uint8Array> {
+    return (
+      (isNearHead ? await this.#withPool(link, hash, signal) : undefined) ?? (await this.#whole(link, hash, signal))
+    )
   }
 
   async #whole(link: PeerLink, hash: Hash, signal: AbortSignal): Promise<Uint8Array> {
@@ -59,7 +65,7 @@ export class BlockFetch {
     return block
   }
 
-  /** Undefined when the block cannot be assembled from our pool. */
+  /** Fetches the block without its deploys. Returns undefined if it cannot be assembled from our pool. */
   async #withPool(link: PeerLink, hash: Hash, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const stripped = await this.#item(link, hash, true, signal)
     const { header: encoded, deployHashes, youngDeploys } = decoded(() => blockWithoutDeploys.deserialize(stripped))
@@ -121,7 +127,10 @@ export class BlockFetch {
   }
 }
 
-/** Encoded deploys in the order of their hashes; empty if the peer no longer has one. `block`: the block that includes them. */
+/**
+ * Yields the encoded deploys in the order of their hashes. An empty item means that the peer no longer has that deploy.
+ * `block` is the block that includes them, if there is one.
+ */
 export function fetchDeploys(
   { channel }: PeerLink,
   sender: NodeMessage,

@@ -13,7 +13,7 @@ import { CallRefused } from './rpc/call-refused.ts'
 const PING_DEADLINE_MS = 10_000
 /** Time for a refused caller to read the reason before its connection is closed. */
 const REFUSAL_READ_MS = 1_000
-/** Callers that do not listen, such as tools. */
+/** The most callers that do not listen, such as tools. */
 const MAX_CLIENTS = 16
 
 export interface Caller {
@@ -22,7 +22,7 @@ export interface Caller {
   readonly publicKey: Uint8Array
   readonly raw: RawConnection
   readonly socket: TLSSocket
-  /** Set once a Ping has proved it. */
+  /** This is set once a Ping has proved who the caller is. */
   contact: Contact | null
 }
 
@@ -36,7 +36,10 @@ export class Callers {
     this.#deny = deny
   }
 
-  /** False when there are too many unidentified callers: the connection is closed. Otherwise `onGone` is called when it ends. */
+  /**
+   * Adds a caller, and calls `onGone` when its connection ends. If there are too many unidentified callers, it closes
+   * the connection and returns false.
+   */
   add(caller: Caller, onGone: () => void): boolean {
     const unidentified = [...this.#callers].filter(({ contact }) => contact === null).length
     if (unidentified >= MAX_PENDING_INBOUND) {
@@ -69,7 +72,7 @@ export class Callers {
     if (clients >= MAX_CLIENTS) throw new CallRefused(status.RESOURCE_EXHAUSTED, 'too many callers without a port')
   }
 
-  /** The peer that sent a call other than a Ping. Throws CallRefused when the named sender is not the caller. */
+  /** Returns the peer that sent a call other than a Ping. @throws CallRefused if the named sender is not the caller. */
   senderOf({ sender }: WithSender, caller: Caller): PeerId {
     const { id, contact } = caller
     if (sender === null || sender.id.toString('hex') !== id)

@@ -9,7 +9,7 @@ const MIN_CHUNK_BYTES = 1_024
 export const MAX_CHUNK_BYTES = 65_536
 /** The encoded header and lengths of a chunk. */
 const CHUNK_OVERHEAD_BYTES = 32
-/** Limit of a message with several chunks: the last of them may be large. */
+/** The size limit of a message with several chunks, the last of which may be large. */
 export const MAX_CHUNK_MESSAGE_BYTES = 2 * (MAX_CHUNK_BYTES + CHUNK_OVERHEAD_BYTES)
 /** Shorter items are not compressed: they consist mostly of keys and signatures. */
 const MIN_COMPRESSED_BYTES = 2_048
@@ -52,7 +52,7 @@ export async function* ungrouped(messages: AsyncIterable<Chunks>): AsyncGenerato
   for await (const { chunks } of messages) yield* chunks
 }
 
-/** The items of a stream, each at most `maxBytes`. Throws CallFailed as soon as the stream breaks a rule. */
+/** Yields the items of a stream, each of at most `maxBytes`. @throws CallFailed as soon as the stream breaks a rule. */
 export async function* itemsOf(chunks: AsyncIterable<Chunk>, maxBytes: number): AsyncGenerator<Buffer> {
   let header: ChunkHeader | undefined
   let parts: Buffer[] = []
@@ -68,7 +68,8 @@ export async function* itemsOf(chunks: AsyncIterable<Chunk>, maxBytes: number): 
     parts.push(chunk.data)
     missing -= chunk.data.length
     if (missing > 0) continue
-    yield await unpacked(parts.length === 1 ? parts[0]! : Buffer.concat(parts), header)
+    const only = parts.length === 1 ? parts[0] : undefined
+    yield await unpacked(only ?? Buffer.concat(parts), header)
     header = undefined
     parts = []
   }
@@ -90,7 +91,7 @@ async function unpacked(content: Buffer, { compressionAlgorithm, originalContent
     const item = await decompress(content, originalContentLength)
     if (item.length === originalContentLength) return item
   } catch {
-    // Reported below.
+    // The failure is reported below, like a wrong length.
   }
   throw new CallFailed('malformed', 'an item does not decompress to the length in its header')
 }

@@ -10,7 +10,9 @@ import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLink } from './peer-links.ts'
 import type { HeaderSummary } from './summaries.ts'
 
-/** Scheduled blocks named in a request as known: without them the peer would list them again for every new block. */
+/**
+ * A request names this many scheduled blocks as known. Otherwise the peer would list them again for every new block.
+ */
 const MAX_KNOWN = 32
 
 const offences: Partial<Record<SyncDagFault, SyncOffence>> = {
@@ -39,8 +41,10 @@ export class Connector {
   }
 
   /**
-   * The missing blocks up to the target, parents first; none when the peer's answers do not lead to our DAG.
-   * `firstAnswer`: summaries that have already arrived, which save the first request. Throws CallFailed.
+   * Finds the missing blocks up to the target, parents first. It finds none if the peer's answers do not lead to our
+   * DAG.
+   * @param firstAnswer Summaries that have already arrived, which save the first request.
+   * @throws CallFailed
    */
   async connect(
     link: PeerLink,
@@ -76,7 +80,8 @@ export class Connector {
   #passTo(target: Hash): SyncDag<HeaderSummary> {
     const { stackView, downloader, producerCount } = this.#init
     const finalized = stackView.finalized()
-    // The peer stops at the first that it meets. When its chain parts from ours below the head, that is one of the locator.
+    // The peer stops at the first known block that it meets. If its chain diverges from ours below the head, that is a
+    // block of the locator.
     const known = [...stackView.locator(), finalized.hash, ...downloader.highest(MAX_KNOWN), ...stackView.tips()]
     return new SyncDag<HeaderSummary>({
       targets: [target],

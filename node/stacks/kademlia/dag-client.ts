@@ -16,7 +16,7 @@ export class DagClient {
   readonly #producers: ReadonlySet<string>
   readonly #options: { readonly timeoutMs: number; readonly maxBytes: number; readonly signal: AbortSignal }
 
-  /** `producers`: hex public keys of the validators that may produce blocks. */
+  /** @param producers The public keys, in hex, of the validators that may produce blocks. */
   constructor(sender: NodeMessage, producers: ReadonlySet<string>, signal: AbortSignal) {
     this.#sender = sender
     this.#producers = producers
@@ -38,7 +38,7 @@ export class DagClient {
     return this.#read(channel.stream(gossipService.StreamAncestorBlockSummaries, request, this.#options))
   }
 
-  /** Both heights included, lowest first. */
+  /** Yields the summaries from `startRank` to `endRank`, both included, the lowest first. A rank is a height. */
   range({ channel }: PeerLink, startRank: number, endRank: number): AsyncGenerator<HeaderSummary> {
     const request = { sender: this.#sender, startRank, endRank }
     return this.#read(channel.stream(gossipService.StreamDagSliceBlockSummaries, request, this.#options))

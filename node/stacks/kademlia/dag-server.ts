@@ -1,4 +1,4 @@
-// Serves what peers need to sync: block summaries, blocks and deploys.
+// Serves what peers need to sync: block summaries, blocks and deploys (transactions).
 import { status } from '@grpc/grpc-js'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import {
@@ -21,11 +21,11 @@ import { type BlockSummaryMessage, blockWithoutDeploys, type Chunk, type ChunkOp
 import { CallRefused } from './rpc/call-refused.ts'
 import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 
-/** Heights of one range. */
+/** The most heights in one range. */
 const MAX_SLICE = 1_024
-/** Deploys in one request: enough for a full block. */
+/** The most deploys in one request, which is enough for a full block. */
 const MAX_DEPLOYS = 32_768
-/** Encoded blocks that are cached, because several peers fetch a new block at the same time. */
+/** This many encoded blocks are cached, because several peers fetch a new block at the same time. */
 const MAX_REMEMBERED = 8
 
 export class DagServer {
@@ -35,7 +35,7 @@ export class DagServer {
   /** Blocks without their deploys, as they are sent. */
   readonly #stripped = new Map<Hash, Promise<Buffer | undefined>>()
 
-  /** `isYoung`: whether a deploy arrived so recently that other nodes may lack it. */
+  /** @param isYoung Tells whether a deploy arrived so recently that other nodes may lack it. */
   constructor(stackView: StackView, genesisHash: string, isYoung: (deploy: Hash) => boolean) {
     this.#stackView = stackView
     this.#isYoung = isYoung
@@ -79,7 +79,7 @@ export class DagServer {
     yield* chunksOf(block, options)
   }
 
-  /** Deploys from the pool, or from the block that includes them. Unknown ones are sent empty. */
+  /** Sends deploys from the pool, or from the block that includes them. An unknown deploy is sent as an empty item. */
   async *deploys(hashes: readonly Buffer[], block: Hash | undefined, options: ChunkOptions): AsyncGenerator<Chunk> {
     if (hashes.length > MAX_DEPLOYS) throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_DEPLOYS} deploys`)
     const included = block === undefined ? undefined : await this.#deploysOf(block)
@@ -89,7 +89,10 @@ export class DagServer {
     }
   }
 
-  /** Peers take NOT_FOUND or a missing ancestor for a lie, because a node with a block usually has all below it. */
+  /**
+   * Returns the refusal for blocks from before our snapshot. Peers would take NOT_FOUND or a missing ancestor for a
+   * lie, because a node with a block usually has all blocks below it.
+   */
   #belowBase(): CallRefused {
     return new CallRefused(status.OUT_OF_RANGE, `this node has only blocks above height ${this.#stackView.base()}`)
   }
@@ -118,7 +121,7 @@ export class DagServer {
     }
     const { header, transactions } = decodeBlock(bytes)
     const hashes = transactions.map(signed => transactionId(signed, this.#domain))
-    const young = transactions.filter((_, index) => this.#isYoung(hashes[index]!))
+    const young = transactions.filter(signed => this.#isYoung(transactionId(signed, this.#domain)))
     return blockWithoutDeploys.serialize({
       header: Buffer.from(encodeHeader(header)),
       deployHashes: hashes.map(hash => Buffer.from(hash, 'hex')),

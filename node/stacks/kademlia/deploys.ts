@@ -21,7 +21,7 @@ import { newsOptions, type Relays } from './relays.ts'
 const FETCH_MS = 5_000
 /** A reorg returns deploys to the pool, which publishes them again. They are announced again only after this time. */
 const REPUBLISH_AFTER_MS = 10_000
-/** Time in which a deploy reaches all nodes. */
+/** A deploy reaches all nodes within this time. */
 const YOUNG_MS = 500
 
 export interface DeploysInit {
@@ -52,7 +52,10 @@ export class Deploys {
     return due.length === 0 ? 0 : await this.#relay(due)
   }
 
-  /** A peer announced these. True when some are new: they are fetched, and relayed if the node accepts them. */
+  /**
+   * Handles a peer's announcement, and returns whether some deploys are new. They are fetched, and relayed if the node
+   * accepts them.
+   */
   announced(peer: PeerId, hashes: readonly Hash[]): boolean {
     const { stackView, events } = this.#init
     const lacking = hashes.filter(hash => stackView.transaction(hash) === undefined)
@@ -79,7 +82,7 @@ export class Deploys {
     else this.#offers.settle([...found], this.#init.now())
   }
 
-  /** The deploys that the peer still has. Others that it sends are ignored. */
+  /** Downloads the deploys that the peer still has. Deploys that were not requested are ignored. */
   async #download(peer: PeerId, hashes: readonly Hash[]): Promise<SignedTransaction[]> {
     const { links, sender, events } = this.#init
     const link = links.get(peer)

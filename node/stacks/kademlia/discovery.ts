@@ -1,6 +1,8 @@
 // Finds nodes by lookups, as CasperLabs does: for our own id at every new peer, which finds our neighbours, and for artificial
 // keys in ranges where the table has few nodes. The node decides which to dial; the table contains only connected nodes.
+
 import { type Rng, sample } from '../../../foundation/math/random.ts'
+import { required } from '../../../foundation/required.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import { type Challenge, commonPrefix, KademliaTable, type NodeId } from '../../peers/kademlia-table.ts'
 import { EAGER_INTERVAL_MS, SearchPace } from '../../peers/search-pace.ts'
@@ -12,7 +14,7 @@ import { kademliaService } from './protocol/services.ts'
 const TICK_MS = 500
 const CALL_MS = 5_000
 const MAX_PING_BYTES = 1_024
-/** Limit of an answer with a full bucket of nodes. */
+/** The size limit of an answer with a full bucket of nodes. */
 const MAX_LOOKUP_BYTES = 64 * 1_024
 
 export interface DiscoveryInit {
@@ -93,7 +95,7 @@ export class Discovery {
     const { links, wanted, now, rng } = this.#init
     const all = links.all()
     if (all.length === 0 || !this.#pace.due(now(), all.length < wanted, rng)) return
-    void this.#lookup(sample(all, 1, rng)[0]!, this.#table.sparseKey(rng))
+    void this.#lookup(required(sample(all, 1, rng)[0], 'a random peer'), this.#table.sparseKey(rng))
   }
 
   async #lookup({ channel, contact }: PeerLink, key: NodeId): Promise<void> {
@@ -110,7 +112,7 @@ export class Discovery {
     }
   }
 
-  /** The oldest node of a full bucket keeps its place if it answers a Ping. */
+  /** Pings the oldest node of a full bucket, which keeps its place if it answers. */
   async #settle(challenge: Challenge<Contact>): Promise<void> {
     const { identity, links } = this.#init
     const oldest = links.get(challenge.oldest.peer)

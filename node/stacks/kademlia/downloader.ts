@@ -1,7 +1,9 @@
 // Runs node/sync/dag/downloads.ts over the links: fetches blocks, has the node import them, and relays announced ones.
+
 import { status } from '@grpc/grpc-js'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { Rng } from '../../../foundation/math/random.ts'
+import { required } from '../../../foundation/required.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { type DownloadEffect, type DownloadEvent, Downloads, type Judgement } from '../../sync/dag/downloads.ts'
@@ -12,7 +14,10 @@ import type { PeerLinks } from './peer-links.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 
 const TICK_MS = 100
-/** So few blocks, so near our head, are fetched without their deploys. Others are of another branch, whose deploys our pool lacks. */
+/**
+ * Blocks are fetched without their deploys only if there are at most this many, and they are this close to our head.
+ * Other blocks belong to another branch, whose deploys our pool lacks.
+ */
 const NEAR_HEAD = 4
 const MAX_EARLY = 16
 
@@ -60,7 +65,7 @@ export class Downloader {
     return this.#downloads.height
   }
 
-  /** Hashes of the highest scheduled blocks. */
+  /** Returns the hashes of the highest scheduled blocks. */
   highest(count: number): Hash[] {
     return this.#downloads.last(count)
   }
@@ -114,7 +119,7 @@ export class Downloader {
     if (early !== undefined) {
       this.#early.delete(hash)
       this.#blocks.set(hash, early)
-      // Not synchronously: `step` is still running.
+      // The event must not be fed synchronously, because `step` is still running.
       queueMicrotask(() => this.#feed({ kind: 'fetched', hash, from, bytes: early.length }))
       return
     }
@@ -123,7 +128,9 @@ export class Downloader {
     try {
       const link = this.#init.links.get(from)
       if (link === undefined) throw new CallFailed('closed', 'the peer is not connected')
-      const distance = Math.abs(this.#downloads.get(hash)!.height - this.#init.stackView.height)
+      const distance = Math.abs(
+        required(this.#downloads.get(hash), 'scheduled block', hash).height - this.#init.stackView.height,
+      )
       const near = Math.max(distance, this.size) <= NEAR_HEAD
       const block = await this.#init.fetch.block(link, hash, near, controller.signal)
       if (controller.signal.aborted) return
@@ -137,7 +144,9 @@ export class Downloader {
   }
 
   async #import(hash: Hash, from: PeerId): Promise<void> {
-    const block = this.#blocks.get(hash)!
+    const block = this.#blocks.get(hash)
+    // The block was dropped and scheduled again, and its new download is still running.
+    if (block === undefined) return queueMicrotask(() => this.#feed({ kind: 'judged', hash, verdict: 'later' }))
     const verdict = await this.#init.events.onFetchedBlock(block, from)
     const wrongBody = verdict === 'reject' && !this.#init.fetch.hasOwnBody(block)
     this.#feed({ kind: 'judged', hash, verdict: wrongBody ? 'wrong-body' : meaning[verdict] })
@@ -150,7 +159,7 @@ const meaning: Readonly<Record<ValidationResult, Judgement>> = {
   reject: 'invalid',
 }
 
-/** The peer does not have a block that it offered, or sent something else. */
+/** Tells whether the error shows that the peer lacks a block that it offered, or sent something else. */
 const isLie = (error: unknown): boolean =>
   error instanceof CallFailed &&
   (error.code === 'malformed' || error.code === 'oversized' || error.status === status.NOT_FOUND)

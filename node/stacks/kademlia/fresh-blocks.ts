@@ -1,10 +1,12 @@
-// Adds blocks that are still being executed to the view of the node's chain. Once they have passed the checks of gossip they are relayed,
-// and peers fetch them at once and build on them.
+// Adds blocks that are still being executed to the view of the node's chain. They are relayed once they have passed the
+// checks of gossip, and peers then fetch them and build on them immediately.
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Hash, headerOfBlock, type SignedHeader } from '../../chain/index.ts'
 import type { StackView } from '../../port/stack.ts'
 
-/** Far more than are executed at once. Older ones are in the chain, or were refused. */
+/**
+ * The limit is far more than the blocks that are executed at one time. Older blocks are in the chain, or were refused.
+ */
 const MAX_FRESH = 16
 
 /** The view of the node's chain, and its fresh blocks. */

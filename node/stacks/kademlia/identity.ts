@@ -15,7 +15,7 @@ export interface Contact {
   readonly id: NodeId
   readonly peer: PeerId
   readonly host: string
-  /** 0: the node does not listen. */
+  /** The port is 0 if the node does not listen. */
   readonly port: number
   readonly behindNat?: boolean
 }
@@ -24,7 +24,7 @@ const MAX_HOST_LENGTH = 253
 const MAX_PEER_ID_LENGTH = 128
 const ID_BYTES = 32
 
-/** `publicKey`: the certificate's SubjectPublicKeyInfo (DER). */
+/** Derives a node's id from its certificate's SubjectPublicKeyInfo (DER). */
 export const nodeIdOf = (publicKey: Uint8Array): NodeId => Buffer.from(keccak_256(publicKey)).toString('hex')
 
 export class NodeIdentity {
@@ -35,7 +35,7 @@ export class NodeIdentity {
   readonly #contact: Omit<Contact, 'port'>
   readonly #endorsement: Buffer
 
-  /** `seed`: of the durable identity's key, 64 hex digits. */
+  /** @param seed The seed of the durable identity's key, as 64 hex digits. */
   constructor(
     credentials: Credentials,
     peer: PeerId,
@@ -52,7 +52,7 @@ export class NodeIdentity {
     this.sender = { id: Buffer.from(this.id, 'hex'), chainId: genesisHash, ...empty }
   }
 
-  /** The request of a Ping; `port` is where this node listens. */
+  /** Builds the request of a Ping. `port` is where this node listens. */
   greeting(port: number): WithSender & WithEndorsement {
     return { sender: messageOf({ ...this.#contact, port }, this.chainId), endorsement: this.#endorsement }
   }
@@ -68,7 +68,7 @@ export const messageOf = ({ id, peer, host, port, behindNat }: Contact, chainId:
   ...(behindNat && { behindNat }),
 })
 
-/** The contact in a message; undefined when a field is invalid. */
+/** Reads the contact in a message. Returns undefined if a field is invalid. */
 export function contactOf({ id, host, protocolPort, peerId, behindNat }: NodeMessage): Contact | undefined {
   if (id.length !== ID_BYTES || protocolPort > 65_535) return undefined
   if (host.length > MAX_HOST_LENGTH || /[^\w.:-]/.test(host)) return undefined

@@ -1,5 +1,5 @@
-// The kademlia stack: nodes find each other with a Kademlia table, call each other with gRPC, announce blocks and
-// deploys by hash, and fetch missing blocks along the DAG.
+// The kademlia stack, after CasperLabs' specification. Nodes find each other with a Kademlia table, call each other
+// with gRPC, announce blocks and deploys (transactions) by hash, and fetch missing blocks along the DAG.
 
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { announcedAddress } from '../../../runtime/wire/addresses.ts'
@@ -47,7 +47,7 @@ import { Votes } from './votes.ts'
 /** The largest request lists the ids of a whole pool. */
 const MAX_REQUEST_BYTES = 512 * 1_024
 
-/** The stack has a new certificate at every start. It does not listen before `start`. */
+/** Creates the stack with a new certificate. It does not listen before `start`. */
 export async function createKademliaStack(options: StackOptions<'kademlia'>): Promise<Stack> {
   const { keys, listen, announce, nat } = options.config
   const key = networkKeyOf(keys.network)
@@ -176,7 +176,7 @@ class KademliaStack implements Stack {
     return this.#parts?.discovery.neighbours.map(({ contact }) => contact.peer) ?? []
   }
 
-  /** None: this stack finds addresses with Lookup. */
+  /** Returns no records, because this stack finds addresses with Lookup. */
   records() {
     return []
   }

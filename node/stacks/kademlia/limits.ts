@@ -12,7 +12,7 @@ export const peerRates = {
   fetch: { perSecond: 4_096, burst: 8_192 },
 } as const
 
-/** Hashes of one announcement. */
+/** The most hashes in one announcement. */
 export const MAX_HASHES = 256
-/** Streamed answers to one peer at once: each may keep a block in memory. */
+/** The most streamed answers to one peer at one time. Each may keep a block in memory. */
 export const MAX_STREAMS = 16

@@ -130,8 +130,9 @@ export class PeerLinks {
     caller.raw.identify(peer)
     // If we have dialled the peer, this is its connection back.
     if (port === 0 || this.#links.has(peer) || this.#dialling.has(peer)) return
-    this.#makeRoom(caller.raw.host)
-    // The host it calls from, not the one it claims: otherwise a caller could make this node dial any host.
+    this.#checkRoom(caller.raw.host)
+    // The host that the peer calls from is dialled, and not the one that it claims. Otherwise a caller could make this
+    // node dial any host.
     const addresses = [`${hostComponent(caller.raw.host)}/tcp/${port}`, ...(this.#init.configured.get(peer) ?? [])]
     try {
       await this.#dial(peer, addresses, 'inbound', { timeoutMs: CALL_BACK_MS })
@@ -140,7 +141,8 @@ export class PeerLinks {
     }
   }
 
-  #makeRoom(host: string): void {
+  /** Throws CallRefused unless there is room for another inbound peer from this host. */
+  #checkRoom(host: string): void {
     const { limits } = this.#init
     const inbound = this.all().filter(({ info }) => info.direction === 'inbound')
     const ofHost = inbound.filter(({ info }) => info.host === host).length

@@ -14,12 +14,12 @@ import type { HeaderSummary } from './summaries.ts'
 
 /** A tip this many blocks above our head is reached by ranges. */
 export const MIN_RANGE_SYNC_GAP = 1_024
-/** Heights of one range. */
+/** The number of heights in one range. */
 const RANGE = 512
 /** The next range is requested once no more downloads than this are in progress. */
 const MAX_AHEAD = 2 * RANGE
 const AHEAD_POLL_MS = 50
-/** Peers that are asked whether they have the last block of a range too. */
+/** This many other peers are asked whether they have the last block of a range too. */
 const WITNESSES = 4
 
 export interface RangeSyncInit {
@@ -85,7 +85,7 @@ export class RangeSync {
     await pause(AHEAD_POLL_MS)
   }
 
-  /** Highest first, as SyncDAG reads them. */
+  /** Fetches the summaries of one range. They are returned highest first, as SyncDAG reads them. */
   async #range(link: PeerLink, start: number): Promise<HeaderSummary[]> {
     const end = start + RANGE - 1
     const range: HeaderSummary[] = []
@@ -100,7 +100,10 @@ export class RangeSync {
     return range
   }
 
-  /** The source and the other peers that have the block; undefined when others answered and none of them has it. */
+  /**
+   * Returns the source and the other peers that have the block, or undefined if others answered and none of them has
+   * it.
+   */
   async #holders(hash: Hash, source: PeerLink): Promise<PeerId[] | undefined> {
     const { links, rng, client } = this.#init
     const others = sample(

@@ -1,5 +1,7 @@
 // Runs BlockGossip over the links, and detects peers that do not fetch and relay what they called new.
+
 import type { Rng } from '../../../foundation/math/random.ts'
+import { required } from '../../../foundation/required.ts'
 import type { Hash } from '../../chain/index.ts'
 import { blockGossip, type GossipEffect, type Relay, stepGossip } from '../../gossip/block-gossip.ts'
 import { type Lie, Promises } from '../../gossip/promises.ts'
@@ -7,16 +9,22 @@ import type { PeerId } from '../../port/stack.ts'
 import type { PeerLink } from './peer-links.ts'
 import type { NewsResponse } from './protocol/services.ts'
 
-/** Announcements in progress at once. Others are skipped: peers find those blocks when they request our tips. */
+/**
+ * The most announcements in progress at one time. Others are skipped, and peers find those blocks when they request our
+ * tips.
+ */
 const MAX_RUNNING = 1_024
 /** Call options for announcements. */
 export const newsOptions = { timeoutMs: 3_000, maxBytes: 64 }
 
 export interface RelaysInit {
   readonly relay: Relay
-  /** The nearest first. */
+  /** Returns the neighbours, the nearest first. */
   readonly neighbours: () => readonly PeerLink[]
-  /** The wait until a block is announced to all remaining neighbours. Without it, it never is. */
+  /**
+   * Returns the wait until a block is announced to all remaining neighbours. If it is undefined, there is no such
+   * sweep.
+   */
   readonly sweepDelayMs?: (() => number) | undefined
   readonly rng: Rng
   readonly onLie: (peer: PeerId, lie: Lie) => void
@@ -44,13 +52,14 @@ export class Relays {
     const { neighbours, relay, rng, sweepDelayMs } = this.#init
     const links = new Map(neighbours().map(link => [link.contact.peer, link]))
     for (const holder of holders) links.delete(holder)
+    const linkTo = (peer: PeerId): PeerLink => required(links.get(peer), 'the link to', peer)
     const state = blockGossip([...links.keys()], relay)
     const { promise, resolve } = Promise.withResolvers<number>()
     const run = (effects: readonly GossipEffect[]): void => {
       for (const effect of effects) {
         if (effect.kind === 'finished') resolve(effect.relayed)
         else
-          void this.#announce(block, links.get(effect.peer)!, announce).then(isNew =>
+          void this.#announce(block, linkTo(effect.peer), announce).then(isNew =>
             run(stepGossip(state, { kind: 'answered', peer: effect.peer, isNew }, rng)),
           )
       }
@@ -58,7 +67,7 @@ export class Relays {
     // Peers that called the block new may have lied, and relay nothing.
     const sweep = (): void => {
       for (const peer of state.groups.flatMap(({ untold }) => untold.splice(0)))
-        void this.#announce(block, links.get(peer)!, announce)
+        void this.#announce(block, linkTo(peer), announce)
     }
     if (block !== null && sweepDelayMs) setTimeout(sweep, sweepDelayMs()).unref()
     this.#running++
@@ -66,12 +75,12 @@ export class Relays {
     return await promise.finally(() => this.#running--)
   }
 
-  /** The peer fetched a block from this node. */
+  /** Notes that the peer fetched a block from this node. */
   fetched(peer: PeerId, block: Hash): void {
     this.#report(peer, this.#promises.fetched(peer, block))
   }
 
-  /** The peer announced something, so it relays. */
+  /** Notes that the peer announced something, which shows that it relays. */
   relayed(peer: PeerId): void {
     this.#promises.relayed(peer)
   }
@@ -80,7 +89,7 @@ export class Relays {
     this.#promises.gone(peer)
   }
 
-  /** False when the peer does not answer. */
+  /** Announces to one peer. Resolves to whether it called the item new, and to false if it does not answer. */
   async #announce(
     block: Hash | null,
     link: PeerLink,

@@ -15,7 +15,7 @@ import type { PeerLink } from './peer-links.ts'
 import { type AskFrame, gossipService, type NodeMessage } from './protocol/services.ts'
 import { CallRefused } from './rpc/call-refused.ts'
 
-/** Encoded field numbers and lengths around a frame. */
+/** Room for the encoded field numbers and lengths around a frame. */
 const MESSAGE_OVERHEAD_BYTES = 64
 
 const refusals: Readonly<Record<RequestRefused['code'], status>> = {

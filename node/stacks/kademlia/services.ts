@@ -1,5 +1,7 @@
 // Serves KademliaService and GossipService. Verifies the sender of each call and limits the rate of each peer.
+
 import { type MethodDefinition, status } from '@grpc/grpc-js'
+import { required } from '../../../foundation/required.ts'
 import { toHex } from '../../chain/index.ts'
 import type { PeerId, StackEvents, Topic } from '../../port/stack.ts'
 import type { MessageRates } from '../rates.ts'
@@ -28,7 +30,7 @@ import { MAX_VOTES, type Votes } from './votes.ts'
 const HASH_BYTES = 32
 /** Requesting this many deploys counts as much as requesting a block. */
 const DEPLOYS_PER_FETCH = 32
-/** Messages of an answer that may wait for the caller: about 100 KiB of each kind. */
+/** The most messages of an answer that may wait for the caller, which is about 100 KiB of either kind. */
 const SUMMARIES_AHEAD = 256
 const CHUNKS_AHEAD = 2
 
@@ -65,10 +67,9 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     if (items.length === 0 || items.length > max)
       throw new CallRefused(status.INVALID_ARGUMENT, `an announcement has 1 to ${max} items`)
   }
-  const hashes = (given: readonly Buffer[]): string[] => {
-    if (given.some(hash => hash.length !== HASH_BYTES))
-      throw new CallRefused(status.INVALID_ARGUMENT, 'a hash has 32 bytes')
-    return given.map(toHex)
+  const parseHash = (bytes: Buffer): string => {
+    if (bytes.length !== HASH_BYTES) throw new CallRefused(status.INVALID_ARGUMENT, 'a hash has 32 bytes')
+    return toHex(bytes)
   }
   const unary = <Method extends AnyMethod>(
     _: Method,
@@ -96,7 +97,7 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
       try {
         yield* answer(request, peer)
       } finally {
-        const left = streams.get(peer)! - 1
+        const left = required(streams.get(peer), 'the open streams of', peer) - 1
         if (left > 0) streams.set(peer, left)
         else streams.delete(peer)
       }
@@ -109,15 +110,15 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     }),
     Lookup: unary(kademliaService.Lookup, ({ id }, peer) => {
       take('question', peer)
-      const [key] = hashes([id])
-      return { nodes: discovery.closest(key!, peer).map(contact => messageOf(contact, identity.chainId)) }
+      const key = parseHash(id)
+      return { nodes: discovery.closest(key, peer).map(contact => messageOf(contact, identity.chainId)) }
     }),
   })
   server.serve(gossipService, {
     NewBlocks: unary(gossipService.NewBlocks, ({ blockHashes }, peer) => {
       takeNews('block', peer, blockHashes, MAX_HASHES)
       relays.relayed(peer)
-      const lacking = hashes(blockHashes).filter(hash => !init.hasBlock(hash))
+      const lacking = blockHashes.map(parseHash).filter(hash => !init.hasBlock(hash))
       if (lacking.length > 0) synchronizer.announced(peer, lacking)
       else events.onDuplicate?.('block')
       return { isNew: events.feignsNew?.(peer) || lacking.length > 0 }
@@ -125,7 +126,7 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     NewDeploys: unary(gossipService.NewDeploys, ({ deployHashes }, peer) => {
       takeNews('transaction', peer, deployHashes, MAX_HASHES)
       relays.relayed(peer)
-      return { isNew: deploys.announced(peer, hashes(deployHashes)) }
+      return { isNew: deploys.announced(peer, deployHashes.map(parseHash)) }
     }),
     NewVotes: unary(gossipService.NewVotes, ({ votes: announced }, peer) => {
       takeNews('vote', peer, announced, MAX_VOTES)
@@ -148,13 +149,13 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
       request => dagServer.range(request),
     ),
     GetBlockChunked: streaming(gossipService.GetBlockChunked, 'fetch', CHUNKS_AHEAD, (request, peer) => {
-      const [hash] = hashes([request.blockHash])
-      relays.fetched(peer, hash!)
-      return dagServer.block(hash!, request.excludeDeployBodies, request)
+      const hash = parseHash(request.blockHash)
+      relays.fetched(peer, hash)
+      return dagServer.block(hash, request.excludeDeployBodies, request)
     }),
     StreamDeploysChunked: streaming(gossipService.StreamDeploysChunked, 'fetch', CHUNKS_AHEAD, (request, peer) => {
       take('fetch', peer, Math.floor(request.deployHashes.length / DEPLOYS_PER_FETCH))
-      const block = request.blockHash.length === 0 ? undefined : hashes([request.blockHash])[0]
+      const block = request.blockHash.length === 0 ? undefined : parseHash(request.blockHash)
       return groupChunks(dagServer.deploys(request.deployHashes, block, request))
     }),
     Ask: streaming(gossipService.Ask, 'fetch', CHUNKS_AHEAD, (request, peer) => requests.answer(request, peer, events)),

@@ -18,7 +18,7 @@ export const headerSummaryOf = (header: SignedHeader): HeaderSummary => ({
   header,
 })
 
-/** Throws CallFailed when the message is not a header of one of the producers. */
+/** Decodes a summary. @throws CallFailed if the message is not a header of one of the producers. */
 export function readSummary({ header }: BlockSummaryMessage, producers: ReadonlySet<string>): HeaderSummary {
   try {
     const signed = decodeHeader(header)

@@ -16,9 +16,12 @@ import { CallFailed } from './rpc/call-failed.ts'
 import type { HeaderSummary } from './summaries.ts'
 
 const PULL_INTERVAL_MS = 5_000
-/** Tips of one peer; there are more only in a network that was partitioned into very many parts. */
+/** The most tips that are read from one peer. Only a network that was partitioned into very many parts has more. */
 const MAX_TIPS = 64
-/** Blocks by which a claimed head may be above ours without a check, and above the peer's tips: a reorg can lower a head. */
+/**
+ * A claimed head may be this many blocks above ours without a check. It may also be this far above the peer's own tips,
+ * because a reorg can lower a head.
+ */
 const CLAIM_TOLERANCE = 8
 
 export interface SynchronizerInit {
@@ -80,12 +83,15 @@ export class Synchronizer {
     return { state: behind ? 'syncing' : 'idle', target, checked }
   }
 
-  /** Pulls from a new peer. A shorter branch waits for the regular pull: after a cut, that peer is busy with ours. */
+  /**
+   * Pulls from a new peer. A shorter branch waits for the regular pull, because after a cut its peer is busy with our
+   * branch.
+   */
   linked(link: PeerLink): void {
     this.#firstPulls.set(link, this.pull(link, { leastHeight: this.#init.stackView.height }))
   }
 
-  /** A peer announced these blocks, which we lack. */
+  /** Fetches the blocks that a peer announced and that we lack. */
   announced(peer: PeerId, hashes: readonly Hash[]): void {
     this.#announcements.add(peer, hashes)
   }
@@ -97,8 +103,8 @@ export class Synchronizer {
   }
 
   /**
-   * Requests the peer's tips, and fetches what we lack below those from `leastHeight` up. Reports the peer if all its tips are far
-   * below the `claimedHeight` of its status.
+   * Requests the peer's tips, and fetches the missing blocks below each tip that is at `leastHeight` or higher. It
+   * reports the peer if all its tips are far below the `claimedHeight` of its status.
    */
   async pull(link: PeerLink, { leastHeight = 0, claimedHeight = 0 } = {}): Promise<void> {
     const { stackView, downloader, events } = this.#init

@@ -38,7 +38,7 @@ export class Votes {
     return this.#relay(Buffer.from(vote), [...(this.#seen.publish(id) ?? [])])
   }
 
-  /** A peer sent these votes. True when some are new: they are relayed if the node accepts them. */
+  /** Handles a peer's votes, and returns whether some are new. They are relayed if the node accepts them. */
   announced(peer: PeerId, votes: readonly Buffer[]): boolean {
     const fresh = votes.filter(vote => {
       const id = idOf(vote)

@@ -1,10 +1,11 @@
+// Compression of large items. It is a module of its own, so that the simulator can replace it.
 import { promisify } from 'node:util'
 import { constants, zstdCompress, zstdDecompress } from 'node:zlib'
 
 const deflate = promisify(zstdCompress)
 const inflate = promisify(zstdDecompress)
 
-/** Fast rather than small. */
+/** Compresses at level 1, which favours speed over size. */
 export const compress = (bytes: Uint8Array): Promise<Buffer> =>
   deflate(bytes, { params: { [constants.ZSTD_c_compressionLevel]: 1 } })
 

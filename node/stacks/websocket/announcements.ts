@@ -23,7 +23,9 @@ export const announcementOf = (topic: Topic, id: MessageId, bytes: Uint8Array): 
   data: textOf(bytes),
 })
 
-/** The topic of an announcement; null for other types of messages. */
+/** Returns the topic of an announcement, or null for other types of messages. */
+export function topicOf(type: Announcement['type']): Topic
+export function topicOf(type: MessageType): Topic | null
 export function topicOf(type: MessageType): Topic | null {
   if (type === 'NEW_BLOCK') return 'block'
   if (type === 'NEW_TRANSACTION') return 'transaction'
@@ -40,7 +42,8 @@ const ANNOUNCEMENT_HEAD_BYTES = 80
  * announcements are duplicates, which need not be decoded any further.
  */
 export function headOf(text: Buffer): { readonly topic: Topic; readonly id: MessageId } | null {
-  const head = announcementHead.exec(text.toString('latin1', 0, ANNOUNCEMENT_HEAD_BYTES))
-  const topic = head && topicOf(head[1] as MessageType)
-  return topic === null ? null : { topic, id: head![2]! }
+  const [, type, id] = announcementHead.exec(text.toString('latin1', 0, ANNOUNCEMENT_HEAD_BYTES)) ?? []
+  if (id === undefined) return null
+  const topic = topicOf(type as MessageType)
+  return topic === null ? null : { topic, id }
 }

@@ -25,7 +25,7 @@ export class Channel {
   readonly #traffic: Traffic
   readonly #now: () => number
   #inFlightBytes = 0
-  /** When the socket last sent a message, or when it received the first one after it had sent all. */
+  /** When the socket last sent a message, or when it was given a new one after it had sent all. */
   #movedAt: number
   #drained = Promise.withResolvers<void>()
   /** Messages that found no room since the outbox was last empty. */
@@ -39,7 +39,7 @@ export class Channel {
     this.#movedAt = now()
   }
 
-  /** False when the queue of a slow peer is full: the message is lost. */
+  /** Queues a message. Returns false, and drops the message, if the queue of a slow peer is full. */
   send(lane: Lane, parcel: Parcel): boolean {
     const queued = this.#outbox.offer(lane, parcel, parcel.text.length)
     if (queued) this.#pump()
@@ -54,12 +54,12 @@ export class Channel {
     this.#pump()
   }
 
-  /** The peer has stopped reading. */
+  /** Whether the peer has stopped reading. */
   get isStalled(): boolean {
     return this.#inFlightBytes > 0 && this.#now() - this.#movedAt > STALLED_AFTER_MS
   }
 
-  /** The number of messages lost since the last call. 0 as long as messages are waiting. */
+  /** Returns the number of messages lost since the last call, or 0 as long as messages are waiting. */
   takeLost(): number {
     if (!this.#outbox.isEmpty) return 0
     const lost = this.#lost

@@ -25,7 +25,7 @@ export interface ConnectionsInit {
   readonly onConnected: (peer: Peer, version: Version) => void
   readonly onDisconnected: (peer: Peer, reason: string) => void
   readonly onText: (peer: Peer, text: Buffer) => void
-  /** A WebSocket ping, which the library has answered, or an unsolicited pong. */
+  /** Called for a WebSocket ping, which the library has already answered, and for an unsolicited pong. */
   readonly onControlFrame: (peer: Peer) => void
 }
 
@@ -107,8 +107,8 @@ export class Connections {
   }
 
   /**
-   * Sends PINGs, and disconnects peers that are dead or have stopped reading. To be called every PING_INTERVAL_MS; returns
-   * false when this process did not run since the last call.
+   * Sends PINGs, and disconnects peers that are dead or have stopped reading. Call it every PING_INTERVAL_MS. Returns
+   * false if this process did not run since the last call.
    */
   checkPeers(): boolean {
     const late = this.#ticks.isLate(performance.now())

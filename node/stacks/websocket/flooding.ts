@@ -65,7 +65,7 @@ export class Flooding {
   /** Has the node validate a new object, and forwards it if it is accepted. Throws MessageError when the id does not match. */
   receive(message: Announcement, from: PeerId): void {
     const { events, rates } = this.#init
-    const topic = topicOf(message.type)!
+    const topic = topicOf(message.type)
     if (this.repeats(topic, message.id, from) || !rates.take(topic, from)) return
     // An oversized object costs its sender reputation, like a rejected one, and does not end the connection.
     if (byteLengthOf(message.data) > this.#maxBytes[topic]) events.onMisbehaviour(from, 'oversized-message')
@@ -82,7 +82,7 @@ export class Flooding {
     if (this.#init.rates.take('compact', from)) this.relay.receive(bytesOf(data, this.#maxBytes.block), from)
   }
 
-  /** Never rejects. */
+  /** Lets the node validate an object, and forwards it if it is accepted. It never rejects. */
   async #judge(topic: Topic, message: Announcement, bytes: Uint8Array, from: PeerId): Promise<void> {
     const { events, spread } = this.#init
     if (!this.#pending.take(from, bytes.length)) return

@@ -4,7 +4,7 @@ import { DEAD_AFTER_TICKS } from '../keep-alive.ts'
 
 /** The dialled end receives the dialler's PINGs, so it sends its own only to measure the round trip. */
 const TICKS_BETWEEN_INBOUND_PINGS = 5
-/** PINGs that wait for an answer: a slow link has round trips of several seconds. */
+/** The most PINGs that wait for an answer. A slow link has round trips of several seconds. */
 const MAX_AWAITED = 16
 const MAX_NONCE = 0xffff_ffff
 
@@ -21,14 +21,14 @@ export class Heartbeat {
     this.#pingEvery = direction === 'outbound' ? 1 : TICKS_BETWEEN_INBOUND_PINGS
   }
 
-  /** Any bytes arrived. */
+  /** Notes that some bytes have arrived. */
   onData(): void {
     this.#received = true
   }
 
   /**
-   * To be called every PING_INTERVAL_MS; `late`: this process did not run since the last call (TickWatch). Returns the nonce
-   * of a PING to send, `dead` when the link is dead, or null.
+   * Returns the nonce of a PING to send, `dead` if the link is dead, or null. Call it every PING_INTERVAL_MS. `late`
+   * says that this process did not run since the last call (see TickWatch).
    */
   tick(now: number, late: boolean): number | 'dead' | null {
     this.#silentTicks = this.#received || late ? 0 : this.#silentTicks + 1

@@ -40,7 +40,7 @@ export interface IntroductionsInit {
   readonly handshakes: Handshakes
   readonly upgrades: Upgrades
   readonly version: () => Version
-  /** Why a peer that has proved its identity is refused, or null. */
+  /** Returns why a peer that has proved its identity is refused, or null. */
   readonly refuses: (peer: PeerId, raw: RawConnection) => string | null
   /** Called synchronously when both ends agree, so that no later message of the peer is missed. */
   readonly onIntroduced: (introduced: IdentifiedConnection) => void
@@ -54,8 +54,8 @@ export class Introductions {
   }
 
   /**
-   * Used at both ends; `expected` is the peer that the dialler wants. Rejects and closes the connection on failure, or when
-   * the signal aborts, which is the only deadline.
+   * Introduces the two ends of a connection to each other. `expected` is the peer that the dialler wants. It rejects
+   * and closes the connection on a failure, or when the signal aborts, which is the only deadline.
    */
   async introduce(raw: RawConnection, signal: AbortSignal, expected?: PeerId): Promise<PeerId> {
     const { handshakes, upgrades } = this.#init
@@ -109,7 +109,7 @@ export class Introductions {
         // In the meantime another connection to the peer may have been opened, or the last free place taken.
         const refusal = outcome.kind === 'refused' ? null : refuses(peer, raw)
         if (refusal !== null) throw new IntroductionFailed(peer, refusal)
-        // Nodes of another network receive it too, so that they can report the reason.
+        // A node of another network receives our VERSION too, so that it can report the reason.
         if (raw.direction === 'inbound') socket.send(encodeMessage(ours), { binary: false })
         if (outcome.kind === 'refused')
           throw new IntroductionFailed(peer, outcome.reason, outcome.code === 'wrong-network' ? outcome.code : null)

@@ -8,17 +8,17 @@ const MIB = 1_048_576
 
 /** The largest object of `methodLimits` that does not grow with the blocks. */
 const LARGEST_FRAME_BYTES = MIB
-/** Length of the longest message in a network whose blocks have at most `maxBlockBytes`. */
+/** Returns the length of the longest message in a network whose blocks have at most `maxBlockBytes`. */
 export const maxMessageBytes = (maxBlockBytes: number): number =>
   messageLimit(Math.max(maxBlockBytes + BLOCK_OVERHEAD_BYTES, LARGEST_FRAME_BYTES))
 
 /** Rates of one peer's messages. */
 export const peerRates = { ...messageRates, compact: compactRate, control: controlRate, stray: strayRate } as const
 
-/** Bytes passed to the socket that it has not sent yet. Urgent messages cannot overtake these. */
+/** The most bytes that were passed to the socket and are not sent yet. Urgent messages cannot overtake them. */
 export const MAX_IN_FLIGHT_BYTES = 64 * KIB
 
-/** Queue limits for a slow peer. All queues share the memory of announcements, but not of answers. */
+/** Returns the queue limits for a slow peer. All queues share the memory of announcements, but not of answers. */
 export const outboxRoom = (longestMessage: number): LaneLimits => ({
   consensus: { items: 8_192, bytes: 4 * MIB },
   block: { items: 256, bytes: Math.max(16 * MIB, 2 * longestMessage) },

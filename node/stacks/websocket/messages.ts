@@ -3,7 +3,9 @@
 //
 // Objects of the chain are base64 in `data` and `frames`; hashes and ids are hex. The length of an object is checked before
 // it is decoded (`bytesOf`), and that of a message before it is read (`messageLimit`).
+
 import { z } from 'zod'
+import { required } from '../../../foundation/required.ts'
 import { DecodeError } from '../../chain/index.ts'
 import { MAX_RECORD_BYTES } from '../limits.ts'
 
@@ -67,7 +69,7 @@ const schemas = [
   /** Carries every other method of node/port/stack.ts. */
   z.strictObject({ type: z.literal('SYNC_REQUEST'), request, method: word, data: base64 }),
   z.strictObject({ type: z.literal('SYNC_RESPONSE'), method: word, ...answer }),
-  /** The client has read so many bytes of the answer, and the server may send as many more; 0 cancels the request. */
+  /** The client has read this many bytes of the answer, and the server may send as many more. 0 cancels the request. */
   z.strictObject({ type: z.literal('SYNC_CREDIT'), request, bytes: z.int().min(0).max(0xffff_ffff) }),
 ] as const
 const schema = z.discriminatedUnion('type', schemas)
@@ -83,10 +85,10 @@ export class MessageError extends DecodeError {
 /** The room for the fields around an object. */
 const ENVELOPE_BYTES = 1_024
 
-/** Length of the base64 text of so many bytes. */
+/** Returns the length of the base64 text of this many bytes. */
 export const textLength = (bytes: number): number => 4 * Math.ceil(bytes / 3)
 
-/** Length of the longest message in a network whose largest object has `objectBytes`. */
+/** Returns the length of the longest message in a network whose largest object has `objectBytes`. */
 export const messageLimit = (objectBytes: number): number => textLength(objectBytes) + ENVELOPE_BYTES
 
 export const encodeMessage = (message: Message): Buffer => Buffer.from(JSON.stringify(message))
@@ -101,13 +103,13 @@ export function decodeMessage(text: Buffer): Message {
   }
   const result = schema.safeParse(value)
   if (result.success) return result.data
-  const issue = result.error.issues[0]!
+  const issue = required(result.error.issues[0], 'the issue of a failed parse')
   throw new MessageError('malformed', `${issue.path.join('.') || 'message'}: ${issue.message}`)
 }
 
-/** The number of bytes that the base64 text encodes. */
+/** Returns the number of bytes that the base64 text encodes. */
 export function byteLengthOf(data: string): number {
-  const padding = data.endsWith('==') ? 2 : data.endsWith('=') ? 1 : 0
+  const padding = Number(data.endsWith('=')) + Number(data.endsWith('=='))
   return Math.floor(data.length / 4) * 3 - padding
 }
 

@@ -34,7 +34,9 @@ export function questionOf(request: number, method: Method, bytes: Uint8Array): 
   }
 }
 
-/** The method and request bytes in a message. Throws MessageError when the request is longer than allowed. */
+/**
+ * Reads the method and the request's bytes from a message. @throws MessageError if the request is longer than allowed.
+ */
 export function requestOf(
   question: Question,
   maxRequestBytes: (method: Method) => number,
@@ -56,7 +58,7 @@ export function requestOf(
   }
 }
 
-/** The message that carries this part of the answer. */
+/** Builds the message that carries this part of the answer. */
 export function answerTo(question: Question, part: Omit<AnswerPart, 'request'>): Message {
   const answer = { request: question.request, ...part }
   switch (question.type) {
@@ -72,7 +74,7 @@ export function answerTo(question: Question, part: Omit<AnswerPart, 'request'>):
   }
 }
 
-/** The part of an answer in a message, or null when the message is no answer. */
+/** Returns the part of an answer in a message, or null if the message is not an answer. */
 export function answerIn(message: Message): AnswerPart | null {
   switch (message.type) {
     case 'BLOCK_RESPONSE':
@@ -86,7 +88,7 @@ export function answerIn(message: Message): AnswerPart | null {
   }
 }
 
-/** The protocol label of a message in the traffic metrics (api/metrics/node.ts). */
+/** Returns the protocol label of a message in the traffic metrics (api/metrics/node.ts). */
 export function trafficLabelOf(message: Message): string {
   switch (message.type) {
     case 'VERSION':

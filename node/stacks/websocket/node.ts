@@ -103,7 +103,7 @@ export class WebsocketNode implements Stack {
    * With `bytes`, the object in the message, a large block is sent compactly to peers that support it.
    */
   broadcastMessage(message: Announcement, holders: ReadonlySet<PeerId> = new Set(), bytes?: Uint8Array): number {
-    const topic = topicOf(message.type)!
+    const topic = topicOf(message.type)
     let whole: Parcel | undefined
     const parcelFor = ({ id, agreement }: Peer) => {
       const compact =
@@ -118,7 +118,7 @@ export class WebsocketNode implements Stack {
       .filter(peer => peer.channel.send(lanes[topic], parcelFor(peer))).length
   }
 
-  /** Throws MessageError when a connected peer must not send this message. */
+  /** Dispatches a peer's message. @throws MessageError if a connected peer must not send this message. */
   handleIncomingMessage(message: Message, from: PeerId): void {
     const peer = this.#connections.get(from)
     if (peer === undefined) return
@@ -132,7 +132,10 @@ export class WebsocketNode implements Stack {
     else if (this.#rates.take('control', from)) this.#handle(message, peer)
   }
 
-  /** Called every second: closes dead links, and compares chains with peers that missed messages because they were slow. */
+  /**
+   * Closes dead links, and compares chains with peers that missed messages because they were slow. It runs every
+   * second.
+   */
   managePeerConnections(): void {
     const onTime = this.#connections.checkPeers()
     if (!onTime) this.syncBlockchain()
@@ -237,12 +240,12 @@ export class WebsocketNode implements Stack {
     return this.#connections.traffic.totals()
   }
 
-  /** Flooding sends to every peer, so scores have no effect. */
+  /** Does nothing, because flooding sends to every peer, whatever its score. */
   scored(): void {}
 
-  async #dial(peer: PeerAddress, { timeoutMs, signal: given }: RequestOptions): Promise<void> {
+  async #dial(peer: PeerAddress, { timeoutMs, signal: callerSignal }: RequestOptions): Promise<void> {
     const deadline = AbortSignal.timeout(timeoutMs)
-    const signal = given === undefined ? deadline : AbortSignal.any([deadline, given])
+    const signal = callerSignal === undefined ? deadline : AbortSignal.any([deadline, callerSignal])
     let failure = new Error('the peer has no address')
     for (const address of peer.addresses.slice(0, MAX_ADDRESSES_PER_PEER)) {
       try {

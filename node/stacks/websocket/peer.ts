@@ -55,7 +55,7 @@ export class Peer {
     const send = (message: Message, signal: AbortSignal) =>
       this.channel.sendWhenRoom('answer', parcelOf(message), signal)
     this.requestServer = new RequestServer({ peer: id, limits, events, send })
-    // Every chunk counts: a long message may take longer than a silent link is tolerated.
+    // Every chunk counts as a sign of life, because a long message may take longer than a silent link is tolerated.
     raw.stream.on('data', () => this.heartbeat.onData())
   }
 
@@ -92,7 +92,7 @@ export class Peer {
     this.#raw.stream.destroy()
   }
 
-  /** The connection has ended: ends all requests. */
+  /** Ends all requests, after the connection has ended. */
   ended(reason: string): void {
     this.requestClient.close(reason)
     this.requestServer.close(reason)

@@ -37,7 +37,7 @@ export class RequestServer {
     return this.#serve(question, method, bytes)
   }
 
-  /** The peer has read so many bytes more; 0 cancels the request. */
+  /** Notes that the peer has read this many more bytes. 0 cancels the request. */
   credit(request: number, bytes: number): void {
     const open = this.#open.get(request)
     if (open === undefined) return
@@ -46,7 +46,7 @@ export class RequestServer {
     open.events.emit('credit')
   }
 
-  /** The connection has ended. */
+  /** Aborts all answers, after the connection has ended. */
   close(reason: string): void {
     for (const { stop } of this.#open.values()) stop.abort(new Error(reason))
   }

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { WebSocket, WebSocketServer } from 'ws'
 
-/** Bytes of the request's headers, which carry no information here. */
+/** The size limit of the request's headers, which carry no information here. */
 const MAX_HEADER_BYTES = 4_096
 /** The upgrade request must have a URL; the connection exists already. */
 const PLACEHOLDER_URL = 'ws://trellis/'

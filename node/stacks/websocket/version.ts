@@ -14,14 +14,17 @@ const COMPACT = 'compact'
 
 export type Version = MessageOf<'VERSION'>
 
-/** A light node subscribes to no topic. `record` is null for a node that cannot be dialled. */
+/**
+ * Builds this node's VERSION. A light node subscribes to no topic. `record` is null for a node that cannot be dialled.
+ */
 export function versionOf(role: NodeConfig['role'] | undefined, chain: string, record: Uint8Array | null): Version {
+  const nonMining = role === 'light' ? 'light' : 'full'
   return {
     type: 'VERSION',
     version: PROTOCOL_VERSION,
     oldest: OLDEST_VERSION,
     chain,
-    node: isProducer({ role }) ? 'mining' : role === 'light' ? 'light' : 'full',
+    node: isProducer({ role }) ? 'mining' : nonMining,
     capabilities: role === 'light' ? [...methods] : [...topics, ...methods, COMPACT],
     ...(record !== null && { record: textOf(record) }),
   }
@@ -41,7 +44,7 @@ export type Negotiation =
   | ({ readonly kind: 'agreed' } & Agreement)
   | { readonly kind: 'refused'; readonly code: 'wrong-network' | 'wrong-version'; readonly reason: string }
 
-/** Both ends come to the same result. */
+/** Finds what two nodes have in common, or why they cannot connect. Both ends come to the same result. */
 export function negotiate(ours: Version, theirs: Version): Negotiation {
   if (theirs.chain !== ours.chain)
     return {

@@ -7,14 +7,14 @@ export interface AncestorRequest {
   readonly targets: readonly Hash[]
   /** Blocks where the traversal may stop. */
   readonly known: readonly Hash[]
-  /** Steps from the targets; 0 gives the targets alone. */
+  /** The most steps from the targets. 0 gives only the targets. */
   readonly maxDepth: number
 }
 
-/** Summaries of one answer; the client continues with the parents it lacks. */
+/** The most summaries in one answer. The client continues with the parents that it lacks. */
 export const MAX_ANCESTORS = 2_048
 
-/** `read` returns undefined for blocks that this node does not have; they are left out. */
+/** Yields the targets and their ancestors. A block for which `read` returns undefined is left out. */
 export async function* streamAncestorBlockSummaries<Summary extends BlockSummary>(
   { targets, known, maxDepth }: AncestorRequest,
   read: (hash: Hash) => Promise<Summary | undefined> | Summary | undefined,

@@ -65,6 +65,14 @@ describe('downloads', () => {
     expect(next({ kind: 'judged', hash: 'b1', verdict: 'imported' })).toEqual(['b2'])
   })
 
+  test.each(['later', 'wrong-body'] as const)('ignores the verdict %s on a block that was scheduled again', verdict => {
+    const world = new World()
+    world.schedule(chain(1), 'a')
+    expect(world.feed({ kind: 'judged', hash: 'b1', verdict })).toEqual([])
+    expect(of('import', world.after(1_000))).toEqual([])
+    expect(of('import', world.feed({ kind: 'fetched', hash: 'b1', from: 'a', bytes: 1 }))).toHaveLength(1)
+  })
+
   test('a promised block is relayed once the chain has it, others are not', () => {
     const world = new World()
     world.schedule(chain(2), 'a', 'b2')

@@ -7,31 +7,35 @@
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../../foundation/math/random.ts'
+import { required } from '../../../foundation/required.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { BlockSummary } from './summary.ts'
 
 const MAX_ITEMS = 8_192
 const MAX_DOWNLOAD_SOURCES = 8
-/** Downloads at once, and from one peer: a round trip of 80 ms then brings a hundred blocks a second from each. */
+/**
+ * The most downloads at one time, in total and from one peer. With a round trip of 80 ms, each peer then delivers a
+ * hundred blocks a second.
+ */
 export const MAX_PARALLEL = 32
 export const MAX_PARALLEL_PER_SOURCE = 8
-/** Fetched bodies that wait for their parents: beyond it only the oldest blocks are fetched. */
+/** The limit for fetched bodies that wait for their parents. Beyond it, only the oldest blocks are fetched. */
 export const MAX_WAITING_BYTES = 32 * 1_048_576
-/** After so many failures a source of an item is dropped. */
+/** A source of an item is dropped after this many failures. */
 export const MAX_TRIES_PER_SOURCE = 3
 const BACKOFF_BASE_MS = 250
 const BACKOFF_FACTOR = 2
 /** How often, and after which wait, a block that was early for the chain (a clock ahead of ours) is given to it again. */
 const MAX_DEFERRALS = 8
 const DEFERRAL_MS = 500
-/** Hashes of refused blocks remembered, so that no peer makes us fetch them again. */
+/** This many hashes of refused blocks are remembered, so that no peer makes us fetch them again. */
 const MAX_REFUSED = 1_024
 
 export type DownloadEvent =
   /**
-   * Parents before their children; all peers in `from` have them. `relay`: those that we called new, and so have promised to
-   * relay.
+   * `summaries` has parents before their children, and all peers in `from` have them. `relay` lists the blocks that we
+   * called new, and so have promised to relay.
    */
   | {
       readonly kind: 'schedule'
@@ -80,12 +84,12 @@ interface Item {
 }
 
 export class Downloads {
-  /** In the order they were scheduled, so parents come before children. */
+  /** The items are in the order in which they were scheduled, so parents come before children. */
   readonly #items = new Map<Hash, Item>()
   readonly #refused = new Set<Hash>()
   readonly #has: (hash: Hash) => boolean
 
-  /** `has`: the block is in the chain. */
+  /** @param has Tells whether a block is in the chain. */
   constructor(has: (hash: Hash) => boolean) {
     this.#has = has
   }
@@ -98,27 +102,27 @@ export class Downloads {
     return this.#items.get(hash)?.summary
   }
 
-  /** Hashes of the items scheduled last. */
+  /** Returns the hashes of the items that were scheduled last. */
   last(count: number): Hash[] {
     return [...this.#items.keys()].slice(-count)
   }
 
-  /** The peers that offered the block. */
+  /** Returns the peers that offered the block. */
   sourcesOf(hash: Hash): PeerId[] {
     return [...(this.#items.get(hash)?.sources.keys() ?? [])]
   }
 
-  /** Highest block that is on its way; 0 when none is. */
+  /** The height of the highest scheduled block, or 0 if there is none. */
   get height(): number {
     let height = 0
     for (const { summary } of this.#items.values()) height = Math.max(height, summary.height)
     return height
   }
 
-  /** Time in milliseconds. Call `tick` a few times a second while there are items. */
+  /** Applies an event at `now`, in milliseconds. Send a `tick` a few times a second while there are items. */
   step(event: DownloadEvent, now: number, rng: Rng): DownloadEffect[] {
     const effects = this.#apply(event, now)
-    this.#hand(now, effects)
+    this.#importReady(now, effects)
     this.#fetch(now, rng, effects)
     return effects
   }
@@ -152,14 +156,14 @@ export class Downloads {
     const known = this.#items.get(hash)
     if (known !== undefined) {
       for (const peer of from)
-        if (known.sources.size < MAX_DOWNLOAD_SOURCES && !known.sources.has(peer)) known.sources.set(peer, fresh())
+        if (known.sources.size < MAX_DOWNLOAD_SOURCES && !known.sources.has(peer)) known.sources.set(peer, newSource())
       known.relay ||= relay
       return
     }
     if (this.#items.size >= MAX_ITEMS) return
     // A child of a parent that was dropped in the meantime is ignored.
     if (!parents.every(parent => this.#has(parent) || this.#items.has(parent))) return
-    const sources = new Map(from.slice(0, MAX_DOWNLOAD_SOURCES).map(peer => [peer, fresh()]))
+    const sources = new Map(from.slice(0, MAX_DOWNLOAD_SOURCES).map(peer => [peer, newSource()]))
     const rest = { from: null, bytes: 0, deferrals: 0, notBefore: 0 }
     this.#items.set(hash, { summary, sources, relay, phase: 'wanted', ...rest })
   }
@@ -191,19 +195,21 @@ export class Downloads {
       const dropped = { kind: 'dropped', hash, reason: 'imported' } as const
       return item.relay ? [dropped, { kind: 'relay', hash }] : [dropped]
     }
+    // The item may have been dropped and scheduled again during the import. These verdicts are about the earlier body.
+    if (verdict !== 'invalid' && item.phase !== 'importing') return []
     if (verdict === 'later' && ++item.deferrals <= MAX_DEFERRALS) {
       item.phase = 'fetched'
       item.notBefore = now + DEFERRAL_MS
       return []
     }
     if (verdict === 'later') return this.#drop(item, 'late')
-    if (verdict === 'wrong-body') return this.#failedBy(item, item.from!, true, now)
+    if (verdict === 'wrong-body') return this.#failedBy(item, senderOf(item), true, now)
     this.#refused.add(hash)
     dropOldest(this.#refused, MAX_REFUSED)
     return this.#drop(item, 'invalid')
   }
 
-  /** The peer is no source of the item any more. */
+  /** Removes the peer from the sources of the item. */
   #without(item: Item, peer: PeerId): DownloadEffect[] {
     if (!item.sources.delete(peer)) return []
     if (item.phase === 'fetching' && item.from === peer) item.phase = 'wanted'
@@ -225,13 +231,13 @@ export class Downloads {
     return effects
   }
 
-  #hand(now: number, effects: DownloadEffect[]): void {
+  #importReady(now: number, effects: DownloadEffect[]): void {
     for (const item of this.#items.values()) {
       if (item.phase !== 'fetched' || item.notBefore > now) continue
       const { hash, parents } = item.summary
       if (!parents.every(this.#has)) continue
       item.phase = 'importing'
-      effects.push({ kind: 'import', hash, from: item.from! })
+      effects.push({ kind: 'import', hash, from: senderOf(item) })
     }
   }
 
@@ -239,11 +245,12 @@ export class Downloads {
     const busy = new Map<PeerId, number>()
     let running = 0
     let waiting = 0
-    for (const { phase, from, bytes } of this.#items.values()) {
-      waiting += bytes
-      if (phase !== 'fetching') continue
+    for (const item of this.#items.values()) {
+      waiting += item.bytes
+      if (item.phase !== 'fetching') continue
       running++
-      busy.set(from!, (busy.get(from!) ?? 0) + 1)
+      const from = senderOf(item)
+      busy.set(from, (busy.get(from) ?? 0) + 1)
     }
     for (const item of this.#items.values()) {
       if (running >= MAX_PARALLEL) return
@@ -256,13 +263,16 @@ export class Downloads {
         busy.set(from, (busy.get(from) ?? 0) + 1)
         effects.push({ kind: 'fetch', hash: item.summary.hash, from })
       }
-      // The others wait for the oldest.
+      // While too many bytes wait, only the oldest wanted block is fetched.
       if (waiting > MAX_WAITING_BYTES) return
     }
   }
 }
 
-const fresh = (): Source => ({ tries: 0, notBefore: 0 })
+/** Returns the peer that is asked for the item or has sent it. Every phase after `wanted` has one. */
+const senderOf = ({ from, summary }: Item): PeerId => required(from, 'the sender of block', summary.hash)
+
+const newSource = (): Source => ({ tries: 0, notBefore: 0 })
 
 /** Chooses a source at random among those tried least. */
 function chooseSource({ sources }: Item, busy: Map<PeerId, number>, now: number, rng: Rng): PeerId | undefined {

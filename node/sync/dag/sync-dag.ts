@@ -5,19 +5,25 @@ import type { Hash } from '../../chain/index.ts'
 import { type AncestorRequest, MAX_ANCESTORS } from './ancestors.ts'
 import type { BlockSummary } from './summary.ts'
 
-/** Steps one request asks for: a few blocks behind is one round trip, a false lead costs no more than this. */
+/**
+ * The steps that one request asks for. A node that is a few blocks behind needs one round trip, and a false lead costs
+ * no more than this.
+ */
 export const REQUEST_DEPTH = 100
-/** Summaries held by one pass. A longer gap is synchronised from the other end, in height ranges (slices.ts). */
+/**
+ * The most summaries in one pass. A longer gap is synced from the other end, in height ranges
+ * (stacks/kademlia/range-sync.ts).
+ */
 export const MAX_SUMMARIES = 4_096
-/** Missing parents one request names. */
+/** The most missing parents that one request names. */
 export const MAX_TARGETS = 256
-/** Fewer summaries are never refused as too wide. */
+/** A pass with no more summaries than this is never refused as too wide. */
 const MIN_COUNT_TO_CHECK_WIDTH = 100
 /** Honest producers that equivocate or are merged late make a DAG somewhat wider than one block each. */
 const WIDTH_TOLERANCE = 1.33
 
 export type SyncDagFault =
-  /** It was not requested, or it came before. */
+  /** The summary was not requested, or it came before. */
   | 'unreachable'
   | 'repeated'
   /** The block is not below its children, or not right below the one that selected it. */
@@ -47,14 +53,14 @@ export type SyncDagEffect<Summary> =
 export interface SyncDagInit {
   /** Announced blocks that we lack. */
   readonly targets: readonly Hash[]
-  /** Where the peer may stop. */
+  /** The blocks at which the peer may stop. */
   readonly known: readonly Hash[]
   readonly has: (hash: Hash) => boolean
   /** Returns the height of a block that we have. */
   readonly heightOf: (hash: Hash) => number | undefined
-  /** Blocks an honest network makes at one height: one for each producer. */
+  /** The most blocks that an honest network makes at one height, which is one for each producer. */
   readonly width: number
-  /** Height of the finalized block: no new block can come at it or below. It may rise during a pass. */
+  /** Returns the height of the finalized block, at or below which no new block can come. It may rise during a pass. */
   readonly finalized: () => number
 }
 
@@ -82,7 +88,7 @@ export class SyncDag<Summary extends BlockSummary> {
     return this.#next()
   }
 
-  /** Undefined while the answer continues. `connected` or `refused` is the last effect. */
+  /** Applies an event. Returns undefined while the answer continues. `connected` or `refused` is the last effect. */
   step(event: SyncDagEvent<Summary>): SyncDagEffect<Summary> | undefined {
     if (this.#ended) return undefined
     if (event.kind === 'summary') {

@@ -35,7 +35,7 @@ export interface VerifiedPart {
 export interface AssembledSnapshot {
   /** The main chain from height 1 to the checkpoint. */
   readonly hashes: readonly Hash[]
-  /** Its last blocks, oldest first. */
+  /** The last blocks of that chain, oldest first. */
   readonly records: readonly BlockRecord[]
   readonly state: State
 }
@@ -58,7 +58,10 @@ export class SnapshotAssembly {
     this.#work = chain.genesisWork
   }
 
-  /** Undefined when the answer is false; then nothing has changed. Each part is added once. Throws DecodeError. */
+  /**
+   * Verifies a part and adds it, once. Returns undefined, and changes nothing, if the answer is false. @throws
+   * DecodeError
+   */
   async add(part: SnapshotPart, answer: Uint8Array): Promise<VerifiedPart | undefined> {
     switch (part.kind) {
       case 'checkpoint': {
@@ -76,7 +79,7 @@ export class SnapshotAssembly {
     }
   }
 
-  /** Only after every part was added. */
+  /** Returns the snapshot. Call it only after every part was added. */
   result(): AssembledSnapshot {
     const records: BlockRecord[] = []
     let work = this.#work
@@ -97,7 +100,7 @@ export class SnapshotAssembly {
     const next: SnapshotPart[] = below === genesisHash ? [] : [{ kind: 'headers', block: below }]
     if (this.#hashes.length === 0) {
       this.#highest = headers.slice(0, SNAPSHOT_HEADERS)
-      // Before the other headers: peers keep a state only for a while.
+      // The state comes before the other headers, because peers keep a state only for a while.
       next.unshift({ kind: 'state', block, path: '', root: top.stateRoot })
     }
     for (const { message } of headers) {
@@ -108,7 +111,7 @@ export class SnapshotAssembly {
   }
 }
 
-/** The parent of the last header; undefined unless the headers are those of `top` and its ancestors. */
+/** Returns the parent of the last header, or undefined unless the headers are those of `top` and its ancestors. */
 function blockBelow(top: Hash, headers: readonly SignedHeader[]): Hash | undefined {
   let expected = top
   for (const { message } of headers) {

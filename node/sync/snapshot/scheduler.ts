@@ -1,20 +1,24 @@
 // Decides which peer is asked for which part of a snapshot, and when to give up. A peer has one request at a time and gets none
 // after a false answer, so a liar costs one part.
+
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { required } from '../../../foundation/required.ts'
 import type { Millis } from '../../chain/types.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { MAX_SYNC_PEERS } from '../bounds.ts'
 import type { SnapshotPart } from './assembly.ts'
 
 export const MAX_SNAPSHOT_REQUESTS = 8
-/** Wait for a peer with a checkpoint, when the first ones have none: they may be new themselves. */
+/** How long to wait for a peer with a checkpoint if the first peers have none. They may be new themselves. */
 export const CHECKPOINT_WAIT_MS = 3_000
-/** Longest time without a verified part. */
+/** A download counts as stalled after this long without a verified part. */
 export const SNAPSHOT_STALL_MS = 15_000
-/** Pause for a peer that did not deliver. Long enough that its rate limit never takes the retries for an offence. */
+/**
+ * The pause for a peer that did not deliver. It is long enough that the peer never takes our retries for an offence.
+ */
 export const SNAPSHOT_RETRY_MS = 2_500
 
-/** Certificates that are tried. A valid one may be so old that no peer keeps its state. */
+/** The most certificates that are tried. A valid one may be so old that no peer keeps its state. */
 export const MAX_SNAPSHOT_CERTIFICATES = 3
 
 export type SnapshotEvent =
@@ -51,16 +55,16 @@ export class SnapshotScheduler {
   /** The peers whose certificates were used. */
   readonly #choosers = new Set<PeerId>()
   readonly #open = new Map<PeerId, SnapshotPart>()
-  /** Depth first, so it holds a few parts for each level of the state's tree. */
+  /** The parts are fetched depth first, so this list has only a few for each level of the state's tree. */
   #wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]
-  /** The start, the last verified part, or the end of a time alone. */
+  /** The time of the start, of the last verified part, or of the first peer after a time without any. */
   #waitingSince: Millis
   #isAlone = true
   #sawCheckpoint = false
   #hasCertificate = false
   #hasEnded = false
 
-  /** `aloneMs`: how long to wait without any peer. */
+  /** @param aloneMs How long to wait without any peer. */
   constructor(now: Millis, aloneMs: number) {
     this.#waitingSince = now
     this.#aloneMs = aloneMs
@@ -118,7 +122,7 @@ export class SnapshotScheduler {
   }
 
   #failed(peer: PeerId, now: Millis): void {
-    this.#wanted.unshift(this.#open.get(peer)!)
+    this.#wanted.unshift(required(this.#open.get(peer), 'the open request to', peer))
     this.#open.delete(peer)
     const source = this.#sources.get(peer)
     if (!source) return
@@ -157,7 +161,7 @@ export class SnapshotScheduler {
   }
 
   #request(source: Source): SnapshotEffect {
-    const part = this.#wanted.shift()!
+    const part = required(this.#wanted.shift(), 'the next wanted part')
     this.#open.set(source.id, part)
     source.asked++
     return { kind: 'request', peer: source.id, part }

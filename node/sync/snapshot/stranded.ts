@@ -23,5 +23,6 @@ export function isStranded(chain: OwnChain, peers: readonly Pick<Status, 'finali
 /** Returns true when a snapshot with this main chain, from height 1 up, leads to a block that we lack and keeps our finalized one. */
 export function extendsChain(chain: OwnChain, main: readonly string[]): boolean {
   const { height, hash } = chain.finalized
-  return main.length > height && !chain.has(main.at(-1)!) && (height === 0 || main[height - 1] === hash)
+  const last = main.at(-1)
+  return last !== undefined && main.length > height && !chain.has(last) && (height === 0 || main[height - 1] === hash)
 }

@@ -21,7 +21,7 @@ declare const WebAssembly: {
   ) => { exports: { memory: { buffer: ArrayBuffer }; input(length: number): number; verify(): number } }
 }
 
-/** Compiled when it is first needed: a node at rest never verifies a batch. */
+/** The WebAssembly is compiled when it is first needed, because a node at rest never verifies a batch. */
 let portable: Zebra | undefined
 
 /**
@@ -49,7 +49,7 @@ export function isValidBatch(jobs: readonly SignatureJob[], zebra?: Zebra): bool
   return zebra.verify() === 1
 }
 
-/** The lengths are right, and neither the key nor R, the first half of the signature, is a point that the rule refuses. */
+/** Tells whether the lengths are right, and the rule allows both the key and R, the first half of the signature. */
 export const isWellFormed = ({ publicKey, signature }: SignatureJob): boolean =>
   publicKey.length === POINT_BYTES &&
   signature.length === SIGNATURE_BYTES &&

@@ -1,5 +1,6 @@
-// Hole punching with libp2p's circuit relay v2 and DCUtR. Every full node is a relay for its peers. A relayed connection only
-// arranges a direct one: it is never a peer, so no gossip and no request passes a link row through it (ADR 5).
+// Hole punching with libp2p's circuit relay v2 and DCUtR. Every full node is a relay for its peers. A relayed
+// connection only arranges a direct one. It never counts as a peer, so gossip and requests cannot use it to bypass a
+// network fault. See ADR 5.
 import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
 import type { Connection, Libp2p, PeerId as Libp2pPeerId, Transport } from '@libp2p/interface'
 import { MAX_ROSTER } from '../../../../api/configs/node-config.ts'
@@ -12,11 +13,12 @@ import { dcutrService } from './dcutr.ts'
 
 /** The time between attempts to reserve a slot at a relay. */
 const RESERVE_RETRY_MS = 5_000
-/** Relayed connections at once. They are not among the connections that the node's limits count. */
+/** The most relayed connections at one time. The node's own limits on connections do not count them. */
 const MAX_CIRCUITS = 32
 
 const transportOptions = {
-  // Hides all relays from the library's own search, whose rejected reservation ours would join.
+  // This filter hides all relays from the library's own search. Otherwise our reservation would join one of the
+  // library's, which is rejected.
   discoveryFilter: { has: () => true, add: () => {}, remove: () => {} },
   // No reservation may wait: the library empties its queue after each success.
   reservationConcurrency: MAX_ROSTER,
@@ -29,7 +31,7 @@ interface CircuitTransport extends Transport {
 }
 
 export class Circuits implements Traversal {
-  /** Undefined for a reachable node. */
+  /** A node behind NAT opens holes with this. It is undefined for a reachable node. */
   readonly #opener: HoleOpener | undefined
   /** Completes the punch that is in progress with a peer. */
   readonly #punching = new Map<PeerId, () => void>()
@@ -53,7 +55,7 @@ export class Circuits implements Traversal {
     this.#opener = options.config.nat === 'inside' ? new HoleOpener(options) : undefined
   }
 
-  /** This is to be called with the host that was built with `transport` and `services`, before it starts. */
+  /** Attaches to the host that was built with `transport` and `services`. Call it before the host starts. */
   attach(libp2p: Libp2p): void {
     this.#libp2p = libp2p
     libp2p.addEventListener('connection:open', ({ detail: connection }) => {
@@ -83,7 +85,10 @@ export class Circuits implements Traversal {
     }
   }
 
-  /** libp2p keeps gossip and requests off a connection only if its relay has set limits. */
+  /**
+   * Ends a relayed connection after the time of a punch. One without limits from its relay ends immediately, because
+   * libp2p would use it for gossip and requests.
+   */
   #confine(circuit: Connection): void {
     const end = (): void => circuit.abort(new Error('a relayed connection is only for a hole punch'))
     const circuits = this.#libp2p.getConnections().filter(({ direct }) => !direct).length
@@ -91,7 +96,7 @@ export class Circuits implements Traversal {
     else setTimeout(end, PUNCH_TIMEOUT_MS).unref()
   }
 
-  /** The library renews the reservation while the connection lasts. */
+  /** Reserves a slot at a relay. The library renews the reservation while the connection lasts. */
   #reserve(toRelay: Connection): void {
     if (toRelay.status !== 'open') return
     this.#transport.reservationStore

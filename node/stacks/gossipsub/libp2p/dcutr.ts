@@ -1,5 +1,6 @@
-// libp2p's DCUtR with its messages and timing, but without its dials. It relies on a simultaneous open of TCP, which needs
-// dials from the listening port, and it ignores private addresses, the only ones that pods and loopback nodes have.
+// libp2p's DCUtR (Direct Connection Upgrade through Relay) with its messages and timing, but without its dials. The
+// library relies on a simultaneous open of TCP, which needs dials from the listening port. It also ignores private
+// addresses, which are the only ones that pods and loopback nodes have.
 import { type DCUtRServiceComponents, dcutr } from '@libp2p/dcutr'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { pause } from '../../../../foundation/async/pause.ts'
@@ -19,7 +20,7 @@ export const dcutrService =
   ({ openHole, onSynchronized }: DcutrEvents) =>
   (components: DCUtRServiceComponents): unknown =>
     Object.assign(dcutr({ retries: 1, timeout: PUNCH_TIMEOUT_MS })(components) as object, {
-      // It would make the connection an outbound one of the node that did not ask for it.
+      // A unilateral upgrade would make the connection an outbound one of the node that did not ask for it.
       attemptUnilateralConnectionUpgrade: async () => false,
       getDialableMultiaddrs: (addresses: readonly Uint8Array[]) =>
         addresses.map(bytes => multiaddr(bytes)).filter(isPlainTcp),

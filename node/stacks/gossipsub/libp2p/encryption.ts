@@ -68,8 +68,8 @@ interface WithDecoder {
 }
 
 /**
- * The library finds the end of each read by throwing an error, whose stack trace costs more than the decryption. With a length
- * of 0 it waits for the missing bytes too.
+ * Avoids an error at the end of each read. The library finds that end by throwing, and the stack trace costs more than
+ * the decryption. If the decoder returns a length of 0, the library also waits for the missing bytes.
  */
 function withoutErrorPerRead<Secured extends SecuredConnection>(secured: Secured): Secured {
   const { decoder } = secured.connection as unknown as WithDecoder

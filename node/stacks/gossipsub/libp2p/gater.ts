@@ -18,7 +18,7 @@ export interface GaterInit {
   readonly dialling: ReadonlyMap<PeerId, unknown>
 }
 
-/** Such a connection only arranges a hole punch, and must not replace a direct one. */
+/** Tells whether a connection is relayed. It then only arranges a hole punch, and must not replace a direct one. */
 const isRelayed = ({ remoteAddr }: MultiaddrConnection): boolean => remoteAddr.toString().includes('/p2p-circuit')
 
 export function connectionGater({

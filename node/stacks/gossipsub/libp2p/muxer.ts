@@ -33,7 +33,7 @@ export function muxer(init: YamuxMuxerInit): () => StreamMuxerFactory {
   }
 }
 
-/** libp2p closes the socket as soon as the multiplexer has closed. */
+/** Sends the last batch when the multiplexer closes, because libp2p closes the socket right after that. */
 function flushingOnClose(muxer: StreamMuxer, flush: () => void): StreamMuxer {
   const close = muxer.close.bind(muxer)
   muxer.close = options => close(options).finally(flush)
@@ -41,9 +41,10 @@ function flushingOnClose(muxer: StreamMuxer, flush: () => void): StreamMuxer {
 }
 
 /**
- * An update for every frame doubles the packets of gossip. Here a stream grants its largest window at once and renews it in
- * steps. A connection that has nothing else to send still sends updates: on a narrow link the peer's pings wait behind its data,
- * and it would take our silence for a dead link.
+ * Reduces window updates, because one for every frame doubles the packets of gossip. A stream grants its largest window
+ * immediately and renews it in steps.
+ * A connection that has nothing else to send still sends updates. On a narrow link the peer's pings wait behind its
+ * data, and it would take our silence for a dead link.
  */
 function withFewWindowUpdates(muxer: StreamMuxer): StreamMuxer {
   const internals = muxer as unknown as MuxerInternals

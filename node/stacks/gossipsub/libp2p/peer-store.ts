@@ -2,8 +2,8 @@
 import type { Libp2p } from '@libp2p/interface'
 
 /**
- * For each new stream, so for each request, libp2p decodes and encodes the peer's whole record to add the protocol. Identify
- * stores all protocols of a peer anyway.
+ * Keeps new streams from updating the peer store. For each stream, and so for each request, libp2p would decode and
+ * encode the peer's whole record to add the protocol. Identify stores all protocols of a peer anyway.
  */
 export function storeNoStreams({ peerStore, peerId }: Libp2p): void {
   const store: { merge(...args: Parameters<typeof peerStore.merge>): Promise<unknown> } = peerStore
@@ -25,7 +25,7 @@ export function boundPeerStore(libp2p: Libp2p, maxPeers: number): void {
   libp2p.addEventListener('peer:discovery', () => {
     if (++stored <= maxPeers) return
     stored = maxPeers / 2
-    // The next time makes up for a failure.
+    // If trimming fails, the next time makes up for it.
     trim().catch(() => undefined)
   })
 }

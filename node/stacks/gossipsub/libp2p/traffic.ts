@@ -46,8 +46,8 @@ export class StreamTraffic extends Traffic {
   }
 
   #labelOf(protocol: string): string {
-    const own = this.#labels.get(protocol)
-    if (own !== undefined) return own
+    const label = this.#labels.get(protocol)
+    if (label !== undefined) return label
     if (protocol.startsWith('/meshsub/')) return 'gossip'
     if (protocol.startsWith('/ipfs/id/')) return 'identify'
     return protocol.startsWith('/ipfs/ping/') ? 'ping' : 'other'
@@ -58,7 +58,7 @@ const nothing = (): void => {}
 const silent = { update: nothing, increment: nothing, decrement: nothing, reset: nothing, observe: nothing }
 const register = () => ({ ...silent, timer: () => nothing })
 
-/** Metrics for libp2p that only report every stream. */
+/** Returns metrics for libp2p that measure nothing, and only report each new stream. */
 export function streamObserver(onStream: (stream: Stream) => void): Metrics {
   const observer = {
     trackMultiaddrConnection: nothing,

@@ -3,13 +3,13 @@ import type { Server } from 'node:net'
 import { webSockets } from '@libp2p/websockets'
 import type { ServerOptions, WebSocketServer } from 'ws'
 
-/** Browsers send the cookies of all other servers on loopback. */
+/** The limit is high, because browsers send the cookies of all other servers on loopback. */
 const MAX_HEADER_BYTES = 64 * 1024
 /** The library aborts with this code, which RFC 6455 (7.4.1) forbids to send. */
 const ABNORMAL_CLOSURE = 1006
 
 export interface WebSocketLimits extends Pick<ServerOptions, 'maxPayload' | 'verifyClient'> {
-  /** Including those that have not finished their handshakes. */
+  /** The most sockets, including those that have not finished their handshakes. */
   readonly maxSockets: number
 }
 

@@ -3,13 +3,13 @@ import { status } from '@grpc/grpc-js'
 /** Thrown by a handler to refuse a call. The caller receives the status and the message. */
 export class CallRefused extends Error {
   readonly status: status
-  constructor(given: status, message: string) {
+  constructor(grpcStatus: status, message: string) {
     super(message)
     this.name = 'CallRefused'
-    this.status = given
+    this.status = grpcStatus
   }
 }
 
-/** What the caller receives. Errors other than CallRefused are defects, whose details stay here. */
+/** Returns what the caller receives. Errors other than CallRefused are defects, whose details are not sent. */
 export const refusalOf = (error: unknown): CallRefused =>
   error instanceof CallRefused ? error : new CallRefused(status.INTERNAL, 'internal error')

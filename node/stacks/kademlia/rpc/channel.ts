@@ -1,6 +1,6 @@
-// A gRPC client over an existing connection. grpc-js opens its connections itself, with net.connect, and reconnects when one
-// ends. This node's connections must obey its link rows, and the node decides which peers to dial, so it needs its own client
-// (docs/adr/0005-network-stacks.md). A call is one HTTP/2 stream.
+// A gRPC client over an existing connection, in which a call is one HTTP/2 stream. The client of grpc-js opens its
+// connections itself, and reconnects when one ends. But this node's connections must obey its link rules, and the node
+// decides which peers to dial. See docs/adr/0005-network-stacks.md.
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -20,7 +20,7 @@ const STREAM_WINDOW_BYTES = 1_048_576
 const CONNECTION_WINDOW_BYTES = 4 * STREAM_WINDOW_BYTES
 
 export interface CallOptions extends RequestOptions {
-  /** Limit of one message in the answer. */
+  /** The size limit of one message in the answer. */
   readonly maxBytes: number
 }
 
@@ -37,7 +37,7 @@ export class Channel {
       settings: { enablePush: false, initialWindowSize: STREAM_WINDOW_BYTES },
     })
     this.#session.once('connect', () => this.#session.setLocalWindowSize(CONNECTION_WINDOW_BYTES))
-    // `close` follows, and is handled.
+    // An error is followed by `close`, which is handled.
     this.#session.on('error', () => undefined)
   }
 
@@ -62,7 +62,7 @@ export class Channel {
     this.#session.destroy()
   }
 
-  /** Round trip in milliseconds. Rejects when the connection ends first. */
+  /** Measures the round trip in milliseconds. Rejects if the connection ends first. */
   ping(): Promise<number> {
     const { promise, resolve, reject } = Promise.withResolvers<number>()
     const sent = this.open && this.#session.ping((error, ms) => (error ? reject(error) : resolve(ms)))
@@ -142,9 +142,9 @@ function endOf(stream: ClientHttp2Stream) {
   const { promise: reached, resolve, reject } = Promise.withResolvers<void>()
   reached.catch(() => undefined)
   const readStatus = (headers: IncomingHttpHeaders): void => {
-    const given = headers['grpc-status']
-    if (given === undefined) return
-    const code = Number(given) as status
+    const header = headers['grpc-status']
+    if (header === undefined) return
+    const code = Number(header) as status
     const message = textOf(String(headers['grpc-message'] ?? ''))
     if (code === status.OK) resolve()
     else reject(failureOf(code, message))

@@ -1,5 +1,6 @@
 // Messages of a gRPC call: one byte for compression, four of length, then the message.
 // Source: grpc/doc/PROTOCOL-HTTP2.md, "Length-Prefixed-Message".
+import { required } from '../../../../foundation/required.ts'
 import { CallFailed } from './call-failed.ts'
 
 const PREFIX_BYTES = 5
@@ -12,7 +13,7 @@ export function frame(message: Buffer): Buffer {
   return framed
 }
 
-/** The messages in a stream of bytes. Throws CallFailed as soon as a header names more than `maxBytes`. */
+/** Yields the messages in a stream of bytes. @throws CallFailed as soon as a header names more than `maxBytes`. */
 export async function* messagesOf(bytes: AsyncIterable<Buffer>, maxBytes: number): AsyncGenerator<Buffer> {
   let parts: Buffer[] = []
   let buffered = 0
@@ -21,14 +22,17 @@ export async function* messagesOf(bytes: AsyncIterable<Buffer>, maxBytes: number
     buffered += part.length
     for (;;) {
       if (buffered < PREFIX_BYTES) break
-      if (parts[0]!.length < PREFIX_BYTES) parts = [Buffer.concat(parts)]
-      const length = parts[0]!.readUInt32BE(1)
-      if (parts[0]![0] !== 0)
-        throw new CallFailed('malformed', 'a compressed message, although no compression was offered')
+      let first = required(parts[0], 'the first buffered part')
+      if (first.length < PREFIX_BYTES) {
+        first = Buffer.concat(parts)
+        parts = [first]
+      }
+      const length = first.readUInt32BE(1)
+      if (first[0] !== 0) throw new CallFailed('malformed', 'a compressed message, although no compression was offered')
       if (length > maxBytes)
         throw new CallFailed('oversized', `a message of ${length} bytes, at most ${maxBytes} allowed`)
       if (buffered < PREFIX_BYTES + length) break
-      const whole = parts.length === 1 ? parts[0]! : Buffer.concat(parts)
+      const whole = parts.length === 1 ? first : Buffer.concat(parts)
       yield whole.subarray(PREFIX_BYTES, PREFIX_BYTES + length)
       parts = [whole.subarray(PREFIX_BYTES + length)]
       buffered -= PREFIX_BYTES + length

@@ -17,7 +17,7 @@ import { SERVE_TIMEOUT_MS } from '../../limits.ts'
 import { CallRefused, refusalOf } from './call-refused.ts'
 import type { CallMeter } from './meter.ts'
 
-/** Calls of one connection at once. The caller queues others. */
+/** The most calls of one connection at one time. The caller queues the others. */
 const MAX_CALLS_PER_CONNECTION = 64
 
 /** grpc-js's handler of every new call, which is not in its interface. */
@@ -33,7 +33,10 @@ export class RpcServer<Caller> {
   readonly #meter: CallMeter
   #connections = 0
 
-  /** `maxBytes`: limit of one request. `admits`: whether a caller may make another call; if not, its stream is reset. */
+  /**
+   * @param maxBytes The size limit of one request.
+   * @param admits Tells whether a caller may make another call. If not, its stream is reset.
+   */
   constructor(maxBytes: number, meter: CallMeter, admits: (caller: Caller) => boolean) {
     this.#meter = meter
     this.#server = new Server({
@@ -54,7 +57,7 @@ export class RpcServer<Caller> {
     this.#injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure())
   }
 
-  /** Adds a service. To be called before the first connection. */
+  /** Adds a service. Call it before the first connection. */
   serve(service: ServiceDefinition, implementation: UntypedServiceImplementation): void {
     const metered = Object.entries(service).map(([name, method]) => [name, this.#metered(name, method)])
     this.#server.addService(Object.fromEntries(metered), implementation)
@@ -75,7 +78,10 @@ export class RpcServer<Caller> {
     this.#server.forceShutdown()
   }
 
-  /** Errors other than CallRefused are defects: the caller receives only `internal error`. */
+  /**
+   * Makes the handler of a call with one answer. Errors other than CallRefused reach the caller only as `internal
+   * error`.
+   */
   unary<Request, Response>(
     answer: (request: Request, caller: Caller) => Promise<Response> | Response,
   ): handleUnaryCall<Request, Response> {
@@ -88,7 +94,10 @@ export class RpcServer<Caller> {
     }
   }
 
-  /** `ahead`: messages that may wait for the caller to read them. The handler is paused while that many wait. */
+  /**
+   * Makes the handler of a call with a streamed answer. It pauses while `ahead` messages wait for the caller to read
+   * them.
+   */
   streaming<Request, Response>(
     ahead: number,
     answer: (request: Request, caller: Caller) => AsyncIterable<Response>,
