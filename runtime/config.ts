@@ -23,7 +23,10 @@ export interface ConfigFile {
   readonly layer: ConfigLayer
 }
 
-/** @throws ConfigError for files that cannot be read or do not contain a JSON object */
+/**
+ * Reads the files, each of which is one layer.
+ * @throws ConfigError if a file cannot be read or does not contain a JSON object.
+ */
 export async function readLayers(files: readonly string[]): Promise<ConfigFile[]> {
   if (files.length > MAX_CONFIG_FILES)
     throw new ConfigError(`${files.length} configuration files are more than ${MAX_CONFIG_FILES}: merge some`)

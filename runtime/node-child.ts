@@ -14,7 +14,7 @@ export interface ChildOptions {
   readonly cwd?: string
   /** Changes of the node's environment. */
   readonly env: NodeJS.ProcessEnv
-  /** Without it the child reads /dev/null, and `stdin` is null. */
+  /** Unless this is true, the child reads /dev/null, and `stdin` is null. */
   readonly hasInput?: boolean
   /** The name of the client's process that this child is. In a pod, that process may have its own container. */
   readonly process?: string | undefined

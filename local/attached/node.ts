@@ -14,6 +14,7 @@ const STATE_EVERY_MS = 250
 
 export type AttachedNodeOptions = Pick<LocalNodeOptions, 'folder' | 'record' | 'onChange'>
 
+/** Observes a node that somebody else has started, and keeps its state in its record. */
 export class AttachedNode {
   readonly #options: AttachedNodeOptions
   readonly #stopped = new AbortController()

@@ -72,6 +72,7 @@ function refusalOf({
   return /^(container|ns):/.test(NetworkMode) ? 'uses the network of another container' : undefined
 }
 
+/** Starts the engine agent of one testnet, and makes the calls to it. */
 export class EngineAgent {
   readonly #engine: Engine
   readonly #options: EngineAgentOptions

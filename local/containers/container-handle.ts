@@ -51,6 +51,7 @@ export interface ContainerHooks {
   port?(): number
 }
 
+/** Controls one node through the node supervisor in its container. */
 export class ContainerHandle implements SupervisedHandle {
   /** The user of the node's first container, as `UID:GID`. This user owns the node's data. */
   user: string | undefined

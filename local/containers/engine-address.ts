@@ -8,7 +8,7 @@ import { LocalError } from '../errors.ts'
 export const DOCKER_SOCKET = '/var/run/docker.sock'
 
 export interface EngineAddress {
-  /** In the form of DOCKER_HOST. */
+  /** The address in the form of DOCKER_HOST. */
   readonly host: string
   /** The setting that names this address. It is absent for a default socket. */
   readonly source?: string

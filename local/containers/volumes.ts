@@ -12,6 +12,7 @@ import { toolkitImage } from './toolkit.ts'
 /** A helper container mounts each volume at /volumes/KEY. */
 export const VOLUMES_FOLDER = '/volumes'
 
+/** Creates and lists the volumes of one testnet, and reaches their files through helper containers. */
 export class TestnetVolumes {
   readonly #engine: Engine
   readonly #labels: Readonly<Record<string, string>>

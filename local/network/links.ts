@@ -47,6 +47,7 @@ interface Installed {
 /** Returns a claim without a time limit. None is needed, because the testnet ends with this process at the latest. */
 const claimOf = (experiment: string) => ({ experiment, notAfter: Number.MAX_SAFE_INTEGER })
 
+/** Applies the link rules of all nodes of a testnet, and notices if one has lapsed before its end. */
 export class Links implements LinkCalls {
   readonly #testnet: LinkedTestnet
   readonly #networks: NodeNetworks

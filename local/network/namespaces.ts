@@ -62,6 +62,7 @@ async function pass<T extends Server | UdpSocket>(socket: T, send: (socket: T) =
   }
 }
 
+/** Starts the network process of one testnet when it is constructed, and makes the calls to it. */
 export class Namespaces {
   readonly #child: ChildProcess
   readonly #calls: RemoteCalls<NetworkCalls>

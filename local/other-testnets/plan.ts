@@ -24,7 +24,10 @@ export function relayedTestnet({ testnet, used = [], relays = [] }: TestnetRecor
   return withUsedTestnets(testnet as Testnet, behindRelays(used, relays))
 }
 
-/** @throws LocalError when a client names a variable that the other testnet does not have */
+/**
+ * Checks the variables of other testnets that the clients name.
+ * @throws LocalError if the other testnet does not have one.
+ */
 export function assertKnownVariables(testnet: Testnet, used: readonly UsedProcess[]): void {
   const why = whyUnknownVariable(testnet, used)
   if (why) throw new LocalError('refused', ...why)

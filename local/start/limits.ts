@@ -5,7 +5,10 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { limitsOf, processGroupsOf } from '../../testnet/services.ts'
 import { LocalError } from '../errors.ts'
 
-/** @throws LocalError when a group has a limit that this system cannot apply */
+/**
+ * Checks the limits of all groups.
+ * @throws LocalError if this system cannot apply one.
+ */
 export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
   const limited = processGroupsOf(testnet.spec).find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
   if (limited && platform !== 'linux')

@@ -7,6 +7,10 @@ import { hasNamespaces, type TestnetRecord } from '../state/record.ts'
 import { nodeDataFolder } from '../state/state-folder.ts'
 import { hasSidecar } from './program.ts'
 
+/**
+ * Returns the addresses and the data folders for the nodes' configurations. A node in a namespace listens at its inner
+ * host.
+ */
 export function placesOf(folder: string, record: TestnetRecord): Omit<SidecarPlaces, 'commandOf'> {
   const { nodes } = record
   return {

@@ -122,7 +122,7 @@ const node = z.object({
   reason: z.string().optional(),
   /** The last ends of its processes; absent without any. */
   exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
-  /** The programs, scripts or images that its processes have run. `until`: when another build took its place. */
+  /** The programs, scripts or images that the node's processes have run. `until` is when another build replaced one. */
   programs: z
     .array(z.object({ path: z.string(), digest: z.string(), until: z.number().optional() }))
     .max(MAX_RECORDED_PROGRAMS)

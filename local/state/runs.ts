@@ -28,6 +28,7 @@ export function listRun(folder: string, paths: RunPaths): void {
   }
 }
 
+/** Reads the list of a testnet's runs, and keeps a `FollowedRun` for each. */
 export class ListedRuns {
   readonly #folder: string
   #byLine = new Map<string, FollowedRun>()
@@ -57,6 +58,7 @@ export class ListedRuns {
   }
 }
 
+/** Reads the journal of one run as it grows. */
 export class FollowedRun {
   readonly listed: z.infer<typeof listedSchema>
   readonly #decoder = new StringDecoder()

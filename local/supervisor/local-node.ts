@@ -36,6 +36,9 @@ export interface LocalNodeOptions {
 export const programOutput = (folder: string, name: string, from = 0): string[] =>
   tailLog(nodeLogFile(folder, name), OUTPUT_LINES, from).filter(line => readJsonLogLine(line)?.fields.node !== name)
 
+/**
+ * Keeps the record of a node that Trellis has started, from the reports of its handle and from polling its readiness.
+ */
 export class LocalNode {
   readonly #options: LocalNodeOptions
   #record: NodeRecord

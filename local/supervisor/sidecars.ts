@@ -24,6 +24,7 @@ const ANSWERS_WITHIN_MS = 4_000
 /** Ignores a failed call. Calls fail when the process has ended, which `ended` reports. */
 const ignore = (): undefined => undefined
 
+/** Starts the process of the sidecars, and returns a handle for each node in it. */
 export class Sidecars {
   readonly #ended = Promise.withResolvers<string>()
   /** Resolves with how the process has ended. No client outlives it. */

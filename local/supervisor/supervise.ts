@@ -35,7 +35,7 @@ export interface SuperviseOptions {
   readonly force?: AbortSignal
   /** Whether the testnet exists only for its owner, so that nobody would resume it. That ends when it is detached. */
   readonly isTemporary?: () => boolean
-  /** Called at the end. True deletes the testnet with its data. */
+  /** Is called at the end. If it returns true, the testnet is deleted with its data. */
   readonly isUnwanted?: () => boolean
   readonly onChange?: (record: TestnetRecord) => void
   readonly onReady?: (record: TestnetRecord) => void

@@ -30,6 +30,7 @@ export function modulesText(section: Buffer): string {
 
 const teamOf = (path: string): string => path.split('/', SHARED_HOSTS.test(path) ? 2 : 1).join('/')
 
+/** Parses the text that `modulesText` returns. */
 export function parseGoModules(text: string): GoModules {
   const rows = text.split('\n').map(line => line.split('\t'))
   const command = rows.find(([kind]) => kind === 'path')?.[1] ?? 'main'

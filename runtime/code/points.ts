@@ -101,9 +101,7 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
   }
   const firstTime = (places: readonly number[]): number => places.map(timeOf).reduce(sooner)
   const phasesOf = (places: readonly number[]) =>
-    lifePhases.filter((_, bit) =>
-      places.codeLines(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)),
-    )
+    lifePhases.filter((_, bit) => places.some(place => table.readUInt8(place * POINT.size + POINT.phases) & (1 << bit)))
   const isRegular = (place: number): boolean => table.readUInt8(place * POINT.size + POINT.blocks) >= REGULAR_BLOCKS
   return {
     ...program,
@@ -116,7 +114,7 @@ function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: nu
         line,
         ranAfterMs: firstTime(places),
         during: phasesOf(places),
-        ...(places.codeLines(isRegular) && { isRegular: true as const }),
+        ...(places.some(isRegular) && { isRegular: true as const }),
       })),
     })),
   }

@@ -52,6 +52,7 @@ async function digestOf(file: FileHandle): Promise<string> {
   return digest.digest('hex')
 }
 
+/** Reads each program that a client starts, and gives the tracer the table of its points. */
 export class CodeWatch {
   readonly #tracer: NativeTracer
   readonly #options: CodeWatchOptions

@@ -23,6 +23,7 @@ export interface HostListener {
   onError(error: unknown): void
 }
 
+/** Applies, renews and ends the faults of one host, one change at a time. */
 export class HostLeases {
   readonly #host: Omit<FaultHost, 'time'>
   readonly #listener: HostListener

@@ -87,6 +87,7 @@ export const askOwnTracer: AskTracer = async (line, onNotice) => {
   return await own(line, onNotice)
 }
 
+/** Sends requests to the tracer of one node, and passes on its notices. */
 export class NativeTracer {
   readonly #listeners = new Map<string, (text: string) => void>()
   readonly #folder: string

@@ -24,7 +24,7 @@ export interface ProcessHostOptions {
     readonly coverage?: CodeWatchOptions['coverage']
   }
   readonly node: NodeProcess
-  /** Absent when the node has no client. */
+  /** The node's client, if it has one. */
   readonly client?: FailpointListener & {
     /** True if this process is only the client's sidecar, so that faults spare it. */
     readonly isAlone: boolean
@@ -40,7 +40,7 @@ export interface ProcessHost
   extends FaultHost,
     Pick<NativeTracer, 'hasSkewedAll' | 'setPhase'>,
     Pick<Failpoints, 'readLine'> {
-  /** Absent when the node has no client. */
+  /** The watch on the client's code, which is undefined if the node has no client. */
   readonly code: Pick<CodeWatch, 'coverage' | 'whyNoFunction'> | undefined
   /**
    * Begins or continues the watch on writes, or notes that there is none, and begins coverage. Call it before any

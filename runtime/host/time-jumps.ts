@@ -45,6 +45,7 @@ export interface MovableClocks {
   haveMoved(): Promise<boolean>
 }
 
+/** Reads the stored jumps, and moves the node's clocks ahead when each one is due. */
 export class JumpFollower implements ChainTime {
   jumps: readonly TimeJump[] = []
   confirmedMs = 0

@@ -28,9 +28,9 @@ const MAX_LOAD_LEASE_MS = 3_600_000
 export interface AdminOptions {
   readonly host: string
   readonly port: number
-  /** When present, every request must carry it, also on loopback. */
+  /** If a token is set, every request must carry it, also on loopback. */
   readonly token?: string | undefined
-  /** Absent for a node that Trellis only observes, which has only `routes`. */
+  /** What the server acts on. It is absent for a node that Trellis only observes, which then has only `routes`. */
   readonly control?: NodeControl
   /** Further routes, behind the same authorization. */
   readonly routes?: Router | undefined

@@ -14,7 +14,7 @@ export interface BlockView {
   readonly timestamp: number
   readonly producer: string
   readonly difficulty: number
-  /** Absent in a list of a light node, which has no bodies. */
+  /** This is absent in the lists of a light node, which has no bodies. */
   readonly transactionCount?: number
   readonly finalized: boolean
 }
@@ -107,7 +107,10 @@ export interface NodeControl {
   /** Returns the address for browsers (node/browsers). Absent for the clients of other projects. @throws HttpError */
   readonly listenForBrowsers?: (transport: string) => Promise<string>
   readonly faults: {
-    /** @throws RowRefused */
+    /**
+     * Applies or replaces a link rule.
+     * @throws RowRefused
+     */
     apply(row: LinkRow): 'applied' | 'replaced'
     remove(id: string): FaultStatus | undefined
     clear(): FaultStatus[]

@@ -50,6 +50,7 @@ interface QueueEntry<T> {
   readonly lossDraws: readonly number[]
 }
 
+/** Queues the pieces of one direction of a connection, and releases them when the link lets them pass. */
 export class Shaper<T extends { readonly byteLength: number }> {
   #link = openLink
   #isOpen = true

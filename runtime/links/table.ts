@@ -34,6 +34,7 @@ export interface Remote {
   readonly peerId?: string
 }
 
+/** A link rule was refused, and `code` says why. */
 export class RowRefused extends Error {
   readonly code: 'past' | 'too-far' | 'too-many' | 'reserved' | 'unsupported'
   constructor(code: RowRefused['code'], message: string) {

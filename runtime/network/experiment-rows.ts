@@ -159,7 +159,7 @@ export class ExperimentRows {
     return Math.min(Number.POSITIVE_INFINITY, ...ends)
   }
 
-  /** When the experiment's lease ends, milliseconds since the epoch; undefined when it has none. */
+  /** Returns when the experiment's lease ends, in milliseconds since the epoch, or undefined if it has none. */
   until(experiment: string): number | undefined {
     return this.#held.get(experiment)?.untilWall
   }

@@ -42,7 +42,7 @@ export class KernelRules {
   /** Whether the devices may have schedulers of Trellis. */
   #scheduled = false
 
-  /** `graceMs`: as in `KernelLinksOptions`. */
+  /** `graceMs` is explained in `KernelLinksOptions`. */
   constructor(run: RunTool, graceMs = 0) {
     this.#graceMs = graceMs
     this.#run = run

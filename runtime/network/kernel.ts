@@ -19,7 +19,7 @@ export class KernelRefused extends Error {
 /** An error message is cut after this many characters. */
 const MAX_REASON_LENGTH = 500
 
-/** Where the tools are looked for. The PATH of an ordinary user often lacks their folders. */
+/** Returns the PATH for the tools. That of an ordinary user often lacks their folders. */
 export const toolPath = (): string => `${process.env.PATH ?? ''}:/usr/sbin:/sbin`
 
 /** Returns the tool's output. @throws KernelRefused with the first lines of its error message */

@@ -83,7 +83,9 @@ export const isNetem = ({ name }: Primitive): boolean => name.startsWith('netem'
 export const withDelayLine = (primitives: readonly Primitive[]): Primitive[] =>
   primitives.map(primitive => (isNetem(primitive) ? { ...primitive, present: true } : primitive))
 
-/** This also runs before a preflight, because one that was killed leaves its devices behind. */
+/**
+ * Removes the trial devices. It also runs before a preflight, because one that was killed leaves its devices behind.
+ */
 const removeDevices = (run: RunTool): Promise<unknown> => run('ip', ['link', 'del', devices[0]]).catch(() => {})
 
 const reasonOf = (error: unknown): string =>

@@ -1,7 +1,10 @@
 import type { ChainTime } from '../../api/control/time-jumps.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
 
-/** Returns the fields of a status that show the jumps. `headTime`: the chain's time that the head states, if it does. */
+/**
+ * Returns the fields of a status that show the jumps of the time. `headTime` is the chain's time in the head block, if
+ * that has one.
+ */
 export function jumpFields(
   time: ChainTime | undefined,
   headTime: number | undefined,

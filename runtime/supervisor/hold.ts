@@ -36,6 +36,7 @@ export interface HoldMoves {
   readonly endsElsewhere?: boolean
 }
 
+/** Turns the actions on one node into moves, one action at a time, and ends each hold when its lease expires. */
 export class NodeHold {
   readonly #moves: HoldMoves
   readonly #leases: LeaseKeeper<HoldState>

@@ -26,7 +26,7 @@ export interface ClientEnd extends Partial<ProcessExit> {
 
 interface NodeProgramsParts {
   readonly node: Pick<NodeProcess, 'untilRunning' | 'gone'>
-  /** In the order of their start. */
+  /** The names of the programs, in the order of their start. */
   readonly names: readonly string[]
   begin(name: string): ProgramLife
   /** Resolves with true when the next program may start. It stops waiting when `isRunning` returns false. */

@@ -142,7 +142,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     return this.#life
   }
 
-  /** Null while no process runs. */
+  /** The pid of the present life, or null while no process runs. */
   get pid(): number | null {
     return this.#running?.pid ?? null
   }

@@ -90,7 +90,10 @@ export interface PodCalls {
  * connection and gets each change.
  */
 export interface FollowerCalls extends PodCalls {
-  /** Sends the state, the ends after this time, and from then on each change. `isStarting`: as in `ProcessSite`. */
+  /**
+   * Sends the state and the exits after this time, and from then on each change. `isStarting` is true while the testnet
+   * is not ready yet.
+   */
   follow(since: number, isStarting: boolean): void
   /** Starts a node that has waited for this. With `isAfresh`, a kill in an earlier container no longer counts. */
   start(isAfresh: boolean): Promise<void>

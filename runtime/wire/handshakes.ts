@@ -25,7 +25,10 @@ export class PendingHandshakes {
     this.#hasShares = defences?.handshakeShares !== false
   }
 
-  /** Gives the connection a place until `finish` or its event `close`; false when its host gets none. `now`: milliseconds. */
+  /**
+   * Gives the connection a place until `finish` or its event `close`. Returns false if there is no place for its host.
+   * `now` is in milliseconds.
+   */
   admit(connection: EventTarget, host: string, now: number): boolean {
     for (const [other, { until }] of this.#places) if (until <= now) this.finish(other)
     if (!this.#hasRoomFor(host)) return false

@@ -40,6 +40,7 @@ interface KeptRule {
 const linksOf = ({ classes }: LinkRow) =>
   classes.flatMap(({ peers, ...rest }) => peers.flatMap(({ name, port }) => (port ? [] : { ...rest, peer: name })))
 
+/** Keeps the link rules of one container in force through all its starts. */
 export class ContainerRules implements LinkRuleHolder {
   readonly #node: string
   readonly #all: ReadonlyMap<string, ContainerRules>

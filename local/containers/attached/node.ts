@@ -39,6 +39,7 @@ const LAST_LINES_WITHIN_MS = 500
 const INIT = /^\S*\b(docker-init|podman-init|tini(-static)?|dumb-init|catatonit) /
 const SHELL = /^(\{.*\} )?(\S*\/)?(ba|da|a|z)?sh /
 
+/** Follows an attached container through the engine's events, and injects its faults through the engine agent. */
 export class AttachedContainer extends AttachedNode {
   readonly #session: EngineSession
   readonly #group: TestnetGroup

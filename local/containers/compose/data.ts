@@ -16,6 +16,7 @@ const STATE_VOLUME = 'state'
 /** If a copy takes longer than this, the user is told why. */
 const SLOW_COPY_MS = 10_000
 
+/** Returns the real path and the kind of a bind mount's source. A path that cannot be accessed counts as a folder. */
 export function bindSourceAt(path: string): BindSource {
   try {
     const stats = statSync(path)

@@ -45,7 +45,7 @@ function overrideLines(overrides: readonly ComposeOverride[]): string[] {
 const sentenceOf = ({ service, what }: ComposeProblem): string =>
   service ? `the Compose service ${service} ${what}` : what
 
-/** @throws LocalError with all these problems, if there is any */
+/** Throws one LocalError with all these problems, if there are any. */
 export function refuseProject(problems: readonly ComposeProblem[]): void {
   if (problems.length > 0) throw projectRefusal(problems)
 }

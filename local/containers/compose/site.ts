@@ -66,6 +66,9 @@ const PORT_STEP = 10
 /** What the testnet that starts a project leaves in its folder for the others. */
 type SharedProject = PreparedProject & { readonly adminToken: string }
 
+/**
+ * Returns the site of a testnet with `spec.compose`. Its `open` starts the project, or joins it if another testnet has.
+ */
 export function composeSite(options: SiteOptions): NodeSite {
   const { folder, record, warn } = options
   const testnet = record.testnet as Testnet

@@ -15,7 +15,10 @@ import { connectEngineOf } from '../testnet-engine.ts'
 
 type Progress = (line: string) => void
 
-/** @throws LocalError when the testnet cannot run in containers */
+/**
+ * Checks that the testnet can run in containers.
+ * @throws LocalError with the reason.
+ */
 export function checkForContainers({ spec }: Testnet, expanded: ExpandedTestnet): void {
   const refuse = (why: string, fix: string): never => {
     throw new LocalError('refused', `${expanded.name} names an image, but ${why}`, fix)

@@ -48,6 +48,7 @@ const SETUP_POLL_MS = 100
 
 type Config = Partial<SidecarConfig>
 
+/** Creates a network for the testnet, and a container with volumes for each node. */
 export class ImageSite implements NodeSite {
   readonly links: NodeSite['links']
   readonly #options: SiteOptions

@@ -24,7 +24,7 @@ const BUFFER_BYTES = 8 * 1_024 * 1_024
  * link-local addresses, which no cluster gives to its pods.
  */
 export const LINE = { host: '169.254.117.1', hub: '169.254.117.2', port: 4_789 }
-/** This exceeds the MTU of any node's device, with the headers of VXLAN. */
+/** The MTU of the tunnel exceeds that of any node's device plus the headers of VXLAN. */
 const TUNNEL_MTU = 65_535
 
 /**

@@ -69,7 +69,10 @@ export async function startMachineLine(): Promise<MachineLine> {
   }
 }
 
-/** Returns the script for `nft -f`. `slow`: for how many milliseconds the packets to each address are to be delayed. */
+/**
+ * Returns the script for `nft -f`. `slow` says for how many more milliseconds the packets to each address go through
+ * the line.
+ */
 function steeringScript(table: string, own: string, line: string, slow: ReadonlyMap<string, number>): string {
   const members = [...slow].flatMap(([host, ms]) => (ms < MIN_TIMEOUT_MS ? [] : `${host} timeout ${Math.floor(ms)}ms`))
   return `${removal(table)}table ${table} {
@@ -88,6 +91,7 @@ function steeringScript(table: string, own: string, line: string, slow: Readonly
 
 let lastId = 0
 
+/** Sends the packets of slow links from one device of a pod or a container through the machine's delay line. */
 export class PodDelays extends LineDelays {
   readonly #machine: MachineLine
   readonly #network: DelayedDevice

@@ -46,10 +46,10 @@ interface Member {
   readonly end: number
 }
 
-/** True when the link needs a class of the scheduler. */
+/** Returns whether the link needs a class of the scheduler. */
 export const needsShaping = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'class')
 
-/** True when the link needs rules; unlike classes, they can have a start time. */
+/** Returns whether the link needs nft rules. Unlike classes, those can have a start time. */
 export const hasRules = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'rule')
 
 /** Returns the classes into which outgoing traffic is steered. */

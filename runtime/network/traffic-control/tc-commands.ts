@@ -9,7 +9,7 @@ import { BLACKHOLE_MINOR, classId, hex, INNER_HANDLES, ROOT_HANDLE } from './tc-
 
 export interface Device {
   readonly name: string
-  /** Bytes. */
+  /** The size of the largest packet, in bytes. */
   readonly mtu: number
 }
 

@@ -8,7 +8,7 @@ export interface Qdisc {
   readonly kind: string
   /** The handle's major number; 0 for the kernel's own schedulers. */
   readonly handle: number
-  /** `root` or a class. */
+  /** The parent is `root` or the id of a class. */
   readonly parent: string
   readonly packets: number
   readonly bytes: number
