@@ -1,5 +1,5 @@
-// Compiles the tracer for every processor. The results are committed, so that nobody else needs a C compiler. Run it after a change
-// of the sources, on any machine with pip: `node tools/build-native.ts`.
+// Compiles the tracer (native/README.md) for every processor. The results are committed, so that nobody else needs a C
+// compiler. After a change of the sources, run `node tools/build-native.ts` on any machine with pip.
 import { hash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

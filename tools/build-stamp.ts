@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** npm rewrites its list of the installed packages whenever it changes them. */
+/** npm rewrites this file whenever it changes the installed packages, so it stands for all of node_modules. */
 const INSTALLED_PACKAGES = 'node_modules/.package-lock.json'
 const notInputs = ['**/node_modules', 'dist', 'release', 'docs', 'test', '**/*.test.ts', '**/*.md', '*.log']
 
@@ -16,15 +16,20 @@ export function fingerprint(root: string, paths: readonly string[]): string {
   return hash('sha256', lines.join('\n'))
 }
 
+/** Returns a fingerprint of all files that a build may read. */
 export const fingerprintInputs = (root: string): string =>
   fingerprint(root, [INSTALLED_PACKAGES, ...globSync('**/*', { cwd: root, exclude: notInputs })])
 
+/** Returns a fingerprint of the files in dist/. */
 export const fingerprintOutputs = (root: string): string => fingerprint(root, globSync('dist/*', { cwd: root }))
 
-/** The folders whose code runs in a cluster. */
+/** This pattern matches the sources whose code runs in a cluster. */
 const CLUSTER_SOURCES = '{api,chaos,clients,foundation,node,operator,runtime,testnet}/**/*.ts'
 
-/** Returns the id of a build (foundation/programs/build-id.ts). It depends only on contents, so all machines get the same. */
+/**
+ * Returns the id of a build (foundation/programs/build-id.ts). The id depends only on the contents of files, so every
+ * machine computes the same one.
+ */
 export function computeBuildId(root: string): string {
   const paths = globSync([CLUSTER_SOURCES, 'native/build.json'], { cwd: root, exclude: notInputs })
   const lines = paths.sort().map(path => `${path} ${hash('sha256', readFileSync(join(root, path)))}`)

@@ -14,7 +14,8 @@ const out = join(cacheFolder(), 'zebra')
 const cargo = $({ cwd: ZEBRA_FOLDER, stdio: 'inherit' })
 
 await cargo`cargo fetch --locked`
-// Panic messages name source files. Without the folders of this machine, one compiler gives the same bytes everywhere.
+// Panic messages contain the paths of source files. With this machine's folders removed from those paths, the same
+// compiler produces the same bytes everywhere.
 const registries = join(process.env.CARGO_HOME ?? join(homedir(), '.cargo'), 'registry/src')
 const flags = (await readdir(registries)).map(registry => `--remap-path-prefix=${join(registries, registry)}=crates`)
 const env = { ...process.env, CARGO_ENCODED_RUSTFLAGS: flags.join('\x1f') }

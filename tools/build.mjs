@@ -15,19 +15,22 @@ import { NATIVE_ZEBRA, ZEBRA_FOLDER } from './zebra-sources.ts'
 
 const INSTALLED_FILE = 'node_modules/.installed-lock'
 const isForDemo = existsSync(INSTALLED_FILE) && readFileSync(INSTALLED_FILE, 'utf8').startsWith('demo')
-/** A bundle recognizes itself by the name of its folder. bin/trellis has these paths too. */
+/** A program detects that it is bundled by the name `dist` of its folder. bin/trellis repeats both paths. */
 const OUT_FOLDER = isForDemo ? '.demo/dist' : 'dist'
 const STAMP_FILE = 'node_modules/.cache/build-stamp'
 
-// Before the build, so that a file that changes during it causes another one.
+// The inputs are fingerprinted before the build, so that a file that changes during this build causes another one.
 const inputs = isForDemo ? undefined : fingerprintInputs('.')
 const stamp = () => `${inputs} ${fingerprintOutputs('.')}`
 if (inputs && existsSync(STAMP_FILE) && readFileSync(STAMP_FILE, 'utf8') === stamp()) process.exit(0)
 printProgress(() => 'building')
-// esbuild is a Go program, and collects garbage less often with this.
+// esbuild is a Go program, and this setting makes it collect garbage less often.
 process.env.GOGC ??= '400'
 
-/** `import` reads all exports of a module, and one of node:http loads an HTTP client and its WebSockets, a tenth of the start of a node. */
+/**
+ * `import` reads all exports of a module. One export of node:http loads an HTTP client and its WebSockets, which takes
+ * a tenth of the start time of a node. This plugin loads the module without reading its exports.
+ */
 const httpWithoutClient = {
   name: 'http-without-client',
   setup: ({ onResolve, onLoad }) => {
@@ -39,12 +42,17 @@ const httpWithoutClient = {
     }))
   },
 }
-/** zod exports its messages in all languages, 360 kB of source that every process would keep. It imports English separately. */
+/**
+ * zod exports its messages in all languages, which is 360 kB of source that every process would keep in memory. This
+ * plugin removes them. English remains, because zod imports it separately.
+ */
 const zodInEnglish = {
   name: 'zod-in-english',
   setup: ({ onLoad }) => onLoad({ filter: /zod\/v4\/locales\/index\.js$/ }, () => ({ contents: 'export {}' })),
 }
-/** express accepts JSON only in Unicode, but bundles tables of all other character sets: 500 kB of source. */
+/**
+ * express accepts JSON only in Unicode, but brings 500 kB of tables for other character sets. This plugin removes them.
+ */
 const onlyUnicode = {
   name: 'only-unicode',
   setup: ({ onLoad }) =>
@@ -63,7 +71,10 @@ const fewMediaTypes = {
       }
     }),
 }
-/** The DHT has a table of 65,536 numbers. As an array literal it takes 2 MiB for its source, its lines and two copies. */
+/**
+ * libp2p's DHT has a table of 65,536 numbers. As an array literal it takes 2 MiB of memory for its source, its lines
+ * and two copies, so this plugin packs it as base64.
+ */
 const packedPrefixes = {
   name: 'packed-prefixes',
   setup: ({ onLoad }) =>
@@ -72,7 +83,10 @@ const packedPrefixes = {
       return { contents: `export default new Uint32Array(new Uint8Array(Buffer.from('${packed}', 'base64')).buffer)` }
     }),
 }
-/** Trellis connects through the user's `ssh`, reads certificates itself and needs no BuildKit. So dockerode needs no addons and no gRPC. */
+/**
+ * Removes the parts of dockerode that need native addons or gRPC. Trellis does not use them: it connects through the
+ * user's `ssh`, reads certificates itself and needs no BuildKit.
+ */
 const onlyEngineApi = {
   name: 'only-engine-api',
   setup: ({ onResolve, onLoad }) => {
@@ -82,13 +96,16 @@ const onlyEngineApi = {
     onLoad({ filter: /./, namespace: 'unused' }, () => ({ contents: 'module.exports = () => {}' }))
   },
 }
-/** Leaves a module out: it is a bundle of its own at `path`, which is read only when it is imported. */
+/**
+ * Returns a plugin that keeps the matching module out of a bundle. The module is a separate bundle at `path`, which is
+ * read only when it is imported.
+ */
 const loadedFrom = (filter, path, how = 'dynamic-import') => ({
   name: 'loaded-from',
   setup: ({ onResolve }) => onResolve({ filter }, ({ kind }) => (kind === how ? { path, external: true } : undefined)),
 })
 const withoutWebrtc = loadedFrom(/^@libp2p\/webrtc$/, './node-webrtc.js')
-/** For a bundle that takes only other things from the modules that import libsodium. */
+/** Drops the import of libsodium from a bundle that includes modules which import it, but never calls it. */
 const sodiumOnlyIfUsed = {
   name: 'sodium-only-if-used',
   setup: ({ onResolve }) =>
@@ -101,7 +118,8 @@ const options = {
   platform: 'node',
   target: 'node24',
   format: 'esm',
-  // V8 keeps the source in memory. Names stay, and lines stay short, so that a stack trace can be read.
+  // V8 keeps the source in memory, so it is minified. Names are kept and lines stay short, so that a stack trace can be
+  // read.
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 200,
@@ -127,11 +145,14 @@ const options = {
   },
 }
 
-/** V8 keeps the source of a program in memory, and one other character in a comment makes that two bytes for each. */
+/**
+ * Escapes all characters outside ASCII. V8 keeps the source of a program in memory, and a single such character, even
+ * in a comment, can make it use two bytes for every character.
+ */
 const asAscii = text =>
   text.replace(/[\u0080-\uffff]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-/** Writes a file in one step: a node that starts meanwhile must not read half a program. */
+/** Replaces a file atomically, because a node that starts during the build must not read half a program. */
 function replaceFile(path, text) {
   const draft = `${path}.${process.pid}`
   writeFileSync(draft, text)
@@ -140,25 +161,27 @@ function replaceFile(path, text) {
 
 const metafiles = []
 
-async function bundle(own) {
-  const result = await build({ ...options, ...own, write: false })
+async function bundle(overrides) {
+  const result = await build({ ...options, ...overrides, write: false })
   mkdirSync(OUT_FOLDER, { recursive: true })
   for (const { path, text } of result.outputFiles) replaceFile(path, asAscii(text))
   metafiles.push(result.metafile)
   return result
 }
 
-/** Writes what the program imports on demand to files NAME-part-*.js, and removes those of older builds. */
-async function bundleInParts(name, own = {}) {
+/**
+ * Bundles a program, and puts what it imports on demand into files NAME-part-*.js. Removes the parts of older builds.
+ */
+async function bundleInParts(name, overrides = {}) {
   const prefix = `${name}-part-`
   const parts = { splitting: true, chunkNames: `${prefix}[hash]` }
-  const { metafile } = await bundle({ entryPoints: entryPointsOf(name), ...parts, ...own })
+  const { metafile } = await bundle({ entryPoints: entryPointsOf(name), ...parts, ...overrides })
   for (const file of readdirSync(OUT_FOLDER))
     if (file.startsWith(prefix) && file.endsWith('.js') && !(`${OUT_FOLDER}/${file}` in metafile.outputs))
       rmSync(join(OUT_FOLDER, file), { force: true })
 }
 
-// The code for clusters takes longer to load than all the rest.
+// The command is split into parts, because its code for clusters takes longer to load than all the rest.
 const bundleCommand = (...others) =>
   bundleInParts('trellis', {
     entryPoints: entryPointsOf('trellis', ...others),
@@ -181,12 +204,12 @@ await bundle({
 await bundleInParts('operator', {
   entryPoints: entryPointsOf('operator', 'lease-worker', 'judge-worker', 'runner', 'results'),
 })
-// This one is copied into other images, so it is a single file.
+// The command server is copied into other images, so it must be a single file.
 await bundle({ entryPoints: entryPointsOf('command-server') })
 await bundleInParts('sidecar')
 await bundleInParts('execution')
 await bundleInParts('engine-agent')
-// The simulator runs the same nodes, with other modules below them.
+// The simulator runs the code of the built-in node unchanged. Stubs replace the modules for I/O, time and cryptography.
 const simulated = stubs('sim/stubs', {
   'classic-level': 'level',
   'main-event': 'events',
@@ -249,9 +272,10 @@ await bundle({
     }),
   ],
 })
-// bin/trellis takes the time of this file for that of the build, so the programs that it starts come first.
+// bin/trellis takes the modification time of trellis.js as the time of the build, so the programs that the command
+// starts are bundled before it.
 await bundleCommand('trellis-host')
-// These run on the user's Node, and people read the library in their debugger.
+// These bundles run on the user's own Node. They are not minified, because people read the library in their debugger.
 await bundle({
   entryPoints: entryPointsOf('trellis-library', 'trellis-vitest', 'trellis-runtime'),
   target: 'node20',
@@ -263,7 +287,8 @@ await bundle({
   plugins: [loadedFrom(/^\.\/index\.ts$/, './trellis-library.js', 'import-statement')],
 })
 
-// This comes last: the licence notices of the package and of the images are made from it.
+// The inventory of third-party code comes last, because it covers all bundles. The licence notices of the package and
+// of the images are made from it.
 replaceFile(join(OUT_FOLDER, INVENTORY_FILE), JSON.stringify(takeInventory('.', metafiles, nativePackageNames)))
 mkdirSync(dirname(STAMP_FILE), { recursive: true })
 replaceFile(STAMP_FILE, stamp())

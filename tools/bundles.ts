@@ -1,4 +1,10 @@
-/** What each program in dist/ is built from: its entry point, then the other files and folders that the build gives it. */
+// The table of the programs that tools/build.mjs bundles into dist/. The selection of tests (ci/affected.ts) reads it
+// too.
+
+/**
+ * Lists the sources of each program. The first is its entry point, and the others are files and folders that the
+ * program uses without importing them.
+ */
 export const bundleSources = {
   node: [
     'node/main.ts',
@@ -40,7 +46,9 @@ export const entryPointsOf = (...names: (keyof typeof bundleSources)[]): Record<
 /** Returns the program that a file of dist/ belongs to: `node` for node.js and for node-part-HASH.js. */
 export const programOfFile = (file: string): string => file.replace(/(-part-|\.).*/, '')
 
-/** Packages with native code, which cannot be bundled. The released package depends on them, and the node's image has them. */
+/**
+ * These packages have native code, so they cannot be bundled. The released package and the node's image contain them.
+ */
 export const nativePackageNames = ['classic-level', 'sodium-native']
-/** The native part of WebRTC. Users install it if they need it, and no image has it. */
+/** This package is the native part of WebRTC. Users install it if they need it, and no image contains it. */
 export const WEBRTC_PACKAGE = 'node-datachannel'

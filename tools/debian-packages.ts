@@ -1,4 +1,5 @@
-// Debian packages: installed as root, or only unpacked into the cache, which needs no root and runs no install scripts.
+// Installs Debian packages as root, or only unpacks them into a folder. Unpacking needs no root and runs no install
+// scripts.
 
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -6,6 +7,7 @@ import { appendFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/prom
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { cacheFolder } from '../foundation/programs/cache-folder.ts'
+import { required } from '../foundation/required.ts'
 
 const execute = promisify(execFile)
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024
@@ -17,11 +19,14 @@ export const canInstall = (): boolean => process.getuid?.() === 0 && hasApt()
 
 interface AptPlace {
   readonly cwd?: string
-  /** A folder for package lists when those of the machine are not writable. */
+  /** apt keeps its package lists in this folder. Set it when the machine's own lists are not writable. */
   readonly ownLists?: string
 }
 
-/** Runs apt-get. When it fails, updates the package lists, which may be empty or old, and tries again. @throws apt's error */
+/**
+ * Runs apt-get. If that fails, it updates the package lists, which may be empty or old, and tries again.
+ * @throws apt's error if the second attempt fails too
+ */
 export async function apt(args: readonly string[], { cwd = '/', ownLists }: AptPlace = {}): Promise<void> {
   const options = { cwd, env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }, maxBuffer: MAX_OUTPUT_BYTES }
   await execute('apt-get', [...waitForLock, ...args], options).catch(async () => {
@@ -39,7 +44,7 @@ async function extractAndRecord(archive: string, folder: string): Promise<void> 
   const database = join(folder, 'var/lib/dpkg')
   const { stdout: files } = await execute('dpkg-deb', ['--vextract', archive, folder], { maxBuffer: MAX_OUTPUT_BYTES })
   const { stdout: record } = await execute('dpkg-deb', ['--field', archive, 'Package', 'Version', 'Source'])
-  const name = /^Package: (.+)$/m.exec(record)![1]
+  const name = required(/^Package: (.+)$/m.exec(record)?.[1], 'the name of the package', archive)
   await mkdir(join(database, 'info'), { recursive: true })
   await writeFile(join(database, 'info', `${name}.list`), files.replace(/^\./gm, ''))
   await appendFile(join(database, 'status'), `${record}\n`)

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { canInstall, install } from './debian-packages.ts'
 
-/** Path of a program -> its package. */
+/** Maps the path of each program to the Debian package that contains it. */
 export type Programs = Readonly<Record<string, string>>
 
 // Debian's /bin and /sbin are links into /usr on some machines, and separate folders on others.

@@ -1,6 +1,6 @@
-// Builds the images: `node tools/images.ts [--cli] [--arch arm64] [TAG]` prints their names and archives as JSON. On Debian as root it needs no
-// registry and uses buildah, which it installs if it is missing; elsewhere it uses Docker or Podman. Archives are cached by
-// what they were built from.
+// Builds the container images. `node tools/images.ts [--cli] [--arch arm64] [TAG]` prints their names and archives as
+// JSON. On Debian as root, the build needs no registry and uses buildah, which it installs if necessary. Elsewhere it
+// uses Docker or Podman. The archives are cached under a hash of their inputs.
 import { createHash } from 'node:crypto'
 import { existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes } from 'node:fs/promises'
@@ -22,14 +22,17 @@ import { stageFiles } from './staging.ts'
 const root = join(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
 const MAX_BUILD_MS = 10 * 60_000
-/** Archives kept of each image: that of the last builds, for going back and forth between two states of the sources. */
-const KEPT = 4
+/**
+ * The cache keeps this many archives of each image, so that switching between two states of the sources needs no new
+ * build.
+ */
+const KEPT_ARCHIVES = 4
 
 export const imageNames = ['node', 'operator', 'agent'] as const
-/** Those of a cluster, and that of the command. */
+/** A release has the images for a cluster, and the image of the command. */
 export const releasedImages = [...imageNames, 'cli']
 export type ImageName = (typeof imageNames)[number]
-/** Bundles in each image (tools/images/image-files.ts). */
+/** Lists the bundles in each image. tools/images/image-files.ts has the same lists. */
 const programs: Readonly<Record<ImageName, readonly string[]>> = {
   node: ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker'],
   operator: ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results'],
@@ -37,25 +40,34 @@ const programs: Readonly<Record<ImageName, readonly string[]>> = {
 }
 
 export interface BuiltImage {
-  /** `trellis-node:0.1.0`, as the chart names it */
+  /** This is the name and tag as the chart has them, such as `trellis-node:0.1.0`. */
   readonly reference: string
-  /** An archive for containerd and `docker load`. From buildah, and from Docker 25 or newer, it is an OCI archive too. */
+  /**
+   * This is the path of an archive for containerd and `docker load`. If buildah or Docker 25 or newer built it, it is
+   * also an OCI archive.
+   */
   readonly archive: string
-  /** The size of the archive, whose layers are compressed: what a pull transfers. */
+  /** This is the size of the archive. Its layers are compressed, so a pull transfers as much. */
   readonly bytes: number
 }
 
 export interface ImageOptions {
   readonly log?: (line: string) => void
-  /** `x64` or `arm64`. For another than that of this machine, the kernel must run its programs, as with qemu-user-static. */
+  /**
+   * The architecture is `x64` or `arm64`. If it differs from this machine's, the kernel must be able to run its
+   * programs, for example through qemu-user-static.
+   */
   readonly arch?: string | undefined
-  /** The version by default. */
+  /** The default tag is the version of Trellis. */
   readonly tag?: string
-  /** The commit, for a label. Without it, two commits with the same sources give the same images. */
+  /** This commit is written into a label. Without it, two commits with the same sources give the same images. */
   readonly revision?: string
 }
 
-/** All images of the sources as they are. Takes a second when nothing changed. @throws Error that says what is missing */
+/**
+ * Bundles the current sources, and builds the three images for a cluster. This takes a second if nothing has changed.
+ * @throws Error that says what is missing
+ */
 export async function buildImages(options: ImageOptions = {}): Promise<Record<ImageName, BuiltImage>> {
   await bundle()
   const node = await buildImage('node', options)
@@ -65,7 +77,7 @@ export async function buildImages(options: ImageOptions = {}): Promise<Record<Im
 
 const bundle = () => $({ quiet: true, cwd: root })`${process.execPath} tools/build.mjs`
 
-/** One image of the bundles as they are. */
+/** Builds one image from the bundles in dist/, without bundling them again. */
 export async function buildImage(name: ImageName, options: ImageOptions = {}): Promise<BuiltImage> {
   for (const file of [`${name}.js`, INVENTORY_FILE])
     if (!existsSync(join(root, 'dist', file))) throw new Error(`dist/${file} is missing: run \`npm run build\``)
@@ -76,7 +88,7 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   )
 }
 
-/** Builds the image for CI jobs: the package on the whole base, with `trellis` as its entry point. */
+/** Builds the image for CI jobs. It has the whole base image and the npm package, with `trellis` as its entry point. */
 export async function buildCommandImage(options: ImageOptions = {}): Promise<BuiltImage> {
   using work = mkdtempDisposableSync(join(tmpdir(), 'trellis-image-'))
   const archive = join(work.path, 'trellis.tgz')
@@ -90,7 +102,7 @@ export async function buildCommandImage(options: ImageOptions = {}): Promise<Bui
   ])
 }
 
-/** Builds a target of the Dockerfile, unless the cache has one of the same `files`. */
+/** Builds a target of the Dockerfile, unless the cache has an archive that was built from the same `files`. */
 async function buildTarget(
   name: string,
   files: readonly string[],
@@ -101,7 +113,7 @@ async function buildTarget(
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
   const args = [...buildArguments(revision), ...contexts, `--platform=linux/${imageArchitecture(arch)}`]
-  const archive = join(folder, `${name}-${key(files, arch, [reference, ...buildArguments(revision)])}.tar`)
+  const archive = join(folder, `${name}-${cacheKey(files, arch, [reference, ...buildArguments(revision)])}.tar`)
   await mkdir(folder, { recursive: true })
   await exclusively(join(folder, `lock-${name}`), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
@@ -111,7 +123,7 @@ async function buildTarget(
         return await imageBase(folder, arch, log)
       })
       log(`building ${reference}`)
-      await build(name, { base, reference, args, archive })
+      await buildWithBuildah(name, { base, reference, args, archive })
     } else {
       const program = await containerProgram()
       log(`building ${reference} with ${program}`)
@@ -122,13 +134,14 @@ async function buildTarget(
   return { reference, archive, bytes: (await stat(archive)).size }
 }
 
-/** What the Dockerfile asks for. */
+/** Returns the options that set the build arguments of the Dockerfile. */
 function buildArguments(revision: string | undefined): string[] {
   const values: Record<string, string> = { VERSION: version, ...(revision !== undefined && { REVISION: revision }) }
   return Object.entries(values).flatMap(([key, value]) => ['--build-arg', `${key}=${value}`])
 }
 
-function key(files: readonly string[], arch: string, options: readonly string[]): string {
+/** Returns a hash of everything that an image is built from. */
+function cacheKey(files: readonly string[], arch: string, options: readonly string[]): string {
   const hash = createHash('sha256').update(JSON.stringify([canInstall() ? baseKey(arch) : BASE_DOCKERFILE, options]))
   const notices = ['tools/notices/system.ts', 'tools/notices/text.ts', `dist/${INVENTORY_FILE}`]
   for (const file of [
@@ -145,13 +158,14 @@ function key(files: readonly string[], arch: string, options: readonly string[])
   return hash.digest('hex').slice(0, 16)
 }
 
-/** Times in the image are all zero: the same sources give the same bytes. */
-async function build(
+/** Builds an image with buildah. All times in the image are zero, so the same sources give the same bytes. */
+async function buildWithBuildah(
   name: string,
   { base, reference, args, archive }: { base: string; reference: string; args: readonly string[]; archive: string },
 ): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'trellis-images-'))
-  // Storage of its own, gone afterwards: vfs copies every layer as a whole, but works on any file system.
+  // Each build has its own temporary storage. The driver vfs copies every layer as a whole, but works on any file
+  // system.
   const storage = ['--root', join(work, 'storage'), '--runroot', join(work, 'run'), '--storage-driver', 'vfs']
   const buildah = $({ quiet: true, cwd: root, env: { ...process.env, TMPDIR: work }, timeout: MAX_BUILD_MS })
   try {
@@ -179,7 +193,7 @@ async function build(
   }
 }
 
-/** Kubernetes, Docker and Podman look up a name without a registry as this one. */
+/** Returns the full name under which Kubernetes, Docker and Podman look up a name without a registry. */
 export const qualifiedReference = (reference: string): string => `docker.io/library/${reference}`
 
 async function containerProgram(): Promise<string> {
@@ -188,7 +202,7 @@ async function containerProgram(): Promise<string> {
   throw new Error('building images needs Docker or Podman, but neither `docker info` nor `podman info` succeeds')
 }
 
-/** Node's slim image with the programs of the net agent. */
+/** The base for Docker and Podman is Node's slim image, with the programs that the net agent needs. */
 const BASE_DOCKERFILE = `FROM docker.io/library/node:26-slim
 RUN apt-get update && apt-get install -y --no-install-recommends nftables iproute2 procps
 `
@@ -213,7 +227,7 @@ async function buildInContainers(
 async function removeOld(folder: string, name: string): Promise<void> {
   const files = (await readdir(folder)).filter(file => file.startsWith(`${name}-`)).map(file => join(folder, file))
   const aged = await Promise.all(files.map(async file => ({ file, at: (await stat(file)).mtimeMs })))
-  for (const { file } of aged.sort((a, b) => b.at - a.at).slice(KEPT)) await rm(file, { force: true })
+  for (const { file } of aged.sort((a, b) => b.at - a.at).slice(KEPT_ARCHIVES)) await rm(file, { force: true })
 }
 
 if (import.meta.main) {

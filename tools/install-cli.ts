@@ -17,7 +17,10 @@ const QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'
 /** npm would damage the node_modules of a project that has one of these files. */
 const otherManagers = { 'pnpm-lock.yaml': 'pnpm', 'yarn.lock': 'yarn', 'bun.lock': 'bun' }
 
-/** `npm run` puts the clone's Node first in PATH. Without it, npm and the installed command run as they will in the user's shell. */
+/**
+ * `npm run` puts the clone's Node first in PATH. This PATH leaves it out, so that npm and the installed command run as
+ * they will in the user's shell.
+ */
 const PATH = (process.env.PATH ?? '')
   .split(delimiter)
   .filter(folder => folder !== join(root, 'node_modules/.bin'))
@@ -30,7 +33,7 @@ function begin(next: string): void {
   console.error(`trellis: ${step} ...`)
 }
 
-/** Whether the user may write to the folder, or create it. */
+/** Returns whether the user may write to the folder, or create it. */
 function isWritable(folder: string): boolean {
   if (!existsSync(folder)) return isWritable(dirname(folder))
   try {
@@ -41,7 +44,7 @@ function isWritable(folder: string): boolean {
   }
 }
 
-/** Writes the package and that of this platform into the folder, and returns their paths. */
+/** Writes the package of Trellis and the package for this platform into the folder, and returns their paths. */
 async function writeArchives(folder: string, namesClone: boolean): Promise<string[]> {
   begin('building the package')
   await writePackage(join(folder, ARCHIVE), { namesClone })
@@ -91,7 +94,7 @@ async function installInProject(project: string): Promise<string> {
     return `The project uses ${manager}. In ${project}, run: ${manager} add -D ./${ARCHIVE}${optional.map(file => ` && ${manager} add ${manager === 'pnpm' ? '--save-optional' : '--optional'} ${file}`)}`
   begin(`installing it in ${project}`)
   await run({ cwd: project })`npm install --prefix ${project} --save-dev ${QUIET} ./${ARCHIVE}`
-  // Optional, so that the project still installs on other platforms.
+  // The platform's package is optional, so that the project still installs on other platforms.
   await run({ cwd: project })`npm install --prefix ${project} --save-optional ${QUIET} ${optional}`
   await tryCommand(join(project, 'node_modules/.bin/trellis'))
   return `Installed Trellis ${version} in ${project}. Keep the files trellis-*.tgz there, because package.json names them.

@@ -1,6 +1,10 @@
-// What tools/setup.mjs gives npm in place of package.json and its lock file. Pure, and plain JavaScript like that file.
+// Computes the package.json and the lock file that tools/setup.mjs gives to npm in place of the committed ones. The
+// code is pure. It is plain JavaScript, because it runs on the machine's own Node before anything is installed.
 
-/** The large dependencies for clusters, containers, the dashboard, browsers, other stacks and the clients of other projects. */
+/**
+ * The demo does without these large dependencies. They are for clusters, containers, the dashboard, browsers, other
+ * network stacks and the clients of other projects.
+ */
 const notInDemo = [
   '@cosmjs/proto-signing',
   '@grpc/grpc-js',
@@ -35,15 +39,19 @@ const namesIn = ({ dependencies, devDependencies }) => Object.keys({ ...dependen
 export const missingInDemo = manifest =>
   namesIn(manifest).filter(name => !namesIn(demoManifest(manifest)).includes(name))
 
-/** Returns the name, version and hash of the Node for this machine, if there is one. Our optional dependencies are all Node. */
+/**
+ * Returns the name, version and hash of the npm package that has Node for this machine, or undefined if there is none.
+ * All our optional dependencies are builds of Node.
+ */
 export const nodePackageFor = ({ packages }, { platform, arch }) =>
   Object.keys(packages[''].optionalDependencies)
     .map(name => ({ ...packages[`node_modules/${name}`], name }))
     .find(({ os, cpu }) => [os].flat().includes(platform) && [cpu].flat().includes(arch))
 
 /**
- * Returns the lock file with the address of each archive in that registry. Ours names no registry, so npm would first download
- * the list of all versions of every package. npm still checks each archive against its locked hash.
+ * Returns the lock file with the address of each archive in the given registry. The committed lock file names no
+ * registry, so npm would first download the list of all versions of every package. npm still checks each archive
+ * against its locked hash.
  */
 export function withArchives(lock, registry) {
   const packages = Object.entries(lock.packages).map(([path, entry]) => {

@@ -12,12 +12,14 @@ const ZIG = 'ziglang==0.14.1'
 const SHIPPED = [...STRICT, '-static', '-s', '-fno-sanitize=undefined']
 export const tracerTargets = { x64: 'x86_64-linux-musl', arm64: 'aarch64-linux-musl' }
 
-function compile([program, ...options]: readonly string[], file: string): void {
-  execFileSync(program!, [...options, '-o', file, ...globSync('**/*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
+type CommandLine = [program: string, ...args: string[]]
+
+function compile([program, ...options]: CommandLine, file: string): void {
+  execFileSync(program, [...options, '-o', file, ...globSync('**/*.c', { cwd }).sort()], { cwd, stdio: 'pipe' })
 }
 
 /** Returns the command that compiles C for a target of Zig. pip installs Zig into the cache at the first call. */
-export function crossCompiler(target: string): string[] {
+export function crossCompiler(target: string): CommandLine {
   const folder = join(cacheFolder(), ZIG.replace('==', '-'))
   if (!existsSync(folder)) {
     const draft = `${folder}.${process.pid}`
@@ -32,7 +34,10 @@ export function crossCompiler(target: string): string[] {
 export const compileTracer = (target: string, file: string): void =>
   compile([...crossCompiler(target), ...SHIPPED], file)
 
-/** Does the same with this machine's compiler and its sanitizers. Their first report ends the program. */
+/**
+ * Compiles the tracer with this machine's compiler and its sanitizers. The first report of a sanitizer ends the
+ * program.
+ */
 export const compileSanitizedTracer = (file: string): void =>
   compile(['cc', ...STRICT, '-g', '-fsanitize=address,undefined', '-fno-sanitize-recover=all'], file)
 

@@ -36,7 +36,7 @@ interface Manifest {
   readonly overrides: object
 }
 
-/** Patterns of what the package has besides its bundles: what the command reads at run time, and the documentation. */
+/** Besides its bundles, the package has these files, which the command reads at run time or which document it. */
 const packageFiles = [
   'bin/trellis',
   'native/README.md',
@@ -48,10 +48,14 @@ const packageFiles = [
   '*.md',
   'LICENSE',
 ]
-/** What cannot be bundled, and zod for the type of a record. They are in the archive, so that it installs without a network. */
+/**
+ * The archive contains these packages, so that it installs without a network. The native ones cannot be bundled, and
+ * the type declaration of a run's record needs zod.
+ */
 const unbundled = [...nativePackageNames, 'zod']
+/** These files of the unbundled packages are left out: sources, tests, documentation and builds for other platforms. */
 const NOT_FOR_RUNNING = /^(deps|src|test)$|^prebuilds\/(?!darwin-|linux-(x64|arm64))|\.(bare|md)$(?<!LICENSE\.md)/
-/** The package has every other program that tools/build.mjs bundles. */
+/** Only the images need these programs. The package has every other program that tools/build.mjs bundles. */
 const onlyInImages = ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results', 'agent']
 
 /**

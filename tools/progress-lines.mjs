@@ -1,6 +1,9 @@
-// Plain JavaScript, because tools/setup.mjs uses it on the machine's own Node.
+// Prints progress during long steps. This is plain JavaScript, because tools/setup.mjs uses it on the machine's own
+// Node.
 
-/** Below the ten seconds that the README promises, also when a busy machine delays the timer. */
+/**
+ * The README promises a line at least every ten seconds. The margin allows for a busy machine that delays the timer.
+ */
 const EVERY_MS = 8_000
 
 /** Prints what the process is doing every few seconds, until it exits. */

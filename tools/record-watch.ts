@@ -26,7 +26,7 @@ try {
   await screen.keys('y')
   await screen.shows(/── experiments 1/)
   await screen.keys('Escape')
-  // Late enough for the sides to be some blocks apart.
+  // The picture is taken near the end of the partition, when the sides are some blocks apart.
   await screen.shows(/2 chains after height[\s\S]*halves active, [1-8] s left/, 120_000)
   await keep(screen, 'watch-partition', 'trellis watch: a partition of the quickstart, four nodes on each side')
 } finally {

@@ -37,13 +37,16 @@ export const releaseFiles = {
 }
 
 interface ReleaseParts {
-  /** The images for the architecture of this machine. */
+  /** If true, the release has the images for the architecture of this machine. */
   readonly images: boolean
-  /** The npm package and the charts, which are the same for all architectures. True by default. */
+  /**
+   * If true, which is the default, the release has the npm package and the charts. They are the same for all
+   * architectures.
+   */
   readonly packages?: boolean
-  /** The platforms that get a package with the others. All by default. */
+  /** These platforms get a package of their own if `packages` is true. The default is all platforms. */
   readonly platforms?: readonly string[]
-  /** The commit, for a label of the images. */
+  /** This commit is written into a label of the images. */
   readonly revision?: string
 }
 

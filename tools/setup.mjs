@@ -40,20 +40,26 @@ const wanted = isForDemo ? `demo ${complete}` : complete
 const stamp = join(modules, '.installed-lock')
 const readStamp = () => (existsSync(stamp) ? readFileSync(stamp, 'utf8') : '')
 const isInstalled = () => [wanted, complete].includes(readStamp())
-/** The folder in node_modules for the lock and the drafts. */
+/**
+ * This folder in node_modules has the lock against concurrent installations, and the drafts in which packages are
+ * installed before they are moved into place.
+ */
 const WORK = '.setup'
-// No package of the closure needs its install script: classic-level, sodium-native and esbuild ship prebuilt binaries.
+// No dependency needs its install script, because classic-level, sodium-native and esbuild ship prebuilt binaries.
 const NPM_OPTIONS = ['--ignore-scripts', '--no-progress', '--loglevel=error']
 const shell = process.platform === 'win32'
 
-/** Resolves with true if the program succeeds. What it prints goes to stderr, or with `isQuiet` only its errors. */
+/**
+ * Runs a program, and resolves with true if it succeeds. All its output goes to stderr, but `isQuiet` discards its
+ * stdout.
+ */
 async function run(cwd, program, args, isQuiet = false) {
   const child = spawn(program, args, { cwd, shell, stdio: ['ignore', isQuiet ? 'ignore' : 2, 2] })
   child.on('error', error => console.error(error.message))
   return (await new Promise(resolve => child.on('close', resolve))) === 0
 }
 
-/** Makes a project of its own for npm, with our settings. */
+/** Creates a separate npm project in the folder, with this manifest and our .npmrc. */
 function prepare(folder, ownManifest) {
   mkdirSync(folder)
   writeFileSync(join(folder, 'package.json'), JSON.stringify(ownManifest))
@@ -76,8 +82,9 @@ async function installPackages(cwd) {
 }
 
 /**
- * Installs Node in that folder, if there is one for this machine. npm only downloads it: to unpack it too, npm needs twice the CPU time,
- * and npm 10 deletes the link to it when it skips the Node of another platform.
+ * Installs Node in that folder, if there is a package of it for this machine. Resolves with false if that fails. npm
+ * only downloads the package, and tar unpacks it. npm would need twice the CPU time, and npm 10 deletes the link to
+ * `node` when it skips the package of another platform.
  */
 async function installNode(cwd) {
   prepare(cwd, {})
@@ -94,14 +101,14 @@ async function installNode(cwd) {
   }
   const folder = join(cwd, 'node_modules', name)
   mkdirSync(folder)
-  // The headers for addons are 2,800 files.
+  // The headers for addons are left out, because they are 2,800 files.
   if (!(await run(folder, 'tar', ['-xozf', archive, '--strip-components=1', '--exclude=package/include']))) return false
   chmodSync(join(folder, 'bin/node'), 0o755)
   symlinkSync(`../${name}/bin/node`, join(bin, 'node'))
   return true
 }
 
-/** Moves the contents of one folder into another, in which no file is missing at any moment. */
+/** Moves the contents of `source` into `target` by renaming, so that no file of `target` is missing at any moment. */
 function moveInto(target, source) {
   for (const entry of readdirSync(source, { withFileTypes: true })) {
     const from = join(source, entry.name)
@@ -141,7 +148,7 @@ console.error(
     ? 'trellis: the demo installed only what it needs; installing the rest (npm ci) ...'
     : 'trellis: installing dependencies (npm ci) ...',
 )
-// Each attempt has its own draft, because the npm of one that was killed may still write.
+// Each attempt has its own draft, because the npm process of an attempt that was killed may still be writing.
 const draft = mkdtempSync(join(work, 'draft-'))
 const folders = [join(draft, 'node'), join(draft, 'packages')]
 if ((await Promise.all([installNode(folders[0]), installPackages(folders[1])])).includes(false)) {
@@ -150,7 +157,8 @@ if ((await Promise.all([installNode(folders[0]), installPackages(folders[1])])).
 }
 // The packages of the demo are the same in a complete installation. They stay, because the demo may be running.
 if (!hasDemo) {
-  // Until here the stamp describes the old packages. An exchange that is interrupted must not look complete.
+  // Until now the stamp has described the old packages. It is removed first, so that an interrupted replacement does
+  // not look complete.
   rmSync(stamp, { force: true })
   // The folder itself stays, because it may be a mounted volume.
   removeAll(modules, name => name !== WORK)

@@ -6,7 +6,10 @@ import { unlinkOmittedFiles } from './lint/markdown-links.ts'
 
 const root = join(import.meta.dirname, '..')
 
-/** Copies what matches to the same paths below `folder`, without hidden files and node_modules. Links to other files become text. */
+/**
+ * Copies the matching files of the checkout to the same paths below `folder`, without hidden files and node_modules.
+ * Markdown links to files that were not copied become plain text.
+ */
 export function stageFiles(folder: string, patterns: readonly string[]): void {
   const filter = (path: string) => !basename(path).startsWith('.') && basename(path) !== 'node_modules'
   for (const path of globSync(patterns, { cwd: root }))

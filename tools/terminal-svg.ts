@@ -5,7 +5,7 @@ const CELL = { width: 8.4, height: 18, font: 14 } as const
 const MARGIN = 14
 const INK = '#d8dee9'
 const PAPER = '#1b2230'
-/** The colours, by the colour codes of foundation/text/theme.ts, as tmux prints them. */
+/** Maps the colour codes of foundation/text/theme.ts, as tmux prints them, to the colours of the picture. */
 const palette: Readonly<Record<string, string>> = {
   '33': '#ebcb8b',
   '34': '#81a1c1',
@@ -19,23 +19,23 @@ interface Style {
   readonly dim: boolean
   readonly inverse: boolean
 }
-const bare: Style = { colour: INK, bold: false, dim: false, inverse: false }
+const defaultStyle: Style = { colour: INK, bold: false, dim: false, inverse: false }
 
 interface Piece {
   readonly style: Style
   readonly text: string
 }
 
-/** `capture`: the output of `tmux capture-pane -p -e`. */
+/** Returns the SVG picture of a screen. `capture` is the output of `tmux capture-pane -p -e`. */
 export function terminalSvg(capture: string, { columns, title }: { columns: number; title: string }): string {
   const lines = capture.replace(/\n+$/, '').split('\n')
   const width = Math.ceil(columns * CELL.width + 2 * MARGIN)
   const height = lines.length * CELL.height + 2 * MARGIN
-  let style = bare
+  let style = defaultStyle
   const rows = lines.map((text, row) => {
     const { pieces, end } = piecesOf(text, style)
     style = end
-    return drawn(pieces, MARGIN + row * CELL.height)
+    return drawLine(pieces, MARGIN + row * CELL.height)
   })
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escaped(title)}">
 <title>${escaped(title)}</title>
@@ -47,25 +47,27 @@ ${rows.filter(Boolean).join('\n')}
 `
 }
 
+/** Splits a line into pieces of one style each. `end` is the style with which the next line begins. */
 function piecesOf(text: string, before: Style): { readonly pieces: readonly Piece[]; readonly end: Style } {
   const pieces: Piece[] = []
   let style = before
   // biome-ignore lint/suspicious/noControlCharactersInRegex: matches escape sequences
   for (const [, codes, plain = ''] of text.matchAll(/(?:\u001b\[([0-9;]*)m)?([^\u001b]*)/g)) {
-    if (codes !== undefined) style = styled(style, codes)
+    if (codes !== undefined) style = applyCodes(style, codes)
     if (plain !== '') pieces.push({ style, text: plain })
   }
   return { pieces, end: style }
 }
 
-function styled(style: Style, codes: string): Style {
+/** Returns the style after an escape sequence with these codes, such as `1;33`. */
+function applyCodes(style: Style, codes: string): Style {
   const [first = '0', ...rest] = codes.split(';')
   if (first === '38') return { ...style, colour: palette[codes] ?? INK }
-  const one = ((): Style => {
+  const next = ((): Style => {
     switch (first) {
       case '':
       case '0':
-        return bare
+        return defaultStyle
       case '1':
         return { ...style, bold: true }
       case '2':
@@ -80,10 +82,10 @@ function styled(style: Style, codes: string): Style {
         return { ...style, colour: palette[first] ?? INK }
     }
   })()
-  return rest.length > 0 ? styled(one, rest.join(';')) : one
+  return rest.length > 0 ? applyCodes(next, rest.join(';')) : next
 }
 
-function drawn(pieces: readonly Piece[], top: number): string {
+function drawLine(pieces: readonly Piece[], top: number): string {
   let column = 0
   const parts = pieces.map(({ style, text }) => {
     const x = MARGIN + column * CELL.width
@@ -98,7 +100,7 @@ function drawn(pieces: readonly Piece[], top: number): string {
       ...(style.bold ? ['font-weight="bold"'] : []),
       ...(style.dim ? ['opacity="0.6"'] : []),
     ].join(' ')
-    // Keeps the next text in place when the font is wider or narrower.
+    // A fixed length keeps the columns aligned when the reader's font is wider or narrower.
     const size = `textLength="${fixed(width)}" lengthAdjust="spacingAndGlyphs"`
     return `${box}<text x="${fixed(x)}" y="${top + CELL.font}" ${size} ${look}>${escaped(text).replaceAll(' ', NO_BREAK)}</text>`
   })

@@ -1,3 +1,5 @@
+// Names the sources and builds of node/validation/zebra, the Rust crate with which the built-in node verifies Ed25519
+// signatures.
 import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,6 +9,6 @@ export const ZEBRA_TARGETS = { portable: 'wasm32-unknown-unknown', native: 'x86_
 export const CARGO_TARGETS = Object.values(ZEBRA_TARGETS).map(target => `--target=${target}`)
 export const NATIVE_ZEBRA = 'node-part-zebra.linux-x64.so'
 
-/** SHA-256 of the files from which both builds are compiled. */
+/** Returns the SHA-256 of the files from which the WebAssembly and the shared library are compiled. */
 export const zebraSourceHash = (): string =>
   hash('sha256', ['Cargo.toml', 'Cargo.lock', 'lib.rs'].map(name => readFileSync(join(ZEBRA_FOLDER, name))).join('\0'))

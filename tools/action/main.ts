@@ -1,10 +1,13 @@
-// The step of the GitHub Action (action.yml). It runs the `trellis` in PATH, and ends with its exit code.
+// The program behind the GitHub Action (action.yml). It runs the `trellis` command from PATH, writes the job's summary
+// and the step's outputs, and ends with the command's exit code. step.ts makes the decisions.
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, cpSync, existsSync, globSync, mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exitCode } from '../../cli/exit-codes.ts'
+import { required } from '../../foundation/required.ts'
 import { findObstacle } from '../../local/network/support.ts'
 import {
   ACTION_JUNIT_FILE,
@@ -16,6 +19,7 @@ import {
   formatActionSummary,
 } from './step.ts'
 
+/** Only this much of the end of the command's stderr is kept, to explain a run that ended without a result. */
 const MAX_STDERR_CHARS = 20_000
 
 const { env } = process
@@ -26,7 +30,7 @@ async function runTrellis(args: readonly string[]): Promise<{ code: number; stde
     env: { ...env, TRELLIS_RUNS: join(folder, 'runs'), NO_COLOR: '1' },
     stdio: ['ignore', 'inherit', 'pipe'],
   })
-  // A job that is cancelled signals only this process.
+  // When a job is cancelled, GitHub signals only this process, so the signal has to be passed on.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal))
   let stderr = ''
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -42,7 +46,8 @@ function refuse(problem: string): { code: number; stderr: string } {
   return { code: exitCode.usage, stderr: problem }
 }
 
-// The artifact of the merge gets those of the shards, so that its page can link their reports.
+// When the results of shards are merged, their files are copied into the new artifact, so that its page can link to
+// their reports.
 const shards = join(folder, 'shards')
 if (env.INPUT_MERGE && existsSync(env.INPUT_MERGE)) cpSync(env.INPUT_MERGE, shards, { recursive: true })
 const shardResults = globSync(`{,*/}${ACTION_RESULT_FILE}`, { cwd: shards }).map(path => join(shards, path))
@@ -54,16 +59,18 @@ const outcome = hasResult
   ? describeActionReport(JSON.parse(readFileSync(resultFile, 'utf8')), folder)
   : describeActionError(stderr)
 
+const summaryFile = required(env.GITHUB_STEP_SUMMARY, 'the variable GITHUB_STEP_SUMMARY')
 const subject = env.INPUT_EXPERIMENT || env.INPUT_MERGE || `search on ${env.INPUT_TESTNET || 'no testnet'}`
 const junit = hasResult ? join(folder, ACTION_JUNIT_FILE) : ''
 const { result, sentence } = outcome
-appendFileSync(env.GITHUB_STEP_SUMMARY!, formatActionSummary(outcome, subject))
+appendFileSync(summaryFile, formatActionSummary(outcome, subject))
 const obstacle = await findObstacle()
 if (obstacle) {
   const loss = `On this runner, clients outside containers get TCP relays instead of real packets and UDP, because ${obstacle.reason}; ${obstacle.fix}.`
   console.log(`::warning::${loss}`)
-  appendFileSync(env.GITHUB_STEP_SUMMARY!, `\n${loss}\n`)
+  appendFileSync(summaryFile, `\n${loss}\n`)
 }
-appendFileSync(env.GITHUB_OUTPUT!, formatActionOutputs({ result, sentence, folder, junit }))
+const outputFile = required(env.GITHUB_OUTPUT, 'the variable GITHUB_OUTPUT')
+appendFileSync(outputFile, formatActionOutputs({ result, sentence, folder, junit }))
 // With `options: --help` or `--detach` the command succeeds without a verdict.
 process.exitCode = hasResult ? code : code || exitCode.usage

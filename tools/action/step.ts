@@ -1,4 +1,5 @@
-// The decisions of the GitHub Action (action.yml): the command for its inputs, and the summary of the command's result. Pure.
+// The pure part of the GitHub Action (action.yml). It turns the action's inputs into a command line, and the command's
+// result into the job's summary.
 import { join, relative } from 'node:path'
 import type { SearchReport } from '../../api/results/search.ts'
 import type { Comparison, Result, Verdict } from '../../api/results/verdict.ts'
@@ -8,19 +9,22 @@ import { resultWords } from '../../chaos/report/outcome.ts'
 
 export const ACTION_RESULT_FILE = 'result.json'
 export const ACTION_JUNIT_FILE = 'junit.xml'
-/** A summary may have 1 MiB. */
+/** The summary lists at most this many details, because GitHub limits it to 1 MiB. */
 const MAX_DETAILS = 20
 
 export interface ActionOutcome {
   readonly result: Result | 'error'
   readonly sentence: string
-  /** A line for each find, or for each further error. */
+  /** There is one line for each failure that a search found, or for each error after the first. */
   readonly details: readonly string[]
-  /** A suite has a summary of its own. */
+  /** A suite brings its own Markdown, which replaces the usual summary. */
   readonly markdown?: string
 }
 
-/** Returns the arguments of `trellis` that write the results into `folder`, or what is wrong with the inputs. `shardResults`: the files below the input `merge`. */
+/**
+ * Returns the arguments with which `trellis` writes its results into `folder`, or a problem if the inputs are invalid.
+ * @param shardResults The result files in the folder that the input `merge` names.
+ */
 export function actionArguments(
   env: NodeJS.ProcessEnv,
   folder: string,

@@ -1,12 +1,15 @@
-// Finds the tests that a change can affect. A file depends on the modules that it imports, on the files and folders whose paths
-// stand in its strings, and on the sources of the programs in dist/ that it names. In doubt, a test is selected.
+// Finds the tests that a change can affect. A file depends on the modules that it imports, on the files and folders
+// whose paths appear in its strings, and on the sources of the programs in dist/ that it names. When in doubt, the test
+// is selected.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
+import { required } from '../../foundation/required.ts'
 import { bundleSources } from '../bundles.ts'
 import { repositoryRoot } from './test-files.ts'
 
-/** Every file of the repository by its path, with its text if it is code. */
+/** Maps the path of every file of the repository to its text. The text is empty if the file is not code. */
 export type SourceTexts = ReadonlyMap<string, string>
 
 const isCode = (path: string): boolean => /\.(tsx?|mjs)$|^bin\//.test(path)
@@ -14,17 +17,17 @@ const isTest = (path: string): boolean => /\.test\.tsx?$/.test(path)
 const isTestCode = (path: string): boolean => isTest(path) || path.startsWith('test/')
 const withoutComments = (code: string): string => code.replace(/^[ \t]*(\/\/|\/?\*).*$/gm, '')
 
-/** A change to one of these affects every test. */
+/** A change to a file that matches this pattern affects every test. */
 const affectsAll =
   /^(package(-lock)?\.json|tsconfig\.json|vitest\.config\.ts|tools\/setup\.mjs|tools\/ci\/(common-options|measure\.setup|cpu-meter|repeats)\.ts|test\/(property-seed|in-order|install-programs)\.ts)$/
-/** A test that lists the files of the repository, or walks its folders, depends on all of them. */
+/** Returns whether a test lists the files of the repository or walks its folders, and so depends on all of them. */
 const readsAllSources = (code: string): boolean =>
   /git ls-files|readSources\(/.test(code) ||
   (/dirname, '[./]+'\)/.test(code) && /(readdirSync|\bcp)\(.*recursive: true/.test(code))
 
 const buildTools = ['tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts']
 
-/** What prepares the tests at these paths, without being imported by them. */
+/** Each entry names a file that prepares the matching tests, although they do not import it. */
 const setups: readonly (readonly [tests: RegExp, setup: string])[] = [
   [/^test\/cluster\/cases\//, 'test/cluster/main.ts'],
   [/\.api\.test\.ts$/, 'test/cluster/api-tier.setup.ts'],
@@ -32,8 +35,9 @@ const setups: readonly (readonly [tests: RegExp, setup: string])[] = [
 ]
 
 /**
- * Parts that the command loads or starts only on request. A test reaches one that way only if it, or a module of test/ that it
- * uses, has a word that makes the request. Without this, every test of the command would depend on the whole repository.
+ * The command loads or starts these parts only on request. A test depends on such a part through the command only if
+ * the test, or a module of test/ that it uses, contains words that make the request. Without this table, every test of
+ * the command would depend on the whole repository.
  */
 const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(web\/|cli\/open\/|node\/browsers\/dial)/, /(\[|run\()'open'|--open|servePage/],
@@ -48,7 +52,7 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
 
 interface Dependency {
   readonly path: string
-  /** A static import, which is always loaded. */
+  /** This is true for a static import, which is always loaded, and false for a path that merely appears in a string. */
   readonly isCertain: boolean
 }
 
@@ -57,16 +61,14 @@ export function indexTests(sources: SourceTexts): (changed: readonly string[]) =
   const below = indexByFolder([...sources.keys()])
   const graph = new Map([...sources].map(([path, text]) => [path, findDependencies(path, text, below)]))
   const filesOf = (test: string): { has(path: string): boolean } => {
-    if (readsAllSources(sources.get(test)!)) return sources
-    const own = reach(graph, [test], (_, to) => isTestCode(to.path))
-    const words = [...own].map(path => withoutComments(sources.get(path) ?? '')).join('\n')
+    if (readsAllSources(required(sources.get(test), 'the text of', test))) return sources
+    const testCode = reach(graph, [test], (_, to) => isTestCode(to.path))
+    const words = [...testCode].map(path => withoutComments(sources.get(path) ?? '')).join('\n')
     const unrequested = onRequest.filter(([, request]) => !request.test(words)).map(([part]) => part)
     const roots = [test, ...setups.filter(([paths]) => paths.test(test)).map(([, setup]) => setup)]
-    return reach(
-      graph,
-      roots,
-      (from, to) => to.isCertain || own.has(from) || !unrequested.some(part => part.test(to.path) && !part.test(from)),
-    )
+    const entersUnrequestedPart = (from: string, to: Dependency): boolean =>
+      unrequested.some(part => part.test(to.path) && !part.test(from))
+    return reach(graph, roots, (from, to) => to.isCertain || testCode.has(from) || !entersUnrequestedPart(from, to))
   }
   const tests = [...sources.keys()].filter(isTest).map(test => ({ test, files: filesOf(test) }))
   return changed => {
@@ -75,6 +77,7 @@ export function indexTests(sources: SourceTexts): (changed: readonly string[]) =
   }
 }
 
+/** Returns the roots and all files that can be reached from them over the dependencies that `follows` accepts. */
 function reach(
   graph: ReadonlyMap<string, readonly Dependency[]>,
   roots: readonly string[],
@@ -98,20 +101,23 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
   const at = (path: string): readonly string[] => below.get(path.replace(/\/$/, '')) ?? []
   // The launcher is a shell script, whose paths are not in quotes.
   if (file.startsWith('bin/')) return [{ path: bundleSources.trellis[0], isCertain: true }]
-  // These name all programs, but run none.
+  // The build tools name all programs, but run none of them.
   if (buildTools.includes(file)) return []
   const code = withoutComments(text)
     .replace(/^(im|ex)port type [^']*?from '.*$/gm, '')
     // A fault names the example for its page, which only the generator opens.
     .replace(/^ *example: \{ file: .*$/gm, '')
   const strings = code.matchAll(/(from |import |=== )?['"`]([\w./-]+)(?=['"`]|\$\{)/g)
-  return [...strings].flatMap(([, keyword, name]): Dependency[] => {
-    // In the product these are words, such as the name of a keyring or of a volume.
+  return [...strings].flatMap(([, keyword, captured]): Dependency[] => {
+    const name = required(captured, 'the text of a string')
+    // In the product, `test` and `tools` are ordinary words and not folders, such as the name of a keyring or of a
+    // volume.
     if ((name === 'test' && !isTestCode(file)) || (name === 'tools' && !/^(test|tools)\//.test(file))) return []
-    // What follows `===` is compared, not opened, and is no relative import either.
-    if (keyword) return name!.startsWith('.') ? [{ path: join(dirname(file), name!), isCertain: true }] : []
-    const places = /\w/.test(name!) ? [join(dirname(file), name!), name!.replace(/^(\.?\.?\/)+/, '')] : []
-    // The name of a folder stands for its data: `'node'` or `'chaos'` is mostly just a word.
+    // After `from` or `import`, only a relative path is a file of ours. A string after `===` is compared, not opened.
+    if (keyword) return name.startsWith('.') ? [{ path: join(dirname(file), name), isCertain: true }] : []
+    const places = /\w/.test(name) ? [join(dirname(file), name), name.replace(/^(\.?\.?\/)+/, '')] : []
+    // The name of a folder counts only for its data files and not for its code, because `'node'` or `'chaos'` is
+    // usually just a word.
     const named = places.flatMap(place =>
       at(place).filter(path => path === place || !(/\.tsx?$/.test(path) || path.endsWith('README.md'))),
     )
@@ -120,7 +126,10 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
   })
 }
 
-/** Returns all sources of the program whose bundle or entry point this is, and for `dist` those of all programs. */
+/**
+ * If `path` is the bundle or the entry point of a program, returns its sources. For `dist`, returns those of all
+ * programs.
+ */
 function sourcesOfBundles(path: string): string[] {
   const named = path.replace(/^(?:dist\/)?([\w-]+)\.(js|css)$/, 'bundle $1')
   const sources = Object.entries(bundleSources).flatMap(([name, paths]) =>
@@ -136,15 +145,16 @@ const git = async (...args: string[]): Promise<string[]> => {
 }
 const untracked = ['--others', '--exclude-standard', '-z']
 
-/** Reads the files of the work tree, also those that are not committed yet. */
+/** Reads the files of the work tree, including those that are not committed yet. */
 export async function readSources(): Promise<SourceTexts> {
   const paths = (await git('ls-files', '--cached', ...untracked)).filter(path => existsSync(join(repositoryRoot, path)))
   return new Map(paths.map(path => [path, isCode(path) ? readFileSync(join(repositoryRoot, path), 'utf8') : '']))
 }
 
 /**
- * Returns the files of the work tree that differ from where it left `since`. By default that is the remote's main branch, and
- * without one the last commit. @throws Error when git does not know the commit
+ * Returns the files of the work tree that differ from its merge base with `since`. The default for `since` is
+ * origin/main, or the last commit if there is no such branch.
+ * @throws Error if git does not know the commit
  */
 export async function changedFiles(since?: string): Promise<string[]> {
   const [remote] = await git('for-each-ref', '--format=%(refname)', 'refs/remotes/origin/main')

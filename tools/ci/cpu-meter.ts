@@ -1,6 +1,7 @@
-// Measures the CPU time of a test file from /proc: its worker, the processes that the worker waited for, and those that outlived
-// their parents, such as detached supervisors and their nodes. The last are found by a variable in their environment and sampled, so up
-// to one sample of each is missing. So are the shared API server, the pods of a cluster and Vitest's main process.
+// Measures the CPU time of a test file through /proc. It adds up the file's worker, the child processes that the worker
+// has waited for, and orphans, such as detached supervisors and their nodes.
+// Orphans are recognized by a variable in their environment and are sampled, so the time after their last sample is
+// missing. The shared API server, the pods of a cluster and Vitest's main process are not counted.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
 const OWNER_VARIABLE = 'TEST_FILE_RUN'
@@ -10,7 +11,7 @@ const TICKS_PER_SECOND = 100
 interface ProcessTimes {
   readonly parent: number
   readonly ownTicks: number
-  /** The ticks of the children that it has waited for, and of theirs. */
+  /** This is the CPU time of the children that the process has waited for, including their own children. */
   readonly reapedTicks: number
 }
 
@@ -48,18 +49,23 @@ export function startCpuMeter(): () => number {
   const isOurs = new Map(listProcesses().map(pid => [pid, false]))
   const orphanTicks = new Map<number, number>()
 
-  /** Notes the ticks of the orphans, and returns those of the descendants that this process has not waited for yet. */
+  /**
+   * Records the ticks of the orphans. Returns the ticks of the descendants that this process has not waited for yet.
+   */
   const sample = (): number => {
     const ours = new Map<number, ProcessTimes>()
     for (const pid of listProcesses()) {
       const times = isOurs.get(pid) === false ? undefined : readTimes(pid)
       if (!times) continue
-      // A parent may start its child with another environment.
+      // The parent counts too, because it may have started its child without the variable.
       const inherits = (): boolean => isOurs.get(times.parent) || !!readProcFile(pid, 'environ')?.includes(owner)
       if (isOurs.getOrInsertComputed(pid, () => times.parent === process.pid || inherits())) ours.set(pid, times)
     }
-    const willBeReaped = ({ parent }: ProcessTimes): boolean =>
-      parent === process.pid || (ours.has(parent) && willBeReaped(ours.get(parent)!))
+    const willBeReaped = ({ parent }: ProcessTimes): boolean => {
+      if (parent === process.pid) return true
+      const parentTimes = ours.get(parent)
+      return parentTimes !== undefined && willBeReaped(parentTimes)
+    }
     let pendingTicks = 0
     for (const [pid, times] of ours) {
       if (willBeReaped(times)) pendingTicks += times.ownTicks + times.reapedTicks

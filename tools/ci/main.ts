@@ -1,9 +1,11 @@
-// Runs the static checks and the tests of one tier, and prints the counts. Each static check counts as one test.
-// test/README.md describes the tiers.
+// Runs the static checks and the tests of one tier, and prints how many passed and failed. Each static check counts as
+// one test. A tier is a set of tests, such as the gate that every change must pass (test/README.md).
+
 import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { required } from '../../foundation/required.ts'
 import { lessGoCollection } from '../go-collector.ts'
 import { printProgress } from '../progress-lines.mjs'
 import type { TestReport } from './reporter.ts'
@@ -15,10 +17,16 @@ import { describeTimes, type FileTimes } from './times.ts'
 const inRepository = (path: string): string => join(repositoryRoot, path)
 const script = (name: string): string[] => ['npm', 'run', '--silent', name, '--']
 
-/** Linux divides the time among sessions first, so `nice` alone would not do. The new session ends with this process. */
+/**
+ * This shell script runs its arguments at a low priority, and ends its whole session when it is terminated. Linux
+ * divides CPU time among sessions first, so `nice` alone would not be enough.
+ */
 const IDLE_SESSION = `echo 10 > /proc/self/autogroup; trap 'trap - TERM; kill 0' TERM; nice -n 10 "$@" & wait $!`
 
-/** The command, with a tenth of the usual priority: it gets the time that others leave, but never starves. */
+/**
+ * Wraps a command so that it runs at a tenth of the usual priority. It gets the time that others leave, but never
+ * starves.
+ */
 const whenIdle = (...command: string[]): string[] =>
   process.platform === 'linux'
     ? ['setsid', '--wait', 'setpriv', '--pdeathsig', 'TERM', 'sh', '-c', IDLE_SESSION, 'sh', ...command]
@@ -27,18 +35,24 @@ const whenIdle = (...command: string[]): string[] =>
 const runningSteps = new Set<string>()
 const measured = new Map<string, FileTimes>()
 
-/** Runs a command with its output on ours, and says how it ended and how long it took. Resolves with its exit code. */
-async function step(
+/**
+ * Runs a command with our stdout and stderr, and prints how it ended and how long it took. Resolves with its exit code.
+ */
+async function runStep(
   name: string,
   [command, ...args]: readonly string[],
-  more: NodeJS.ProcessEnv = {},
+  extraEnv: NodeJS.ProcessEnv = {},
 ): Promise<number> {
   const started = performance.now()
   const PATH = [inRepository('node_modules/.bin'), process.env.PATH].join(delimiter)
-  const env = { ...selection.env, PATH, ...more }
+  const env = { ...selection.env, PATH, ...extraEnv }
   runningSteps.add(name)
   const code = await new Promise<number>(resolve => {
-    const child = spawn(command!, args, { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env })
+    const child = spawn(required(command, 'the program of the step', name), args, {
+      cwd: repositoryRoot,
+      stdio: ['ignore', 'inherit', 'inherit'],
+      env,
+    })
     child.on('error', () => resolve(127))
     child.on('close', code => resolve(code ?? 1))
   })
@@ -47,14 +61,14 @@ async function step(
   return code
 }
 
-const check = async (name: string, command: readonly string[], env?: NodeJS.ProcessEnv): Promise<TestTally> =>
-  (await step(name, command, env)) === 0 ? { ...emptyTally, passed: 1 } : failedTally(name)
+const runCheck = async (name: string, command: readonly string[], env?: NodeJS.ProcessEnv): Promise<TestTally> =>
+  (await runStep(name, command, env)) === 0 ? { ...emptyTally, passed: 1 } : failedTally(name)
 
 const filesIn = (...projects: TestProjectName[]): TestFile[] =>
   selection.files.filter(({ project }) => projects.includes(project))
 
-/** Runs the files with a command that ends in Vitest. */
-async function tests(name: string, command: readonly string[], files: readonly TestFile[]): Promise<TestTally> {
+/** Runs the test files, and counts the results. `command` must pass its further arguments on to Vitest. */
+async function runTests(name: string, command: readonly string[], files: readonly TestFile[]): Promise<TestTally> {
   if (files.length === 0) return emptyTally
   const folder = await mkdtemp(join(tmpdir(), 'trellis-ci-'))
   try {
@@ -62,11 +76,12 @@ async function tests(name: string, command: readonly string[], files: readonly T
     const expected = files.map(({ path }) => path)
     const options = [
       `--reporter=${inRepository('tools/ci/reporter.ts')}`,
-      // Vitest takes a path for a pattern, so local/x.test.ts would also select test/local/x.test.ts.
+      // The projects are named because Vitest treats a path as a pattern: local/x.test.ts would also select
+      // test/local/x.test.ts.
       ...new Set(files.flatMap(({ project }) => (project === 'cluster' ? [] : `--project=${project}`))),
       ...laterTags[selection.tier].map(tag => `--tagsFilter=!${tag}`),
     ]
-    const code = await step(name, [...command, ...expected.map(inRepository), ...options], {
+    const code = await runStep(name, [...command, ...expected.map(inRepository), ...options], {
       TRELLIS_TEST_REPORT: target,
     })
     const text = await readFile(target, 'utf8').catch(() => undefined)
@@ -84,37 +99,44 @@ async function tests(name: string, command: readonly string[], files: readonly T
 async function prepare(): Promise<TestTally> {
   const needsPrograms = selection.files.some(({ project }) => project !== 'unit')
   const [built] = await Promise.all([
-    check('build', script('build')),
-    // A program that is missing shows as a skip.
-    needsPrograms && step('programs', ['node', 'test/install-programs.ts', selection.tier]),
+    runCheck('build', script('build')),
+    // A failed installation is not counted here, because the tests that need the program then skip, and the tally
+    // counts those.
+    needsPrograms && runStep('programs', ['node', 'test/install-programs.ts', selection.tier]),
   ])
   return built
 }
 
-/** Tests with live networks wait for much of their time. What does not depend on timing uses the cores that they leave idle. */
+/**
+ * Runs the steps that do not depend on timing, at a low priority. Tests with live networks spend much of their time
+ * waiting, and these steps use the cores that they leave idle.
+ */
 async function runInBackground(prepared: Promise<unknown>): Promise<TestTally[]> {
   if (selection.name === 'everyday') return []
   const checks = [
-    await check('lint', whenIdle(...script('lint'))),
-    await check('type check', whenIdle(...script('typecheck')), lessGoCollection),
-    await check('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
+    await runCheck('lint', whenIdle(...script('lint'))),
+    await runCheck('type check', whenIdle(...script('typecheck')), lessGoCollection),
+    await runCheck('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
   ]
   await prepared
   return [
     ...checks,
-    await tests('tests of another processor', whenIdle('vitest', 'run'), filesIn('emulated')),
-    await tests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed')),
+    await runTests('tests of another processor', whenIdle('vitest', 'run'), filesIn('emulated')),
+    await runTests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed')),
   ]
 }
 
-/** The steps that leave cores idle come while the background has work for them. The last one keeps the cores busy by itself. */
+/**
+ * Runs the steps that depend on timing. Those that leave cores idle come first, while the background still has work.
+ * The last step keeps the cores busy by itself.
+ */
 async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[]> {
   return [
     await prepared,
-    await tests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
-    await tests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
-    await tests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
-    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
+    await runTests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
+    await runTests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
+    await runTests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
+    await runTests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
   ]
 }
 

@@ -1,7 +1,7 @@
-// The one reason for which a test is repeated. test/support/overload.ts decides when it applies.
+// A test is repeated for one reason only: an overloaded machine. test/support/overload.ts decides when that applies.
 
-/** How the message of the error begins. */
+/** A failed test is repeated if the message of its error begins with this text. */
 export const OVERLOADED_RUN = 'only an overloaded machine made the run inconclusive'
 
-/** Vitest's option `retry`. */
+/** This is the value for Vitest's option `retry`. */
 export const retryOnOverload = { count: 1, condition: new RegExp(`^${OVERLOADED_RUN}`) }

@@ -10,37 +10,43 @@ import type { FileTimes } from './times.ts'
 export interface SkippedTest {
   readonly name: string
   readonly tags: readonly string[]
-  /** What the test passed to `skip`. */
+  /** This is the reason that the test passed to `skip`. */
   readonly note?: string
 }
 
 export interface FileReport {
-  /** Relative to the working directory. */
+  /** The path is relative to the working directory. */
   readonly path: string
   readonly passed: number
-  /** A paragraph for each test that failed, and for the file or a group if its setup failed. */
+  /** There is one paragraph for each failed test, and for the file or a group of tests if its setup failed. */
   readonly failures: readonly string[]
   readonly skipped: readonly SkippedTest[]
-  /** A line for each test or setup that was repeated after an overloaded run. */
+  /** There is one line for each test that was repeated after an overloaded run. */
   readonly repeats: readonly string[]
-  /** Absent if the file could not be loaded. */
+  /** The times are absent if the file could not be loaded. */
   readonly times?: FileTimes
 }
 
 export interface TestReport {
   readonly files: readonly FileReport[]
-  /** A paragraph for each error outside of any test. */
+  /** There is one paragraph for each error that occurred outside of any test. */
   readonly failures: readonly string[]
 }
 
-/** The lines shown of the start of an error and of its end. After a long message, the end says what was expected, and where. */
+/**
+ * A long error is cut to this many lines from its start, and as many from its end. The end says what was expected, and
+ * where.
+ */
 const SHOWN_LINES = 10
-/** Vitest prints only the wall time of a file. Most unit tests stay below this, and get no second line. */
+/**
+ * Vitest prints only the wall time of a file. A file that uses at least this much CPU time gets a second line for it.
+ * Most unit tests use less.
+ */
 const NOTABLE_CPU_SECONDS = 3
 
 export default class TestReporter extends DefaultReporter {
   constructor() {
-    // The summary is redrawn in place, which the lines of other steps would disturb.
+    // Vitest's live summary is turned off. It redraws itself in place, and the output of other steps would garble it.
     super({ summary: false })
   }
 
@@ -81,8 +87,8 @@ function reportFile(module: TestModule): FileReport {
     const title = `failed: ${path}: ${test.fullName}`
     const [first, ...later] = result.errors ?? []
     const retries = test.diagnostic()?.retryCount ?? 0
-    const isRepeat = retries === 1 && retryOnOverload.condition.test(first?.message ?? '')
-    if (isRepeat) repeats.push(`repeated: ${path}: ${test.fullName}: ${first!.message}`)
+    const isRepeat = retries === 1 && first !== undefined && retryOnOverload.condition.test(first.message)
+    if (isRepeat) repeats.push(`repeated: ${path}: ${test.fullName}: ${first.message}`)
     if (result.state === 'failed') failures.push(paragraph(title, isRepeat ? later : result.errors))
     else if (result.state !== 'passed')
       skipped.push({ name: test.fullName, tags: test.tags, ...(result.state === 'skipped' && { note: result.note }) })

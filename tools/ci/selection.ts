@@ -7,9 +7,9 @@ import { findTestFiles, isInTier, type TestFile, type TierName, tierNames } from
 export interface TestSelection extends Omit<TallyRules, 'expected'> {
   readonly name: TierName | 'changed'
   readonly files: readonly TestFile[]
-  /** A line for each selected file that cannot run on this machine. */
+  /** There is one line for each selected file that cannot run on this machine. */
   readonly leftOut: readonly string[]
-  /** The environment of all steps. */
+  /** All steps run with this environment. */
   readonly env: NodeJS.ProcessEnv
   readonly description: string
   readonly isDryRun: boolean
@@ -26,7 +26,10 @@ const titles: Readonly<Record<TierName, string>> = {
   full: 'the full tier',
 }
 
-/** Returns what to run for these arguments. @throws Error with the usage, or with what git says about `--since` */
+/**
+ * Returns what to run for these arguments.
+ * @throws Error with the usage, or with git's message if it rejects `--since`
+ */
 export async function selectTests(args: readonly string[], env: NodeJS.ProcessEnv): Promise<TestSelection> {
   const { name, paths, since, tier, list } = parseSelection(args)
   const inTier = findTestFiles().filter(file => isInTier(file, tier))
@@ -74,7 +77,8 @@ function parseSelection(args: readonly string[]) {
     if (name !== 'changed' && (paths.length > 0 || values.since !== undefined || values.gate))
       throw new Error('a tier always runs the same tests')
     if (paths.length > 0 && values.since !== undefined) throw new Error('give either paths or --since')
-    const tier: TierName = name !== 'changed' ? name : values.gate ? 'gate' : 'full'
+    const tierOfChanged = values.gate ? 'gate' : 'full'
+    const tier: TierName = name === 'changed' ? tierOfChanged : name
     return { ...values, name, paths, tier }
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${USAGE}`)

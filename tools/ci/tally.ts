@@ -1,15 +1,15 @@
-// Decides what a run of Vitest has proved. A test that did not run counts as a failure, unless it is excused here.
+// Counts the results of Vitest. A test that did not run counts as a failure, unless `allowedSkips` lists it.
 import type { FileReport, SkippedTest, TestReport } from './reporter.ts'
 import { laterTags, type TierName } from './test-files.ts'
 
 export interface AllowedSkip {
   readonly path: string
-  /** The full name of the test, with ` > ` after each of its groups. */
+  /** This is the full name of the test, with ` > ` after each of its groups. */
   readonly name: string
   readonly reason: string
 }
 
-/** The only tests that may skip in the gate and in the full tier. */
+/** Only these tests may skip in the gate and in the full tier. */
 export const allowedSkips: readonly AllowedSkip[] = [
   {
     path: 'test/clients/namespaces.test.ts',
@@ -20,20 +20,20 @@ export const allowedSkips: readonly AllowedSkip[] = [
 
 export interface TestTally {
   readonly passed: number
-  /** A paragraph for each failure. */
+  /** There is one paragraph for each failure. */
   readonly failures: readonly string[]
-  /** A line for each test that was allowed to skip. */
+  /** There is one line for each test that was allowed to skip. */
   readonly skips: readonly string[]
-  /** A line for each live run that was repeated because the machine was overloaded. */
+  /** There is one line for each live run that was repeated because the machine was overloaded. */
   readonly repeats: readonly string[]
 }
 
 export interface TallyRules {
-  /** Paths of the files that had to run. */
+  /** These are the paths of the files that had to run. */
   readonly expected: readonly string[]
-  /** The run left out the tests of later tiers. */
+  /** Tests that belong to a later tier than this one were left out on purpose, and do not count as skipped. */
   readonly tier: TierName
-  /** `any` is for a developer's machine, which may lack root or a program. */
+  /** These tests may skip. `any` allows all skips, for a developer's machine, which may lack root or a program. */
   readonly allowed: readonly AllowedSkip[] | 'any'
 }
 
@@ -60,7 +60,7 @@ export function tallyReport({ files, failures }: TestReport, rules: TallyRules):
 }
 
 function tallyFileReport({ path, passed, failures, skipped }: FileReport, { tier, allowed }: TallyRules): TestTally {
-  // A failed setup skips the tests after it. The failure is the news.
+  // After a failed setup Vitest skips the remaining tests, so only the failure is reported.
   if (failures.length > 0) return { ...emptyTally, passed, failures }
   const excuse = ({ name, note }: SkippedTest): string | undefined =>
     allowed === 'any'
@@ -77,7 +77,10 @@ function tallyFileReport({ path, passed, failures, skipped }: FileReport, { tier
   return { ...emptyTally, passed, skips: due.map(test => `skipped: ${path}: ${test.name}: ${excuse(test)}`) }
 }
 
-/** Returns the end of the log: what is known of each failure, all of them again in a few lines, and the counts. */
+/**
+ * Returns the end of the log: the skips and repeats, the details of each failure, a short list of all failures, and the
+ * counts.
+ */
 export function summarizeTally({ passed, failures, skips, repeats }: TestTally): string {
   const briefly = failures.length > 1 ? failures.map(failure => failure.split('\n', 2).join('\n')) : []
   const counts = `${passed} passed, ${failures.length} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`

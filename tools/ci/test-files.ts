@@ -1,4 +1,5 @@
-// Finds the test files, and reads from each one's place and tags which tier runs it and beside which others.
+// Finds the test files. The path and the tags of a file decide in which tier it runs (test/README.md), and which other
+// files may run at the same time.
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -21,7 +22,7 @@ export const testTags = [
 export const tierNames = ['everyday', 'gate', 'full'] as const
 export type TierName = (typeof tierNames)[number]
 
-/** The tags of the tests that each tier leaves to later ones. */
+/** Each tier leaves the tests with these tags to a later tier. */
 export const laterTags: Readonly<Record<TierName, readonly string[]>> = {
   everyday: ['gate', 'full'],
   gate: ['full'],
@@ -32,7 +33,7 @@ export const isInTier = ({ project, tags }: TestFile, tier: TierName): boolean =
   (tier !== 'everyday' || project === 'unit' || project === 'everyday') &&
   !tags.some(tag => laterTags[tier].includes(tag))
 
-/** The project of a file decides beside which others it runs (vitest.config.ts). */
+/** The Vitest project of a file decides which other files may run at the same time (vitest.config.ts). */
 export type TestProjectName =
   | 'unit'
   | 'everyday'
@@ -46,16 +47,16 @@ export type TestProjectName =
   | 'cluster'
 
 export interface TestFile {
-  /** Relative to the repository. */
+  /** The path is relative to the root of the repository. */
   readonly path: string
   readonly project: TestProjectName
-  /** The tags of the whole file. */
+  /** These tags apply to the whole file. Single tests may have further ones. */
   readonly tags: readonly string[]
 }
 
 /** Describes a test file from its path and its text. Every path gets a project, so no file can be forgotten. */
 function describeTestFile(path: string, text: string): TestFile {
-  const tags = [...text.matchAll(/^\/\/ @module-tag (\S+)$/gm)].map(([, tag]) => tag!)
+  const tags = [...text.matchAll(/(?<=^\/\/ @module-tag )\S+$/gm)].map(([tag]) => tag)
   return { path, tags, project: projectOfFile(path, tags) }
 }
 

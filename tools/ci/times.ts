@@ -1,6 +1,6 @@
-// What a tier prints about its time.
+// Formats the table of the slowest test files, which each tier prints at its end.
 
-/** In seconds. */
+/** The CPU time and the wall time of one test file, in seconds. */
 export interface FileTimes {
   readonly cpu: number
   readonly wall: number
@@ -12,7 +12,7 @@ declare module 'vitest' {
   }
 }
 
-/** So many files fit on one screen with the rest of the summary. */
+/** The table lists this many files, so that it fits on one screen with the rest of the summary. */
 const SHOWN_FILES = 15
 
 const inMinutes = (seconds: number): string => `${(seconds / 60).toFixed(1)} minutes`

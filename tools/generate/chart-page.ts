@@ -1,7 +1,8 @@
+// Generates docs/reference/chart.md from the comments and defaults in the values.yaml of both charts.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Returns a section for each paragraph of values.yaml, named after its values of the first level. */
+/** Returns a section for each paragraph of values.yaml. Its heading lists the top-level keys of that paragraph. */
 function valueSections(chart: string): string {
   const file = `charts/${chart}/values.yaml`
   const text = readFileSync(join(import.meta.dirname, '../..', file), 'utf8')

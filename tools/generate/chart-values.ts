@@ -9,7 +9,7 @@ const config = operatorConfigSchema.shape
 const nodes = config.nodes.shape
 const runner = config.runner.unwrap().shape
 
-/** Empty, or a DNS label that leaves room for the chart's suffixes. */
+/** A prefix of names is empty, or a DNS label that leaves room for the chart's suffixes. */
 const namePrefix = z
   .string()
   .max(40)
@@ -23,15 +23,17 @@ const objectName = z
   .max(253)
   .regex(/^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$/)
 const texts = z.record(z.string(), z.string())
-const value = z.string().max(63)
-const set = ['name', 'instance', 'version', 'managed-by', 'part-of'].map(label => `app.kubernetes.io/${label}`)
+const labelValue = z.string().max(63)
+const reservedLabels = ['name', 'instance', 'version', 'managed-by', 'part-of'].map(
+  label => `app.kubernetes.io/${label}`,
+)
 /** Labels that the chart sets itself are refused, as its selectors depend on them. */
 const labels = z
-  .object(Object.fromEntries([...set, 'helm.sh/chart'].map(label => [label, z.never().optional()])))
-  .catchall(value)
-/** Labels by which other objects are selected. */
-const selector = z.record(z.string().max(317), value)
-/** A Kubernetes type, which the API server validates. */
+  .object(Object.fromEntries([...reservedLabels, 'helm.sh/chart'].map(label => [label, z.never().optional()])))
+  .catchall(labelValue)
+/** A selector has the labels by which other objects are selected. Any key is allowed. */
+const selector = z.record(z.string().max(317), labelValue)
+/** An object of a Kubernetes type may have any fields here, because the API server validates it. */
 const kubernetes = z.record(z.string(), z.unknown())
 const quantities = z.record(z.string(), z.union([z.string(), z.number()]))
 const ownResources = z.strictObject({ requests: quantities.optional(), limits: quantities.optional() })
@@ -84,7 +86,10 @@ export const chartValuesSchema = z.strictObject({
     }),
     resources: ownResources,
   }),
-  /** It was removed. The templates refuse it, because a schema cannot say what to use. */
+  /**
+   * This value was removed. The schema accepts it and the templates refuse it, because only they can say what to use
+   * instead.
+   */
   search: kubernetes.optional(),
   agent: z.strictObject({
     enabled: z.boolean(),
@@ -143,9 +148,12 @@ export const chartValuesSchema = z.strictObject({
   test: z.strictObject({ timeoutSeconds: z.int().min(10).max(3_600) }),
 })
 
-/** The specs are open, so that the chart works with the fields of any operator. The cluster checks them. */
+/**
+ * `spec` and `experiment` accept unknown fields, so that the chart works with any version of the operator. The cluster
+ * checks them.
+ */
 const testnetValuesSchema = z.strictObject({
-  // With these two, the file of a Testnet is a file of values.
+  // These two fields are accepted so that the file of a Testnet can be passed as a file of values.
   apiVersion: z.literal(API_VERSION).optional(),
   kind: z.literal('Testnet').optional(),
   metadata: z.strictObject({ name: z.string(), labels: selector, annotations: texts }),

@@ -1,3 +1,4 @@
+// Generates docs/reference/cli.md from the definitions of the commands.
 import type { Command, Option } from 'commander'
 import { commandPathOf, examples } from '../../cli/examples.ts'
 import { exitCodeTexts } from '../../cli/exit-codes.ts'
@@ -6,7 +7,9 @@ import type { Terminal } from '../../cli/terminal.ts'
 import { plain } from '../../foundation/text/theme.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
 
-/** Prints nothing: the page is generated from the definitions of commands, not from their output. */
+/**
+ * This terminal prints nothing, because the page is made from the definitions of commands and not from their output.
+ */
 const noTerminal: Terminal = {
   env: {},
   program: PROGRAM,
@@ -23,7 +26,7 @@ const noTerminal: Terminal = {
 /** Returns the tree of commands, for reading their definitions. */
 export const silentProgram = (): Command => buildCommands(noTerminal, () => {})
 
-/** docs/reference/cli.md, generated from the commands. */
+/** Returns the text of docs/reference/cli.md. */
 export function commandPage(): string {
   const commands = [...visible(silentProgram())]
   const rows = commands.map(command => {

@@ -20,7 +20,7 @@ interface Column {
   readonly type: 'string' | 'integer' | 'boolean' | 'date'
   readonly jsonPath: string
   readonly description?: string
-  /** 1: with `-o wide` only. */
+  /** A column with the priority 1 appears only with `-o wide`. */
   readonly priority?: 1
 }
 
@@ -103,14 +103,15 @@ function openApi({ kind, schema, status, rules }: KindDefinition): Schema {
       kind: { type: 'string', description: properties.kind?.description },
       metadata: { type: 'object', properties: { name: properties.metadata?.properties?.name } },
       spec: properties.spec,
-      // kstatus counts an object without a status as done. With this one it waits for the operator.
+      // kstatus, with which tools such as Helm wait for objects, counts an object without a status as ready. This
+      // default makes it wait for the operator.
       status: { ...toDocumentedSchema(status, `${kind}.status`, 'openapi-3.0'), default: { observedGeneration: 0 } },
     },
   }
   return withoutRepeatedTexts(withoutLengths(structural(top, rules)))
 }
 
-/** The definitions as objects, for `apply`. */
+/** Returns the definitions as objects that can be applied to a cluster. */
 export const customResourceDefinitions = () =>
   definitions.map(definition => {
     const { kind, plural, shortName, columns } = definition
@@ -145,7 +146,7 @@ export const fieldPolicies = () =>
     return fieldPolicy(GROUP, definition.plural, [...validations, ...unknownFieldValidations(spec)])
   })
 
-/** Returns the same as a template of the chart. */
+/** Returns the admission policies as a template of the chart. */
 export function fieldPolicyTemplate(): string {
   const documents = fieldPolicies().map(object => stringify(object, { lineWidth: 0 }))
   return `# Generated from the schemas in api/ by \`npm run generate\`.
@@ -154,7 +155,7 @@ ${documents.join('---\n')}{{- end }}
 `
 }
 
-/** The definitions as templates of the chart, by file. */
+/** Returns the definitions as templates of the chart, by path. */
 export function crdTemplates(): Record<string, string> {
   return Object.fromEntries(
     customResourceDefinitions().map(definition => {

@@ -59,6 +59,16 @@ export function toDocumentedSchema(schema: z.ZodType, name: string, target: 'ope
   }
 }
 
+/**
+ * Returns the schema of one field of an object.
+ * @throws Error if the schema has no such property
+ */
+export function propertyOf(schema: FieldSchema | undefined, name: string): FieldSchema {
+  const property = schema?.properties?.[name]
+  if (!property) throw new Error(`the schema has no property ${name}`)
+  return property
+}
+
 /** Formats a value as Markdown code. */
 export const asCode = (value: unknown): string => `\`${typeof value === 'string' ? value : JSON.stringify(value)}\``
 
@@ -67,7 +77,10 @@ function describeDefault({ default: value }: FieldSchema): string | undefined {
   return isEmpty ? undefined : `Default: ${asCode(value)}.`
 }
 
-/** The bounds of a unit show its notation, so they replace the examples, which may lie outside them. */
+/**
+ * Returns a sentence that shows how the value is written. If the field has bounds, they replace the examples: they show
+ * the notation too, and the examples may lie outside them.
+ */
 function describeNotation({ title, examples = [], [RANGE]: range }: FieldSchema): string | undefined {
   const bounds = describeBounds(range?.min && asCode(range.min), range?.max && asCode(range.max))
   const subject = title && capitalize(title)
@@ -100,7 +113,7 @@ function describeBounds(
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
-/** Returns the schema with each schema directly below it changed. `field` is the name of a property. */
+/** Returns the schema with `change` applied to each of its direct children. For a property, `field` is its name. */
 export function mapChildren(
   node: FieldSchema,
   change: (child: FieldSchema, field?: string) => FieldSchema,

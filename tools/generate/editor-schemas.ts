@@ -31,7 +31,10 @@ export async function editorFiles(): Promise<Record<string, string>> {
   return { ...files, 'sdk/library/spec.ts': types.join('\n') }
 }
 
-/** Returns the type of a document. An object that several fields share is declared once, and named after the first of them. */
+/**
+ * Returns the TypeScript type of a document. An object that several fields share is declared once, and named after the
+ * first of those fields.
+ */
 async function typesOf(document: FieldSchema, type: string): Promise<string> {
   const whole = JSON.stringify(document)
   const names = new Map<string, string>()
@@ -41,7 +44,7 @@ async function typesOf(document: FieldSchema, type: string): Promise<string> {
     const fields = JSON.stringify(node.properties)
     if (!fields || whole.indexOf(fields) === whole.lastIndexOf(fields)) return inner
     const key = JSON.stringify([fields, node.required])
-    const name = names.getOrInsert(key, path.map(field => field[0]!.toUpperCase() + field.slice(1)).join(''))
+    const name = names.getOrInsert(key, path.map(field => field.charAt(0).toUpperCase() + field.slice(1)).join(''))
     shared.getOrInsert(name, { ...inner, description: undefined })
     return { description: node.description, tsType: name } as FieldSchema
   }

@@ -1,4 +1,5 @@
-// One page for each fault, generated from its module in chaos/faults.
+// Generates a reference page for each fault from its module in chaos/faults, and the index of these pages. A site is
+// where a node runs, such as a process or a pod (api/sites.ts).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseAllDocuments } from 'yaml'
@@ -7,7 +8,7 @@ import { type Site, sites } from '../../api/sites.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { needsOfTraits } from '../../chaos/faults/needs.ts'
 import { allFaultTypes } from '../../chaos/faults/table.ts'
-import { toDocumentedSchema } from './documented.ts'
+import { propertyOf, toDocumentedSchema } from './documented.ts'
 import { fieldList, fieldsOf } from './field-lists.ts'
 import { markdownTable, sitePage, siteTitles, supportText } from './site-page.ts'
 
@@ -15,8 +16,9 @@ type Fault = (typeof allFaultTypes)[number]
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
 
-/** The sites that run only the built-in node, and those that never do. */
+/** These sites run only the built-in node. */
 const withoutClients: readonly Site[] = ['builtIn', 'simulator']
+/** These sites never run the built-in node. */
 const withOnlyClients: readonly Site[] = ['process', 'compose']
 
 /** Says for each site whether the fault works there with these fields. */
@@ -43,7 +45,10 @@ spec:
 `
 }
 
-/** @throws Error when the example does not have the fault */
+/**
+ * Returns, for each form of the fault, its label, whether it works at each site, and the promises that it tests.
+ * @throws Error if the example in the fault's module does not have the fault
+ */
 function formsOf(fault: Fault): [label: string, support: string[], tests: string][] {
   const entries = parseAllDocuments(exampleText(fault)).flatMap(document => document.toJS().spec.faults ?? [])
   const written = entries.find(entry => fault.kind in entry)?.[fault.kind]
@@ -148,10 +153,10 @@ Faults that need Linux run on x86-64 and arm64. On macOS they need containers or
 /** Returns the pages by path. */
 export function faultPages(): Record<string, string> {
   const experiment = toDocumentedSchema(experimentSchema, 'ChaosExperiment', 'openapi-3.0')
-  const schemas = experiment.properties!.spec!.properties!.faults!.items!.properties!
+  const faultEntry = propertyOf(propertyOf(experiment, 'spec'), 'faults').items
   const pages = allFaultTypes.map(fault => [
     `docs/reference/faults/${fault.kind}.md`,
-    faultPage(fault, fieldList(fieldsOf(schemas[fault.kind]!, ''))),
+    faultPage(fault, fieldList(fieldsOf(propertyOf(faultEntry, fault.kind), ''))),
   ])
   return {
     'docs/reference/sites.md': sitePage(),

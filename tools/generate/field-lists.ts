@@ -1,4 +1,5 @@
-// Writes the fields of a schema as Markdown: lists, with a heading for each larger object, so that a search leads close to a field.
+// Writes the fields of a schema as Markdown lists. Each larger object gets a heading, so that the site's search leads
+// close to a field.
 
 import { dirname, relative } from 'node:path/posix'
 import { SHORT_FORMS } from '../../api/testnet/protocols.ts'
@@ -20,8 +21,8 @@ export interface Field {
 }
 
 /**
- * Returns the fields of an object whose path is `parent`. A field for whose path `elsewhere` has a sentence gets that in place of
- * its own fields.
+ * Returns the fields of an object whose path is `parent`. `elsewhere` maps the path of a field to a sentence, such as a
+ * link to another page, which replaces the list of the fields below it.
  */
 export function fieldsOf(schema: FieldSchema, parent: string, elsewhere: Record<string, string> = {}): Field[] {
   const firstPaths = new Map<string, string>()
@@ -43,7 +44,10 @@ export function fieldsOf(schema: FieldSchema, parent: string, elsewhere: Record<
     })
   }
 
-  /** Settings that several layers share are listed once. */
+  /**
+   * Returns a sentence that refers to an earlier object with the same fields, if there is one, so that they are listed
+   * once.
+   */
   function sameFieldsAs({ properties = {} }: FieldSchema, path: string): string | undefined {
     const fields = JSON.stringify(properties)
     const first = firstPaths.get(fields)
@@ -52,7 +56,10 @@ export function fieldsOf(schema: FieldSchema, parent: string, elsewhere: Record<
   }
 }
 
-/** Returns the object that describes the fields below this one, and what their paths have after its name. */
+/**
+ * Returns the object schema whose properties are the fields below this one, and the suffix that their paths have after
+ * this field's name: `[]` for a list, `.NAME` for a map, and otherwise none.
+ */
 export function innerObjectOf(field: FieldSchema): [FieldSchema | undefined, string] {
   const objectIn = (schema?: FieldSchema) => (schema?.properties ? schema : schema?.anyOf?.find(one => one.properties))
   if (field.items?.properties) return [field.items, '[]']
@@ -87,7 +94,9 @@ function item(field: Field, indent: string): string {
   return field.children.length > 0 ? `${own}\n${fieldList(field.children, `${indent}  `)}` : own
 }
 
-/** Returns the text, with an item for each choice where it explains more than two as "`choice`: meaning". */
+/**
+ * Returns the description of a field. If it explains more than two choices as "`choice`: meaning", these become a list.
+ */
 function withChoices({ text, choices }: Field, indent: string): string {
   const parts = text.split(new RegExp(`(?<=\\.) (?=\`(?:${choices.join('|')})\`(?:, \`[\\w-]+\`)*:|Default: )`))
   const isChoice = (part: string, index: number) => index > 0 && part.startsWith('`')
@@ -106,7 +115,10 @@ function describeValue(field: FieldSchema): string {
   return field.type ?? 'value'
 }
 
-/** Marks the pages as generated, and turns the paths of other pages in their texts, which are written for a terminal, into links. */
+/**
+ * Marks the pages as generated, and turns the paths of other pages into links. Descriptions have plain paths because
+ * they are also shown in terminals.
+ */
 export function finishPages(pages: Readonly<Record<string, string>>): Record<string, string> {
   const finish = (page: string, text: string): string =>
     text.replace(

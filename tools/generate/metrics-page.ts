@@ -1,7 +1,8 @@
+// Generates docs/reference/metrics.md from the catalogues of metrics.
 import { type Catalogue, catalogues } from '../../api/metrics/catalogue.ts'
 import type { MetricDefinition } from '../../foundation/metrics/metric-definition.ts'
 
-/** docs/reference/metrics.md, generated from the catalogue. */
+/** Returns the text of the page. */
 export function metricsPage(): string {
   return `# Metrics
 
@@ -29,7 +30,7 @@ ${rows.join('\n')}
 ${notes.map(note => `\n${note}\n`).join('')}`
 }
 
-/** The label with its possible values, if they are fixed. */
+/** Returns the label, followed by its possible values if they are fixed. */
 function withValues(label: string, values: MetricDefinition['values']): string {
   const known = values?.[label]
   return known === undefined ? label : `${label} (${known.join(', ')})`

@@ -1,4 +1,5 @@
-// Generates the expression of the chart's admission policy that finds the privileged fields of an experiment.
+// Generates the CEL expression with which the chart's admission policy finds the privileged fields of an experiment. A
+// field is privileged if it lets its author run a program (chaos/experiment/privileges.ts).
 import type { z } from 'zod'
 import { RANGE } from '../../api/values/units.ts'
 import { harmlessFields, imageFields, matrixPattern, privilegedFields } from '../../chaos/experiment/privileges.ts'
@@ -19,7 +20,10 @@ export function textFields(spec: z.ZodType): string[] {
   return [...new Set(paths.map(path => path.replace(/(\[\])+$/, '')))]
 }
 
-/** Returns an expression in CEL for the list of the privileged fields that `variables.spec` has or varies. @throws Error for a field in no list */
+/**
+ * Returns a CEL expression that lists the privileged fields which `variables.spec` sets or varies.
+ * @throws Error if a text field is listed neither as privileged nor as harmless
+ */
 export function privilegedFieldsInCel(spec: z.ZodType = experimentSpecSchema): string {
   const guarded = [...privilegedFields, ...imageFields]
   const unknown = textFields(spec).filter(
@@ -39,6 +43,7 @@ export function privilegedFieldsInCel(spec: z.ZodType = experimentSpecSchema): s
   return `// Generated from chaos/experiment/privileges.ts by \`npm run generate\`.\n[\n${entries.join(',\n')}\n].filter(field, field != '')\n`
 }
 
+/** Returns a CEL condition that is true if the path exists below `from`, and a value there satisfies `counts`. */
 function reaches(from: string, [part, ...rest]: readonly string[], counts: (value: string) => string): string {
   if (part === undefined) return counts(from)
   if (part === '[]') return `${from}.exists(item, ${reaches('item', rest, counts)})`

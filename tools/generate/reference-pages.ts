@@ -1,11 +1,11 @@
-// The reference of the fields of both kinds, generated from their schemas.
+// Generates the reference pages for the fields of a Testnet and of a ChaosExperiment from their schemas.
 import { unchangeableFields } from '../../api/check/cluster/unchangeable.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/cluster/status.ts'
 import { testnetSchema } from '../../api/testnet/testnet.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { faultKinds } from '../../chaos/faults/table.ts'
 import { absoluteFigures, figures } from '../../chaos/model/limits.ts'
-import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
+import { asCode, type FieldSchema, propertyOf, toDocumentedSchema } from './documented.ts'
 import { fieldList, fieldsOf, innerObjectOf } from './field-lists.ts'
 import { type FieldPageLayout, fieldPage } from './field-page.ts'
 
@@ -125,13 +125,6 @@ export function referencePages(): Record<string, string> {
     'docs/reference/figures.md': figuresPage(),
     'docs/reference/status.md': statusPage(),
   }
-}
-
-/** @throws Error if the schema has no such property */
-function propertyOf(schema: FieldSchema | undefined, name: string): FieldSchema {
-  const property = schema?.properties?.[name]
-  if (!property) throw new Error(`the schema has no property ${name}`)
-  return property
 }
 
 function documentSections(document: FieldSchema, layout: FieldPageLayout, elsewhere: Record<string, string>): string {

@@ -1,4 +1,5 @@
-// The page that says what Trellis can do at each site, generated from api/sites.ts.
+// Generates docs/reference/sites.md from api/sites.ts. A site is where a node runs, such as a process or a pod, and the
+// page says what Trellis can do to a node there.
 import { type Ability, abilities, abilityTexts } from '../../api/abilities.ts'
 import { prerequisiteTexts, type Site, sites, siteTable, siteTexts } from '../../api/sites.ts'
 

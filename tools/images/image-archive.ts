@@ -1,4 +1,4 @@
-// Makes images without a registry: a reproducible OCI archive with one layer from a folder.
+// Writes and reads reproducible OCI archives, so that images can be made without a registry.
 import { createHash, hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { mkdir, mkdtemp, mkdtempDisposable, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
@@ -13,18 +13,18 @@ export const architecture = imageArchitecture(process.arch)
 const reproducibly = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
 
 export interface ImageSource {
-  /** `name:tag` */
+  /** The reference has the form `name:tag`. */
   readonly reference: string
-  /** Becomes the image's root. */
+  /** This folder becomes the root of the image. */
   readonly folder: string
   readonly entrypoint: readonly string[]
-  /** `NAME=value`, besides PATH. */
+  /** These variables are set in addition to PATH. Each has the form `NAME=value`. */
   readonly env?: readonly string[]
-  /** That of this machine by default. */
+  /** The default is the architecture of this machine. */
   readonly architecture?: string
 }
 
-/** Writes the archive to `file`. */
+/** Writes an image with one layer, which has the contents of the folder, as an archive to `file`. */
 export async function writeImage(
   { reference, folder, entrypoint, env = [], ...source }: ImageSource,
   file: string,
@@ -108,7 +108,7 @@ export async function readImageFile(archive: string, path: string): Promise<stri
   const [{ Layers }] = (await run`tar -xOf ${archive} manifest.json`).json<[{ Layers: string[] }]>()
   await using work = await mkdtempDisposable(join(tmpdir(), 'trellis-image-'))
   for (const layer of Layers.toReversed()) {
-    // Only in a file does tar recognize whether a layer is compressed.
+    // The layer is extracted to a file first, because tar cannot detect compression in a pipe.
     await run`tar -C ${work.path} -xf ${archive} ${layer}`
     const { ok, stdout } = await run({ nothrow: true })`tar -xOf ${join(work.path, layer)} ${path}`
     if (ok) return stdout

@@ -24,14 +24,16 @@ import { describeDebianFiles, describeNode } from '../notices/system.ts'
 import { BOM_FILE, formatBom, formatNotices, listComponents, NOTICES_FILE, readInventory } from '../notices/text.ts'
 
 const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
-/** The unprivileged user of distroless images, as which operator runs nodes. */
+/** The operator runs nodes as this user, which is the unprivileged user of distroless images. */
 const USER = 65_532
 
-const [source, target] = process.argv.slice(2).map(path => resolve(path))
-if (!source || !target) {
+const [sourceArgument, targetArgument] = process.argv.slice(2)
+if (sourceArgument === undefined || targetArgument === undefined) {
   console.error('usage: node image-files.ts SOURCE TARGET')
   process.exit(3)
 }
+const source = resolve(sourceArgument)
+const target = resolve(targetArgument)
 const modules = join(source, 'node_modules')
 const require = createRequire(join(modules, '_'))
 
@@ -47,11 +49,14 @@ function write(path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o644 })
 }
 
-/** Node with its loaded libraries. Since glibc 2.34 Node loads none later. Returns the libraries. */
-function runtime(folder: string): string[] {
+/**
+ * Copies Node and the libraries that it has loaded, writes the files of users, and returns the paths of the libraries.
+ * Since glibc 2.34, Node loads no further libraries later.
+ */
+function copyRuntime(folder: string): string[] {
   copy(process.execPath, join(folder, '/usr/local/bin/node'))
   const report = process.report.getReport() as unknown as { sharedObjects: string[] }
-  // An object without a path belongs to the kernel; the addon is copied with its package.
+  // A shared object without a path comes from the kernel. An addon is copied together with its package.
   const libraries = report.sharedObjects.filter(library => library.startsWith('/') && !library.startsWith(modules))
   for (const library of libraries) copy(library, join(folder, library))
   write(join(folder, 'etc/passwd'), `root:x:0:0::/:/sbin/nologin\ntrellis:x:${USER}:${USER}::/:/sbin/nologin\n`)
@@ -60,20 +65,23 @@ function runtime(folder: string): string[] {
   return libraries
 }
 
-function bundle(names: readonly string[], folder: string): void {
+function copyBundles(names: readonly string[], folder: string): void {
   for (const name of names) {
-    const script = join(source!, 'dist', `${name}.js`)
+    const script = join(source, 'dist', `${name}.js`)
     if (!existsSync(script)) throw new Error(`${script} is missing: run \`npm run build\``)
     copy(script, join(folder, `${name}.js`))
     for (const file of readdirSync(dirname(script)))
       if (file.startsWith(`${name}-part-`)) copy(join(dirname(script), file), join(folder, file))
   }
   write(join(folder, 'package.json'), '{ "type": "module" }\n')
-  copy(join(source!, 'LICENSE'), join(folder, 'LICENSE'))
+  copy(join(source, 'LICENSE'), join(folder, 'LICENSE'))
 }
 
-/** The programs of the net agent with their libraries, and the tables of delay distributions. Returns programs and libraries. */
-function kernelTools(folder: string): string[] {
+/**
+ * Copies the programs that the net agent runs, their libraries, and the tables of delay distributions. Returns the
+ * paths of the programs and libraries.
+ */
+function copyKernelTools(folder: string): string[] {
   // Only the agent's image needs them; the Dockerfile checks for them when it builds that image.
   return [...(kernelToolFiles() ?? [])].flatMap(([path, from]) => {
     const isTables = statSync(from).isDirectory()
@@ -83,14 +91,17 @@ function kernelTools(folder: string): string[] {
   })
 }
 
-/** What was loaded of the native packages and their dependencies, with the manifest and the licence of each. */
-function nativePackages(folder: string): void {
+/**
+ * Copies the loaded files of the native packages and their dependencies, with the manifest and the licence of each
+ * package.
+ */
+function copyNativePackages(folder: string): void {
   const loaded = Object.keys(require.cache).filter(file => file.startsWith(modules))
-  const packages = new Set(loaded.map(file => join(modules, relative(modules, file).split('/')[0]!)))
-  const papers = [...packages].flatMap(root =>
+  const packages = new Set(loaded.map(file => join(modules, relative(modules, file).replace(/\/.*/, ''))))
+  const manifestsAndLicenses = [...packages].flatMap(root =>
     readdirSync(root).flatMap(name => (/^package\.json$|^licen[cs]e/i.test(name) ? [join(root, name)] : [])),
   )
-  for (const file of [...loaded, ...papers]) copy(file, join(folder, relative(source!, file)))
+  for (const file of [...loaded, ...manifestsAndLicenses]) copy(file, join(folder, relative(source, file)))
 }
 
 /** Writes the notices and the bill of materials for Node, these programs and native packages, and the Debian packages of these files. */
@@ -100,29 +111,30 @@ function writeNotices(
   contents: readonly string[],
   debianFiles: readonly string[],
 ): void {
-  const bundled = listComponents(readInventory(join(source!, 'dist')), contents)
-  const ofTracer = image !== 'operator' ? require(join(source!, 'native/third-party.json')).components : []
+  const bundled = listComponents(readInventory(join(source, 'dist')), contents)
+  const ofTracer = image !== 'operator' ? require(join(source, 'native/third-party.json')).components : []
   const components = [describeNode(), ...bundled, ...ofTracer, ...describeDebianFiles(debianFiles)]
   write(join(folder, NOTICES_FILE), formatNotices(`The image trellis-${image}`, components))
   const subject = { type: 'container', name: `trellis-${image}`, version: process.env.VERSION ?? 'unknown' } as const
   write(join(folder, BOM_FILE), formatBom(subject, components))
 }
 
-// Load the addons first, so that their libraries are among the loaded ones. A module that is not found is missing in .dockerignore.
+// The addons are loaded first, so that their libraries are among the loaded ones. If a module is not found here, add it
+// to .dockerignore, which lists what the build gets.
 for (const name of NATIVE_PACKAGES) require(name)
-const runtimeLibraries = runtime(join(target, 'runtime'))
+const runtimeLibraries = copyRuntime(join(target, 'runtime'))
 
 const nodePrograms = ['node', 'sidecar', 'execution', 'pod-main', 'throttle-child', 'keeper', 'signature-worker']
-bundle(nodePrograms, join(target, 'node'))
-nativePackages(join(target, 'node'))
+copyBundles(nodePrograms, join(target, 'node'))
+copyNativePackages(join(target, 'node'))
 copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
 const operatorPrograms = ['operator', 'lease-worker', 'judge-worker', 'command-server', 'runner', 'results']
-bundle(operatorPrograms, join(target, 'operator'))
+copyBundles(operatorPrograms, join(target, 'operator'))
 writeNotices('operator', join(target, 'operator'), operatorPrograms, runtimeLibraries)
 
-bundle(['agent'], join(target, 'agent/app'))
+copyBundles(['agent'], join(target, 'agent/app'))
 copy(join(source, `native/linux-${process.arch}/trellis-native`), join(target, 'agent/app/trellis-native'))
-const agentFiles = kernelTools(join(target, 'agent'))
+const agentFiles = copyKernelTools(join(target, 'agent'))
 writeNotices('agent', join(target, 'agent/app'), ['agent'], [...runtimeLibraries, ...agentFiles])

@@ -15,7 +15,10 @@ const hasFamily = (text: string): boolean =>
       .some(word => families.has(word)),
   )
 
-/** Returns the parts of a text that are code: all of one without spaces, and else the words that it quotes as CEL does. */
+/**
+ * Returns the parts of a string that count as code. A string without spaces counts as a whole. In a sentence or the
+ * path of an example, only words in single quotes count, because CEL quotes its strings that way.
+ */
 const codeIn = (text: string): string[] => (/\s|^examples\//.test(text) ? (text.match(/'\w+'/g) ?? []) : [text])
 
 /** Returns the identifiers, strings and patterns of the source that name a family. */

@@ -1,17 +1,21 @@
-// The relative links of Markdown files: finds dead ones, and removes those whose target a release leaves out.
+// Finds dead relative links in Markdown files, and removes the links whose target a release leaves out.
+
 import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import GithubSlugger from 'github-slugger'
 import { marked, type Token } from 'marked'
+import { required } from '../../foundation/required.ts'
 
 interface MarkdownPage {
-  /** The targets of its relative links and images, as written. */
+  /** These are the targets of the page's relative links and images, as they are written. */
   readonly links: readonly string[]
   readonly anchors: ReadonlySet<string>
 }
 
-const plainText = (token: Token): string =>
-  'tokens' in token && token.tokens ? token.tokens.map(plainText).join('') : 'text' in token ? token.text : ''
+function plainText(token: Token): string {
+  if ('tokens' in token && token.tokens) return token.tokens.map(plainText).join('')
+  return 'text' in token ? token.text : ''
+}
 
 function readPage(file: string): MarkdownPage {
   const targets: string[] = []
@@ -21,8 +25,10 @@ function readPage(file: string): MarkdownPage {
     if (token.type === 'link' || token.type === 'image') targets.push(token.href)
     if (token.type === 'heading') anchors.add(slugger.slug(plainText(token)))
     if (token.type !== 'html') return
-    for (const [, target] of token.raw.matchAll(/\s(?:href|src)="([^"]*)"/g)) targets.push(target!)
-    for (const [, id] of token.raw.matchAll(/\s(?:id|name)="([^"]*)"/g)) anchors.add(id!)
+    for (const [, target] of token.raw.matchAll(/\s(?:href|src)="([^"]*)"/g))
+      targets.push(required(target, 'the target of a link'))
+    for (const [, id] of token.raw.matchAll(/\s(?:id|name)="([^"]*)"/g))
+      anchors.add(required(id, 'the name of an anchor'))
   })
   return { links: targets.filter(target => !/^([a-z][a-z\d+.-]*:|\/\/)/i.test(target)), anchors }
 }
@@ -36,7 +42,7 @@ function resolveLink(page: string, link: string): { path: string; anchor: string
 const existsBelow = (root: string, path: string): boolean => !/^\.\.(\/|$)/.test(path) && existsSync(join(root, path))
 const findPages = (root: string): string[] => globSync('**/*.md', { cwd: root }).sort()
 
-/** Returns `PAGE: LINK` for each relative link to a file or heading that is not below `root`. */
+/** Returns `PAGE: LINK` for each relative link whose file or heading does not exist below `root`. */
 export function findDeadLinks(root: string, pages: readonly string[] = findPages(root)): string[] {
   const read = new Map<string, MarkdownPage>()
   const pageAt = (path: string) => read.getOrInsertComputed(path, () => readPage(join(root, path)))

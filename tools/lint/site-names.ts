@@ -16,9 +16,10 @@ const EXEMPT = [
   'cli/{commands,views}/plan.ts',
 ]
 
+/** These functions and tables tell at which site a node runs, such as a process, a Compose service or a pod. */
 const QUESTION =
   /^(siteOf|siteTable|is(Attached|Compose|Simulated|Supervised)|has(Attached|Listed)Nodes|selectsPods|namesImages|usesEngine)$/
-/** The fields of a Testnet and of its nodes that give the site away. */
+/** These fields of a Testnet and of its nodes also reveal the site. */
 const FIELD = /^(compose|attached)$/
 
 /** Returns the names in the source that tell one site from another. */

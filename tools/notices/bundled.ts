@@ -6,16 +6,22 @@ import type { Metafile } from 'esbuild'
 import { programOfFile } from '../bundles.ts'
 import { INVENTORY_FILE, type ThirdParty, type ThirdPartyInventory } from './text.ts'
 
-/** Our own LICENSE is the unchanged text. */
+/** Our own LICENSE is the unchanged text of Apache-2.0, so it can stand in for that of other packages. */
 const APACHE_FILE = join(import.meta.dirname, '../../LICENSE')
 const LICENSE_NAME = /^(licen[cs]e|copying|copyright|notice|(3rd|third).?party)(?!.*\.([cm]?[jt]s|json|map)$)/i
-/** Words of MIT, Apache, BSD, ISC and Blue Oak. Many files that are named LICENSE only link to a licence. */
+/**
+ * These phrases occur in the full texts of the MIT, Apache, BSD, ISC and Blue Oak licences. The check is needed because
+ * many files named LICENSE only link to a licence.
+ */
 const FULL_TEXT =
   /permission is hereby granted|terms and conditions for use|redistribution and use in|permission to use, copy|blue oak model license/i
 
 const committedText = (name: string): string => join(import.meta.dirname, 'texts', `${name.replace('/', '+')}.txt`)
 
-/** Code that these packages contain in compiled form. `file` is a pattern in the package's folder, or an absolute path. */
+/**
+ * Lists the projects that a package contains in compiled form. `file` locates the licence: it is a pattern in the
+ * package's folder, or an absolute path.
+ */
 const compiledIn: Readonly<Record<string, readonly { name: string; license: string; file: string }[]>> = {
   'classic-level': [
     { name: 'LevelDB', license: 'BSD-3-Clause', file: 'deps/leveldb/*/LICENSE' },
@@ -48,12 +54,15 @@ export function readLicenseFiles(root: string, folder = root): Record<string, st
   return Object.fromEntries(paths.map(path => [relative(root, path), readText(path)]))
 }
 
-/** Returns the package's own licence files, with the full text if they lack it, or nothing if there is no such text. */
+/**
+ * Returns the package's own licence files, and adds the full text if they lack it. Returns undefined if no full text is
+ * available.
+ */
 function findFullText(folder: string, name: string, license: string): Record<string, string> | undefined {
   const own = readLicenseFiles(folder)
   if (existsSync(committedText(name))) return { ...own, [license]: readText(committedText(name)) }
   if (Object.values(own).some(text => FULL_TEXT.test(text.replace(/\s+/g, ' ')))) return own
-  // Unlike MIT and BSD, this licence has one text for all, without the name of a copyright holder.
+  // Unlike MIT and BSD, Apache-2.0 has the same text for every project, without the name of a copyright holder.
   const choices = license.replace(/^\((.*)\)$/, '$1').split(' OR ')
   return choices.includes('Apache-2.0') && !license.includes(' AND ')
     ? { ...own, 'Apache-2.0': readText(APACHE_FILE) }
@@ -95,7 +104,7 @@ export function takeInventory(
   metafiles: readonly Metafile[],
   nativePackages: readonly string[],
 ): ThirdPartyInventory {
-  // An owner is the folder of a package, or a folder of ours.
+  // The owner of a bundled file is the folder of its package, or for one of our own files the folder that it is in.
   const ownersOfProgram = new Map<string, Set<string>>()
   const innerFolders = new Map<string, Set<string>>()
   for (const [output, { inputs }] of metafiles.flatMap(({ outputs }) => Object.entries(outputs))) {

@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { describeDebianBase, describeNode } from './system.ts'
 import { BOM_FILE, formatBom } from './text.ts'
 
-const read = (file: string) => JSON.parse(readFileSync(join(process.argv[2]!, file), 'utf8'))
+const folder = process.argv[2]
+if (folder === undefined) throw new Error('usage: node command-image.ts FOLDER')
+const read = (file: string) => JSON.parse(readFileSync(join(folder, file), 'utf8'))
 const { metadata, components } = read(BOM_FILE)
 const subject = { type: 'container', name: 'trellis-cli', version: metadata.component.version } as const
 const others = [describeNode(), ...read('native/third-party.json').components, ...describeDebianBase()]

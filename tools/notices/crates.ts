@@ -1,8 +1,10 @@
 // Writes node/validation/zebra/third-party.json, the licences of the Rust code in its builds. It is committed, so that a release
 // needs neither cargo nor the network. tools/build-zebra.ts runs this; `node tools/notices/crates.ts` does it without compiling.
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
+import { required } from '../../foundation/required.ts'
 import { CARGO_TARGETS, ZEBRA_FOLDER, zebraSourceHash } from '../zebra-sources.ts'
 import { readLicenseFiles } from './bundled.ts'
 import { INVENTORY_FILE, type ThirdParty } from './text.ts'
@@ -12,7 +14,7 @@ interface Crate {
   readonly version: string
   readonly license: string
   readonly manifest_path: string
-  /** Null for our own crate. */
+  /** The source is null for our own crate. */
   readonly source: string | null
 }
 
@@ -27,7 +29,7 @@ async function describeCrates(): Promise<ThirdParty[]> {
     .filter(({ name, version, source }) => source !== null && linked.has(`${name} v${version}`))
     .map(({ name, version, license, manifest_path }) => {
       const texts = readLicenseFiles(dirname(manifest_path))
-      // Where we may choose, the short text is enough.
+      // Where a crate offers a choice of licences, the short MIT text is enough.
       if ('LICENSE-MIT' in texts && !license.includes(' AND ')) delete texts['LICENSE-APACHE']
       return { name, version, license, purl: `pkg:cargo/${name}@${encodeURIComponent(version)}`, texts }
     })
@@ -39,7 +41,7 @@ async function describeStandardLibrary(): Promise<ThirdParty> {
   const files = ['Apache-2.0.txt', 'Unicode-3.0.txt']
   return {
     name: 'Rust standard library with dlmalloc',
-    version: compiler.split(' ')[1]!,
+    version: required(compiler.split(' ')[1], 'the version of rustc in wasm.json'),
     license: '(Apache-2.0 OR MIT) AND Unicode-3.0',
     texts: Object.fromEntries(files.map(file => [file, readFileSync(join(folder, file), 'utf8')])),
   }

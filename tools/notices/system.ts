@@ -43,7 +43,7 @@ export function describeDebianFiles(files: readonly string[]): ThirdParty[] {
     )
   return owners.map(list => {
     // The name of a list is `libc6:amd64.list` or `nftables.list`.
-    const name = basename(list, '.list').split(':')[0]!
+    const name = basename(list, '.list').replace(/:.*/, '')
     return describeDebianPackage(name, records.find(record => readField(record, 'Package') === name) ?? '')
   })
 }
@@ -52,22 +52,22 @@ export function describeDebianFiles(files: readonly string[]): ThirdParty[] {
 export const describeDebianBase = (): ThirdParty[] =>
   readRequired(join(DATABASE, 'status'))
     .split('\n\n')
-    .filter(
-      record =>
-        readField(record, 'Package') && !/ (not-installed|config-files)$/.test(readField(record, 'Status') ?? ''),
-    )
-    .map(record => identifyDebianPackage(readField(record, 'Package')!, record))
+    .flatMap(record => {
+      const name = readField(record, 'Package')
+      const isRemoved = / (not-installed|config-files)$/.test(readField(record, 'Status') ?? '')
+      return name && !isRemoved ? [identifyDebianPackage(name, record)] : []
+    })
 
 const readField = (record: string, name: string): string | undefined =>
   new RegExp(`^${name}: (.+)$`, 'm').exec(record)?.[1]
 
-/** Scanners need it to know which versions of a package are fixed. */
+/** Returns the release of Debian. Vulnerability scanners need it to know which versions of a package are fixed. */
 const debianRelease = (): string => encodeURIComponent(readRequired(DEBIAN_VERSION_FILE).trim())
 
 function identifyDebianPackage(name: string, record: string): ThirdParty {
   const version = readField(record, 'Version')
   if (!version) throw new Error(`${DATABASE}/status has no version of ${name}`)
-  // `Source: glibc`, or `Source: libcap2 (1:2.66-4)` if the source has another version.
+  // The field reads `Source: glibc`, or `Source: libcap2 (1:2.66-4)` if the source has another version.
   const [source = name, sourceVersion = version] = readField(record, 'Source')?.split(/[ ()]+/) ?? []
   return {
     name,

@@ -11,20 +11,20 @@ export interface ThirdParty {
   readonly name: string
   readonly version: string
   readonly license: string
-  /** Its package URL, by which scanners look for vulnerabilities. Code that is compiled into a package has none. */
+  /** Scanners look for vulnerabilities by this package URL. Code that is compiled into a package has none. */
   readonly purl?: string
-  /** Where to get its source, if its licence may require that. */
+  /** This says where to get the source, if the licence may require that. */
   readonly source?: string
-  /** Its licence texts and NOTICE files, by file name. Empty if its licence text was not found. */
+  /** These are the licence texts and NOTICE files, by file name. The table is empty if no licence text was found. */
   readonly texts: Readonly<Record<string, string>>
 }
 
-/** What tools/build.mjs writes beside the bundles. */
+/** The list of third-party software that tools/build.mjs writes beside the bundles. */
 export interface ThirdPartyInventory {
   readonly components: Readonly<Record<string, ThirdParty>>
-  /** The keys of the components in each program of dist/. */
+  /** Maps each program of dist/ to the keys of the components that it contains. */
   readonly programs: Readonly<Record<string, readonly string[]>>
-  /** The same for each native package, with its dependencies. */
+  /** Maps each native package to the keys of its components, including its dependencies. */
   readonly nativePackages: Readonly<Record<string, readonly string[]>>
 }
 
@@ -36,7 +36,11 @@ export const listComponents = (inventory: ThirdPartyInventory, names: readonly s
   names.flatMap(name => {
     const keys = inventory.programs[name] ?? inventory.nativePackages[name]
     if (!keys) throw new Error(`dist/${INVENTORY_FILE} does not list ${name}: run \`npm run build\``)
-    return keys.map(key => inventory.components[key]!)
+    return keys.map(key => {
+      const component = inventory.components[key]
+      if (!component) throw new Error(`dist/${INVENTORY_FILE} does not describe ${key}: run \`npm run build\``)
+      return component
+    })
   })
 
 /** Returns each component once, with its name and version as the title. */
@@ -76,7 +80,7 @@ const SPDX_EXPRESSION = /^[\w.+()-]+( (AND|OR|WITH) [\w.+()-]+)*$/
 export function formatBom(
   subject: { readonly type: 'application' | 'container'; readonly name: string; readonly version: string },
   components: readonly ThirdParty[],
-  /** The entries of another bill, whose subject this one contains. */
+  /** These entries come from the bill of something that the subject contains, such as the package in an image. */
   included: readonly object[] = [],
 ): string {
   const listed = sortByTitle(components).map(([title, { name, version, license, purl }]) => ({

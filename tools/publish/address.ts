@@ -1,4 +1,5 @@
-// Writes the addresses of a release into its package and its charts. The sources name none, so that every fork can publish them.
+// Writes the addresses of a release, such as its registry and its name on npm, into its package and its charts. The
+// sources contain no such address, so that every fork can publish them.
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,13 +1,13 @@
-// Decides where a release goes, and whether its tag agrees with the sources. Pure.
+// Decides where a release is published, and writes its release notes. The code is pure.
 
 export interface ReleaseDestination {
-  /** The tag without its `v`. */
+  /** The version is the git tag without its `v`. */
   readonly version: string
-  /** The web address of the repository. */
+  /** This is the web address of the repository. */
   readonly repository: string
-  /** The name on npm. */
+  /** The package has this name on npm. */
   readonly packageName: string
-  /** `HOST/PATH` of the images. The charts are in `charts` below it. */
+  /** The images are pushed to this `HOST/PATH`, and the charts to `charts` below it. */
   readonly registry: string
 }
 

@@ -1,11 +1,13 @@
 // The steps of .github/workflows/release.yaml: `node tools/publish/main.ts STEP`, in the folder that has release/ in it. Each step
 // but `announce` can be repeated, so a workflow that failed halfway can run again.
+
 import { hash } from 'node:crypto'
 import { existsSync, mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import { $, ProcessOutput } from 'zx'
+import { required } from '../../foundation/required.ts'
 import { writeImageIndex } from '../images/image-archive.ts'
 import { releasedImages } from '../images.ts'
 import { platformArchive, platforms } from '../platform-package.ts'
@@ -42,7 +44,7 @@ function checkVersions({ version }: ReleaseDestination): void {
     throw new Error(`the tag is v${version}, but ${problems.join(', ')}; correct that, and tag the new commit`)
 }
 
-/** The package of Trellis comes last, because it depends on the others. */
+/** Lists the npm packages in the order of publishing. Trellis itself comes last, because it depends on the others. */
 const packagesOf = ({ packageName, version }: ReleaseDestination) => [
   ...platforms.map(each => ({ name: `${packageName}-${each}@${version}`, file: platformArchive(each) })),
   { name: `${packageName}@${version}`, file: releaseFiles.package },
@@ -72,7 +74,8 @@ async function prepare(destination: ReleaseDestination): Promise<void> {
 async function login({ registry }: ReleaseDestination): Promise<void> {
   const { REGISTRY_USER: user, REGISTRY_PASSWORD: input } = process.env
   if (!user || !input) throw new Error(`set REGISTRY_USER and REGISTRY_PASSWORD to an account of ${registry}`)
-  const options = ['--username', user, '--password-stdin', registry.split('/')[0]!]
+  const host = registry.replace(/\/.*/, '')
+  const options = ['--username', user, '--password-stdin', host]
   await run({ input })`skopeo login ${options}`
   await run({ input })`helm registry login ${options}`
 }
@@ -95,7 +98,10 @@ async function charts({ registry }: ReleaseDestination): Promise<void> {
     await run`helm push ${join(folder, archive)} ${`oci://${registry}/charts`}`
 }
 
-/** npm takes a version only once, so this does nothing if it already has the same bytes. */
+/**
+ * Publishes the npm packages. npm accepts a version only once, so a package that it already has with the same bytes is
+ * skipped.
+ */
 async function publishPackage(destination: ReleaseDestination): Promise<void> {
   const tag = isPrerelease(destination) ? 'next' : 'latest'
   for (const { name, file } of packagesOf(destination))
@@ -104,7 +110,7 @@ async function publishPackage(destination: ReleaseDestination): Promise<void> {
 }
 
 const notesOf = (destination: ReleaseDestination): string =>
-  formatReleaseNotes(destination, readChanges(destination.version)!)
+  formatReleaseNotes(destination, required(readChanges(destination.version), 'the changelog of', destination.version))
 
 /** Creates the release on GitHub, with all files. */
 async function announce(destination: ReleaseDestination): Promise<void> {

@@ -11,7 +11,10 @@ const repository = join(siteFolder, '../..')
 export const docsFolder = join(repository, 'docs')
 
 const IMAGES = ['.png', '.svg', '.jpg', '.gif']
-/** Files that become a page with one block of code. Other sources are served as plain text, which costs no time to build. */
+/**
+ * A file of these types becomes a page with one block of code. Other sources are served as plain text, which costs no
+ * time to build.
+ */
 const LANGUAGES = { '.yaml': 'yaml', '.yml': 'yaml', '.mjs': 'js' }
 
 const isFolder = path => statSync(join(repository, path)).isDirectory()

@@ -1,5 +1,6 @@
-// Generates the admission policy that completes a definition. A field that is either a name or an object has no type in the
-// schema, so the API server keeps unknown fields below it, and the definition's rules cannot read it. A policy can.
+// Generates the admission policy that completes a custom resource definition. A field that is a union, such as a name
+// or an object, has no type in the definition's schema. So the API server keeps unknown fields below it, and the
+// definition's own rules cannot read it. An admission policy can read it, and refuses those fields.
 import type { PolicyValidation } from '../../../api/check/cluster/rules.ts'
 import { KEEPS_UNKNOWN, type Schema } from './structural.ts'
 
@@ -14,10 +15,11 @@ export const unknownFieldValidations = (spec: Schema): PolicyValidation[] =>
     }
   })
 
-/** In a path, these stand for each item of a list and for each value of a map. */
+/** In a path, `ITEM` stands for each item of a list, and `VALUE` for each value of a map. */
 const ITEM = '[]'
 const VALUE = '{}'
 
+/** Returns the path and the known fields of each object in which the API server would keep unknown fields. */
 function findOpenObjects(node: Schema, path: readonly string[]): { path: readonly string[]; fields: string[] }[] {
   const fields = (node.properties ?? {}) as Record<string, Schema>
   const children = Object.entries({ ...fields, [ITEM]: node.items, [VALUE]: node.additionalProperties })
@@ -25,7 +27,10 @@ function findOpenObjects(node: Schema, path: readonly string[]): { path: readonl
   return node[KEEPS_UNKNOWN] && node.properties ? [{ path, fields: Object.keys(fields) }, ...below] : below
 }
 
-/** Returns CEL for a list with the paths of unknown fields. `value`, its `place` and the list `known` are CEL too. */
+/**
+ * Returns a CEL expression that lists the paths of the unknown fields. The arguments `value` (the object to search),
+ * `place` (its path) and `known` (the list of allowed names) are CEL expressions too.
+ */
 function findUnknownInCel(value: string, place: string, [step, ...rest]: readonly string[], known: string): string {
   const isMap = `type(${value}) == map`
   if (step === undefined)
@@ -35,7 +40,7 @@ function findUnknownInCel(value: string, place: string, [step, ...rest]: readonl
     return `(${isMap} && has(${value}.${step}) ? ${below} : [])`
   }
   const each = `each${rest.length}`
-  // CEL has no index of an item in Kubernetes 1.30, so the path has its name.
+  // In Kubernetes 1.30, CEL cannot get the index of an item, so the reported path has the item's name.
   const below =
     step === ITEM
       ? findUnknownInCel(each, `${place} + '[' + ${each}.?name.orValue('') + ']'`, rest, known)
@@ -43,7 +48,10 @@ function findUnknownInCel(value: string, place: string, [step, ...rest]: readonl
   return `${value}.map(${each}, ${below}).filter(found, size(found) > 0).map(found, found[0])`
 }
 
-/** Returns the policy and its binding, which are named like the definition; nothing if there are no validations. */
+/**
+ * Returns the policy and its binding, which are named like the definition. The list is empty if there are no
+ * validations.
+ */
 export function fieldPolicy(group: string, plural: string, validations: readonly PolicyValidation[]) {
   if (validations.length === 0) return []
   const apiVersion = 'admissionregistration.k8s.io/v1'

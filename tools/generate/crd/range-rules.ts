@@ -1,9 +1,11 @@
-// The ranges of units (api/values/units.ts) in CEL.
+// Translates the allowed range of a value with a unit (api/values/units.ts), such as a duration, into CEL rules for the
+// API server.
 import type { UnitName, UnitRange } from '../../../api/values/units.ts'
 
 interface Unit {
-  /** A value of `self` that compares with `bound`, both CEL. */
+  /** This CEL expression converts `self` into a value that can be compared with the result of `bound`. */
   readonly value: string
+  /** Converts a bound as people write it, such as `5s`, into a CEL expression. */
   readonly bound: (text: string) => string
   readonly compare: (value: string, operator: '>=' | '<=', bound: string) => string
 }
@@ -12,7 +14,7 @@ const plainly = (value: string, operator: string, bound: string): string => `${v
 const asQuantity = (value: string, operator: string, bound: string): string =>
   `${value}.compareTo(${bound}) ${operator} 0`
 
-/** Sizes as Kubernetes' quantities, which know KiB as Ki and kB as k. */
+/** This CEL call rewrites a size as a Kubernetes quantity, which spells KiB as Ki and kB as k. */
 const SIZE_CONVERSION = "replace('KB', 'kB').replace('B', '')"
 const sizeOf = (text: string): string => text.replace('KB', 'kB').replace('B', '')
 const bitsOf = (text: string): number => {
@@ -60,7 +62,7 @@ export interface Validation {
   readonly fieldPath?: string
 }
 
-/** One rule for each bound that the range has. */
+/** Returns one rule for each bound that the range has. */
 export function rangeRules({ unit, min, max }: UnitRange): Validation[] {
   const { value, bound, compare } = units[unit]
   const rules: Validation[] = []

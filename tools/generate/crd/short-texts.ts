@@ -1,10 +1,16 @@
-// Shortens the texts of a definition, which has a limit on its size, and no references for the parts that it has twice.
+// Shortens the descriptions in a custom resource definition. Kubernetes limits the size of a definition, and has no
+// references, so a part that occurs twice is written out twice.
 import { type FieldSchema, mapChildren } from '../documented.ts'
 
-/** A smaller part keeps its texts, because a reader would lose more than the definition saves. */
+/**
+ * A repeated part with fewer characters keeps its descriptions, because a reader would lose more than the definition
+ * saves.
+ */
 const MIN_SHARED_CHARS = 1_500
 
-/** Returns the schema in which each field of a repeated part has only its first sentence, and the part names its first place. */
+/**
+ * Shortens the descriptions in each repeated part to their first sentence, and adds a pointer to the first occurrence.
+ */
 export function withoutRepeatedTexts(schema: FieldSchema): FieldSchema {
   const firstPlaces = new Map<string, string>()
   return visit(schema, [])
@@ -24,7 +30,10 @@ function shorten(node: FieldSchema): FieldSchema {
   return { ...mapChildren(node, shorten), description }
 }
 
-/** Returns the schema without the sentences on the length of texts. The API server names that limit when it is exceeded. */
+/**
+ * Removes the sentence "At most N characters." from all descriptions. The API server names that limit when it is
+ * exceeded.
+ */
 export function withoutLengths(node: FieldSchema): FieldSchema {
   const description = node.description?.replace(/ At most \d+ characters\.$/, '')
   return { ...mapChildren(node, withoutLengths), description }

@@ -11,7 +11,7 @@ export interface Schema {
 /** With this keyword a field needs no type, and the API server keeps the unknown fields directly below it. */
 export const KEEPS_UNKNOWN = 'x-kubernetes-preserve-unknown-fields'
 
-/** Keywords that an API server understands. It refuses or ignores all others. */
+/** An API server understands these keywords. It refuses or ignores all others. */
 const keywords: ReadonlySet<string> = new Set([
   'type',
   'description',
@@ -35,12 +35,15 @@ const keywords: ReadonlySet<string> = new Set([
   'x-kubernetes-list-map-keys',
   'x-kubernetes-validations',
 ])
-/** Keywords that are converted or left out. `additionalProperties: false` is the default of a structural schema. */
+/**
+ * These keywords are converted or left out. So is `additionalProperties: false`, the default of a structural schema.
+ */
 const dropped: ReadonlySet<string> = new Set(['title', 'examples', RANGE, 'anyOf'])
 
 /**
- * The schema of a kind or of a part of it; `path` is empty at the top. Throws for schemas without a structural form, and for
- * rules with unknown paths.
+ * Returns the structural schema of a kind or of a part of it, with the kind's CEL rules. `path` is empty for a whole
+ * kind.
+ * @throws Error if the schema has no structural form, or if a rule names a path that the schema does not have
  */
 export function structural(
   json: Schema,
@@ -53,20 +56,19 @@ export function structural(
     if (within(at, path) && !used.has(at)) throw new Error(`a rule names ${at}, which the schema does not have`)
   return schema
 
-  /** CEL cannot read what lies in a union, and the parser alone fills in the defaults there. */
+  /**
+   * Converts the schema at the path `at`. Inside a union it adds no rules, because CEL cannot read the values there,
+   * and no defaults, which only Trellis' own parser fills in.
+   */
   function convert(node: Schema, at: string, isInUnion = false): Schema {
     if (!isInUnion) used.add(at)
     const { description } = node
     if (localFields?.includes(at)) return outline(node)
     const forms = formsOf(node)
-    if (forms)
-      return {
-        ...joinForms(
-          forms.map(form => convert(form, at, true)),
-          at,
-        ),
-        description,
-      }
+    if (forms) {
+      const convertedForms = forms.map(form => convert(form, at, true))
+      return { ...joinForms(convertedForms, at), description }
+    }
     const keep = Object.entries(node).filter(
       ([key, value]) => !dropped.has(key) && !(key === 'additionalProperties' && value === false),
     )
@@ -85,7 +87,7 @@ export function structural(
       )
     }
     for (const [former, fix] of formerFields ?? []) {
-      const name = former.split('.').at(-1)!
+      const name = former.slice(former.lastIndexOf('.') + 1)
       if (former === `${at}.${name}`) Object.assign(converted.properties as object, { [name]: refusedList(fix) })
     }
     if (node.items) converted.items = convert(node.items as Schema, `${at}[]`, isInUnion)
@@ -100,7 +102,7 @@ export function structural(
     if (isInUnion && node.properties) converted[KEEPS_UNKNOWN] = true
     if (isInUnion) return { ...converted, default: undefined }
     if (omitsDefaults && within(at, 'spec') && !rules.some(rule => needsValue(rule, at))) delete converted.default
-    if ('default' in converted) converted.default = filled(node.default, converted)
+    if ('default' in converted) converted.default = withFieldDefaults(node.default, converted)
     const keys = listKeys[at]
     if (keys) converted['x-kubernetes-list-type'] = keys.length === 0 ? 'set' : 'map'
     if (keys?.length) converted['x-kubernetes-list-map-keys'] = keys
@@ -114,18 +116,23 @@ export function structural(
   }
 }
 
-/** Whether the rule may read the field at that path without testing for it. CEL throws if such a field is absent. */
+/**
+ * Returns whether the rule may read the field at that path without testing for it. CEL throws if such a field is
+ * absent.
+ */
 function needsValue({ path, rule }: Rule, at: string): boolean {
   const field = `\\.${at.split('.').at(-1)}\\b`
   return at.startsWith(path) && new RegExp(field).test(rule) && !new RegExp(`has\\([\\w.]+${field}\\)`).test(rule)
 }
 
+/** Returns a schema without details, for a field that works only on one machine and not in a cluster. */
 const outline = ({ type, description }: Schema): Schema => ({
   type,
   description: `Not in a cluster. ${description}`,
   ...(type === 'array' ? { items: { type: 'object', [KEEPS_UNKNOWN]: true } } : { [KEEPS_UNKNOWN]: true }),
 })
 
+/** Returns the schema of a removed list field. It refuses every value, with a message that says what to do instead. */
 const refusedList = (fix: string): Schema => ({
   type: 'array',
   description: `This field was removed: ${fix}.`,
@@ -133,8 +140,11 @@ const refusedList = (fix: string): Schema => ({
   'x-kubernetes-validations': [{ rule: 'false', message: `was removed: ${fix}` }],
 })
 
-/** A default with the defaults of its fields: an API server checks the rules of an object against its bare default. */
-function filled(value: unknown, { properties }: Schema): unknown {
+/**
+ * Adds the defaults of an object's fields to the object's own default. The API server checks the object's rules against
+ * that default as it is written.
+ */
+function withFieldDefaults(value: unknown, { properties }: Schema): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
   const fields = Object.entries((properties ?? {}) as Record<string, Schema>)
   const defaults = fields.filter(([, field]) => 'default' in field).map(([name, field]) => [name, field.default])
@@ -143,7 +153,10 @@ function filled(value: unknown, { properties }: Schema): unknown {
 
 const within = (at: string, path: string): boolean => path === '' || at === path || at.startsWith(`${path}.`)
 
-/** Returns the forms of a union; undefined for any other field, and for the one union that has a structural type. */
+/**
+ * Returns the alternatives of a union. Returns undefined for any other field, and for the union of integer and string,
+ * which has a structural type.
+ */
 function formsOf({ [SHORT_FORMS]: names, ...node }: Schema): readonly Schema[] | undefined {
   if (names) return [{ type: 'string', enum: names }, node]
   const forms = node.anyOf as readonly Schema[] | undefined

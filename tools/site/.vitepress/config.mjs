@@ -1,3 +1,5 @@
+// The configuration of VitePress for the documentation site. The sidebar comes from navigation.json and the titles of
+// the pages.
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path/posix'
 import { slug } from 'github-slugger'
@@ -17,7 +19,7 @@ const pagesOf = entry =>
 
 function linkTo(page) {
   const title = /^# (.+)/m.exec(readFileSync(join(docsFolder, page), 'utf8'))[1]
-  // A fault is listed by its field.
+  // The page of a fault is listed under the name of the fault, with which its title begins.
   const text = /^`(\w+)`:/.exec(title)?.[1] ?? title.replaceAll('`', '')
   return { text: page === 'README.md' ? 'Overview' : text, link: `/${page.replace(/(README)?\.md$/, '')}` }
 }
@@ -40,7 +42,7 @@ export default {
   outDir: builtSite,
   cacheDir: join(siteFolder, '.build/cache'),
   head: [['link', { rel: 'icon', href: ICON }]],
-  // A dead link must fail the tests, and not keep a reader from the site.
+  // The tests check for dead links. One such link should not keep a reader from building the site.
   ignoreDeadLinks: true,
   metaChunk: true,
   markdown: {

@@ -49,7 +49,7 @@ export const search = {
       searchOptions: {
         boost: { title: 3, titles: 1, text: 1 },
         boostDocument: weightOf,
-        // A question for `blockInterval` is hardly one for "block".
+        // Someone who searches for `blockInterval` hardly means "block", so the parts of a longer term count little.
         boostTerm: (term, _index, terms) => (terms.some(other => other !== term && other.includes(term)) ? 0.1 : 1),
         prefix: (_term, index, terms) => index === terms.length - 1,
         fuzzy: term => (term.length > 5 ? 0.2 : false),
